@@ -3,6 +3,7 @@ package io.vicinal.server;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.log.LogMember;
 import io.vicinal.cluster.log.LogStatus;
+import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.protocol.ClusterDocument;
 import io.vicinal.protocol.ClusterDocument.LogDocument;
 import io.vicinal.protocol.ClusterDocument.MemberDocument;
@@ -27,15 +28,15 @@ final class ClusterStatus {
             .map(member -> document(member, cluster.node(), silences))
             .toList(),
         database.logs().stream().map(ClusterStatus::document).toList(),
-        shards(database.replicas()));
+        shards(database.shardNodes()));
   }
 
-  private static @Nullable List<ShardDocument> shards(Map<String, List<List<String>>> replicas) {
+  private static @Nullable List<ShardDocument> shards(Map<String, List<ShardNodes>> spread) {
     List<ShardDocument> shards = new ArrayList<>();
-    replicas.forEach(
+    spread.forEach(
         (collection, nodes) -> {
           for (int shard = 0; shard < nodes.size(); shard++) {
-            shards.add(new ShardDocument(collection, shard, nodes.get(shard)));
+            shards.add(new ShardDocument(collection, shard, nodes.get(shard).replicas()));
           }
         });
     return shards.isEmpty() ? null : shards;
