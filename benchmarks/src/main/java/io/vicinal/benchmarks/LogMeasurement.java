@@ -29,6 +29,9 @@ public final class LogMeasurement {
   private static final String TURN = "turn";
   private static final int SMALL = 1 << 10;
 
+  /** No multiple of a page, as batches are none: a plain file has it easier with those that are. */
+  private static final int UNEVEN = 60_000;
+
   private final Path directory;
   private final SyncTimer timer;
   private final int commits;
@@ -53,7 +56,7 @@ public final class LogMeasurement {
         new LogMeasurement(Path.of(arguments[0]), SyncTimer.on(executor), commits, bytes);
     // Round 0 warms up the code.
     for (int round = 0; round <= rounds; round++) {
-      for (int size : List.of(SMALL, 64 * SMALL, 1024 * SMALL)) {
+      for (int size : List.of(SMALL, UNEVEN, 64 * SMALL, 1024 * SMALL)) {
         print(round, "append", size, 1, measurement.append(size), measurement.write(size));
       }
       for (int writers : List.of(1, 8)) {

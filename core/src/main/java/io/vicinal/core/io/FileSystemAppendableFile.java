@@ -11,7 +11,7 @@ import java.nio.file.Path;
  */
 final class FileSystemAppendableFile implements AppendableFile {
   /** The JDK copies each write through native memory of its size: this bounds it. */
-  private static final int CHUNK_LENGTH = 1 << 16;
+  private static final int CHUNK_LENGTH = 1 << 18;
 
   private final Path path;
   private final RandomAccessFile file;

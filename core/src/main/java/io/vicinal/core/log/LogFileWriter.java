@@ -10,10 +10,12 @@ import java.util.UUID;
  * run beside a write.
  *
  * <p>Header and payload are gathered in a buffer, so that a small record is one call of the system;
- * nothing is allocated for a record.
+ * nothing is allocated for a record. A long one is cut where the file has a multiple of the
+ * buffer's length: Linux caches such a piece as one large page, and others as many small ones,
+ * which takes a fifth longer.
  */
 final class LogFileWriter implements AutoCloseable {
-  private static final int BUFFER_LENGTH = 1 << 16;
+  static final int BUFFER_LENGTH = 1 << 18;
 
   private final AppendableFile file;
   private final LogFile header;
@@ -52,6 +54,10 @@ final class LogFileWriter implements AutoCloseable {
     buffer.putLong(LogDescriptor.DURABLE_SEQUENCE_OFFSET, durableSequence);
     buffer.putInt(LogDescriptor.CHECKSUM_OFFSET, checksum.of(buffer, payload, padding));
     buffer.position(LogDescriptor.RECORD_HEADER_LENGTH);
+    if (recordLength > BUFFER_LENGTH) {
+      int toMultiple = BUFFER_LENGTH - (int) (length() % BUFFER_LENGTH);
+      buffer.limit(Math.max(buffer.position(), toMultiple));
+    }
     for (ByteBuffer part : payload) {
       gather(part);
     }

@@ -112,6 +112,22 @@ class WriteAheadLogTest {
   }
 
   @Test
+  void aLongRecordIsWholeWhereverItBeginsBesideTheEndOfAPiece() {
+    int piece = LogFileWriter.BUFFER_LENGTH;
+    int headers = LogDescriptor.FILE_HEADER_LENGTH + LogDescriptor.RECORD_HEADER_LENGTH;
+    List<String> written = new ArrayList<>();
+    for (int left = 0; left <= 40; left += LogDescriptor.RECORD_ALIGNMENT) {
+      try (WriteAheadLog log = open(disk, LogOptions.DEFAULT)) {
+        for (String text : List.of("a".repeat(piece - headers - left), "xyz".repeat(piece - 1))) {
+          commit(log, text);
+          written.add((written.size() + 1) + ":" + text);
+        }
+      }
+    }
+    assertThat(recordsAfterRestart(disk)).isEqualTo(written);
+  }
+
+  @Test
   void truncatesWholeFilesOnlyAndNeverTheLast() {
     try (WriteAheadLog log = open(disk, SMALL_FILES)) {
       for (int i = 0; i < 5; i++) {
