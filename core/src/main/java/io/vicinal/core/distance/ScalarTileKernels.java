@@ -10,6 +10,7 @@ final class ScalarTileKernels implements TileKernels {
   static final ScalarTileKernels INSTANCE = new ScalarTileKernels();
 
   private static final int QUERIES = 8;
+  private static final int SLICE = 272;
 
   private ScalarTileKernels() {}
 
@@ -19,14 +20,20 @@ final class ScalarTileKernels implements TileKernels {
   }
 
   @Override
-  public void products(float[] rows, int count, float[] panel, int width, float[] sums) {
+  public int sliceWidth() {
+    return SLICE;
+  }
+
+  @Override
+  public void products(
+      float[] slice, int count, float[] panel, int first, int width, float[] sums) {
     for (int row = 0; row < count; row++) {
-      products(rows, row * width, panel, width, sums, row * QUERIES);
+      products(slice, row * SLICE, panel, first, width, sums, row * QUERIES);
     }
   }
 
   private static void products(
-      float[] rows, int at, float[] panel, int width, float[] sums, int to) {
+      float[] slice, int at, float[] panel, int first, int width, float[] sums, int to) {
     float s0 = 0;
     float s1 = 0;
     float s2 = 0;
@@ -36,8 +43,8 @@ final class ScalarTileKernels implements TileKernels {
     float s6 = 0;
     float s7 = 0;
     for (int i = 0; i < width; i++) {
-      float x = rows[at + i];
-      int q = i * QUERIES;
+      float x = slice[at + i];
+      int q = (first + i) * QUERIES;
       s0 += x * panel[q];
       s1 += x * panel[q + 1];
       s2 += x * panel[q + 2];
@@ -47,25 +54,26 @@ final class ScalarTileKernels implements TileKernels {
       s6 += x * panel[q + 6];
       s7 += x * panel[q + 7];
     }
-    sums[to] = s0;
-    sums[to + 1] = s1;
-    sums[to + 2] = s2;
-    sums[to + 3] = s3;
-    sums[to + 4] = s4;
-    sums[to + 5] = s5;
-    sums[to + 6] = s6;
-    sums[to + 7] = s7;
+    sums[to] += s0;
+    sums[to + 1] += s1;
+    sums[to + 2] += s2;
+    sums[to + 3] += s3;
+    sums[to + 4] += s4;
+    sums[to + 5] += s5;
+    sums[to + 6] += s6;
+    sums[to + 7] += s7;
   }
 
   @Override
-  public void differences(float[] rows, int count, float[] panel, int width, float[] sums) {
+  public void differences(
+      float[] slice, int count, float[] panel, int first, int width, float[] sums) {
     for (int row = 0; row < count; row++) {
-      differences(rows, row * width, panel, width, sums, row * QUERIES);
+      differences(slice, row * SLICE, panel, first, width, sums, row * QUERIES);
     }
   }
 
   private static void differences(
-      float[] rows, int at, float[] panel, int width, float[] sums, int to) {
+      float[] slice, int at, float[] panel, int first, int width, float[] sums, int to) {
     float s0 = 0;
     float s1 = 0;
     float s2 = 0;
@@ -75,8 +83,8 @@ final class ScalarTileKernels implements TileKernels {
     float s6 = 0;
     float s7 = 0;
     for (int i = 0; i < width; i++) {
-      float x = rows[at + i];
-      int q = i * QUERIES;
+      float x = slice[at + i];
+      int q = (first + i) * QUERIES;
       s0 -= Math.abs(x - panel[q]);
       s1 -= Math.abs(x - panel[q + 1]);
       s2 -= Math.abs(x - panel[q + 2]);
@@ -86,20 +94,20 @@ final class ScalarTileKernels implements TileKernels {
       s6 -= Math.abs(x - panel[q + 6]);
       s7 -= Math.abs(x - panel[q + 7]);
     }
-    sums[to] = s0;
-    sums[to + 1] = s1;
-    sums[to + 2] = s2;
-    sums[to + 3] = s3;
-    sums[to + 4] = s4;
-    sums[to + 5] = s5;
-    sums[to + 6] = s6;
-    sums[to + 7] = s7;
+    sums[to] += s0;
+    sums[to + 1] += s1;
+    sums[to + 2] += s2;
+    sums[to + 3] += s3;
+    sums[to + 4] += s4;
+    sums[to + 5] += s5;
+    sums[to + 6] += s6;
+    sums[to + 7] += s7;
   }
 
   @Override
-  public float centre(float[] from, int at, float[] centre, float[] into, int intoAt, int width) {
+  public float centre(float[] from, int at, float[] centre, float[] into, int intoAt) {
     float squares = 0;
-    for (int i = 0; i < width; i++) {
+    for (int i = 0; i < centre.length; i++) {
       float x = from[at + i] - centre[i];
       into[intoAt + i] = x;
       squares += x * x;

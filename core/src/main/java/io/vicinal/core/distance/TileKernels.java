@@ -8,8 +8,9 @@ package io.vicinal.core.distance;
  * in registers. A number of a tile is the sum of a pair in float32, in any order.
  *
  * <p>Layout, in elements. A <em>panel</em> holds its queries component by component: component i of
- * query j at {@code i · panelQueries + j}. <em>Rows</em> lie one after the other, row r from {@code
- * r · width} on. <em>Sums</em> are by row: those of row r from {@code r · panelQueries} on.
+ * query j at {@code i · panelQueries + j}. A <em>slice</em> holds some components of each row,
+ * those of row r from {@code r · sliceWidth} on, however few they are. <em>Sums</em> are by row:
+ * those of row r from {@code r · panelQueries} on.
  *
  * <p>Implementations have no state; every method may be called by any thread.
  */
@@ -21,24 +22,30 @@ public interface TileKernels {
   int panelQueries();
 
   /**
-   * Computes {@code Σ row_i · query_i} for each row and query.
-   *
-   * @param count rows, a multiple of {@link #TILE_ROWS}
-   * @param width components
-   * @param sums receives the sums; what it held is lost
+   * Components of a slice at most, a multiple of 16: so many of a panel stay in the first-level
+   * cache while all rows pass by.
    */
-  void products(float[] rows, int count, float[] panel, int width, float[] sums);
-
-  /** Computes {@code −Σ |row_i − query_i|} for each row and query; otherwise as above. */
-  void differences(float[] rows, int count, float[] panel, int width, float[] sums);
+  int sliceWidth();
 
   /**
-   * Copies {@code from[at .. at + width)} less {@code centre} to {@code into}.
+   * Adds {@code Σ row_i · query_i} over the components of a slice to the sum of each row and query.
    *
-   * @param width components, a multiple of 16
+   * @param count rows, a multiple of {@link #TILE_ROWS}
+   * @param first the component of the queries that the slice begins with
+   * @param width components of the slice
+   */
+  void products(float[] slice, int count, float[] panel, int first, int width, float[] sums);
+
+  /** Adds {@code −Σ |row_i − query_i|}; otherwise as above. */
+  void differences(float[] slice, int count, float[] panel, int first, int width, float[] sums);
+
+  /**
+   * Copies {@code from[at .. at + centre.length)} less {@code centre} to {@code into}.
+   *
+   * @param centre a multiple of 16 components
    * @return the sum of the squares of what was copied
    */
-  float centre(float[] from, int at, float[] centre, float[] into, int intoAt, int width);
+  float centre(float[] from, int at, float[] centre, float[] into, int intoAt);
 
   /**
    * Whether a row has a sum that reaches the limit of its query: {@code sum + bias ≥ limit}.

@@ -8,17 +8,20 @@ import java.util.Arrays;
  * thread.
  */
 final class RowBlock {
-  /** Floats of a block at most, where a tile has fewer: a second-level cache of 512 KiB. */
-  private static final int FLOATS = 1 << 17;
+  /** Floats of a block at most, where a tile has fewer: half a second-level cache of 512 KiB. */
+  private static final int FLOATS = 1 << 16;
 
   private static final int MOST_ROWS = 256;
 
   private final IndexVectors vectors;
   private final RankBounds bounds;
   private final TileKernels tiles;
-  private final float[] centre;
   private final RowPlace place = new RowPlace();
-  private final float[] copies;
+
+  /** The rows in slices of about as many components each, and the centre in the same ones. */
+  private final float[][] slices;
+
+  private final float[][] centres;
   private final float[] biases;
 
   /** The ordinals of the rows, to be filled before {@link #load}. */
@@ -40,12 +43,22 @@ final class RowBlock {
     this.vectors = vectors;
     this.bounds = bounds;
     this.tiles = vectors.metric().tiles();
-    this.centre = centre;
+    this.centres = sliced(centre, tiles.sliceWidth());
     int room = room(vectors.width(), share);
-    this.copies = new float[room * vectors.width()];
+    this.slices = new float[centres.length][room * tiles.sliceWidth()];
     this.biases = new float[room];
     this.rows = new int[room];
     this.sums = new float[room * tiles.panelQueries()];
+  }
+
+  private static float[][] sliced(float[] vector, int most) {
+    int count = (vector.length + most - 1) / most;
+    int width = IndexVectors.width((vector.length + count - 1) / count);
+    float[][] slices = new float[count][];
+    Arrays.setAll(
+        slices,
+        i -> Arrays.copyOfRange(vector, i * width, Math.min(vector.length, (i + 1) * width)));
+    return slices;
   }
 
   private static int room(int width, int share) {
@@ -55,19 +68,26 @@ final class RowBlock {
 
   /** Copies the first {@code count} of the {@link #rows}. */
   void load(int count) {
-    int width = vectors.width();
     longest = 0;
     for (int i = 0; i < count; i++) {
-      int row = rows[i];
-      vectors.locate(row, place);
-      float squares = tiles.centre(place.array(), place.offset(), centre, copies, i * width, width);
+      float squares = copy(i);
       biases[i] = bounds.bias(squares);
       // NaN, of components that overflow, is passed on by max.
       longest = Math.max(longest, bounds.length(squares));
     }
-    int end = roundedUp(count);
-    Arrays.fill(copies, count * width, end * width, 0);
     size = count;
+  }
+
+  /** Returns the sum of the squares of what was copied. */
+  private float copy(int index) {
+    vectors.locate(rows[index], place);
+    float squares = 0;
+    int at = place.offset();
+    for (int i = 0; i < slices.length; i++) {
+      squares += tiles.centre(place.array(), at, centres[i], slices[i], index * tiles.sliceWidth());
+      at += centres[i].length;
+    }
+    return squares;
   }
 
   int size() {
@@ -87,12 +107,19 @@ final class RowBlock {
   /** Computes the {@link #sums} for a panel. */
   void compare(float[] panel) {
     int count = roundedUp(size);
-    switch (vectors.metric().metric()) {
-      case EUCLIDEAN, COSINE, DOT -> tiles.products(copies, count, panel, vectors.width(), sums);
-      case MANHATTAN -> tiles.differences(copies, count, panel, vectors.width(), sums);
+    Arrays.fill(sums, 0, count * tiles.panelQueries(), 0);
+    int first = 0;
+    for (int i = 0; i < slices.length; i++) {
+      int width = centres[i].length;
+      switch (vectors.metric().metric()) {
+        case EUCLIDEAN, COSINE, DOT -> tiles.products(slices[i], count, panel, first, width, sums);
+        case MANHATTAN -> tiles.differences(slices[i], count, panel, first, width, sums);
+      }
+      first += width;
     }
   }
 
+  /** Whole tiles: nobody looks at the sums of what the last one has beyond the rows. */
   private static int roundedUp(int count) {
     return (count + TileKernels.TILE_ROWS - 1) / TileKernels.TILE_ROWS * TileKernels.TILE_ROWS;
   }

@@ -172,10 +172,17 @@ public interface KernelContract {
     int count = 3 * TileKernels.TILE_ROWS;
     float[] panel = gaussian(random, queries * width);
     float[] rows = gaussian(random, count * width);
-    float[] products = gaussian(random, count * queries);
-    float[] differences = gaussian(random, count * queries);
-    tiles.products(rows, count, panel, width, products);
-    tiles.differences(rows, count, panel, width, differences);
+    float[] products = new float[count * queries];
+    float[] differences = new float[count * queries];
+    float[] slice = gaussian(random, count * tiles.sliceWidth());
+    for (int first = 0; first < width; first += tiles.sliceWidth()) {
+      int some = Math.min(tiles.sliceWidth(), width - first);
+      for (int row = 0; row < count; row++) {
+        System.arraycopy(rows, row * width + first, slice, row * tiles.sliceWidth(), some);
+      }
+      tiles.products(slice, count, panel, first, some, products);
+      tiles.differences(slice, count, panel, first, some, differences);
+    }
     for (int row = 0; row < count; row++) {
       for (int query = 0; query < queries; query++) {
         double product = 0;
@@ -207,7 +214,7 @@ public interface KernelContract {
     float[] centre = gaussian(random, width);
     float[] into = new float[3 + width + 1];
     double squares = 0;
-    float found = kernels().tiles().centre(from, 5, centre, into, 3, width);
+    float found = kernels().tiles().centre(from, 5, centre, into, 3);
     for (int i = 0; i < width; i++) {
       assertThat(into[3 + i]).isEqualTo(from[5 + i] - centre[i]);
       squares += (double) into[3 + i] * into[3 + i];
