@@ -262,9 +262,9 @@ final class VectorKernels implements DistanceKernels {
   private static void multiplyFour(
       int[] matrix, int first, int ints, float[] vector, int rows, float[] into) {
     int third = Math.min(first + 2 * LANES, ints - 2 * LANES);
-    // Two vectors lie side by side in any case: one bound is checked for both.
     int start = firstRow(first, rows);
-    int other = firstRow(third, rows);
+    // Vectors that the compiler knows to lie side by side share a register and a check of bounds.
+    int other = 4 * LANES <= BLOCK_PAIRS ? start + 2 * LANES : firstRow(third, rows);
     FloatVector l0 = FloatVector.zero(SPECIES);
     FloatVector l1 = l0;
     FloatVector l2 = l0;
@@ -273,7 +273,8 @@ final class VectorKernels implements DistanceKernels {
     FloatVector h1 = l0;
     FloatVector h2 = l0;
     FloatVector h3 = l0;
-    for (int row = 0, at = 0; row < rows; row++, at += BLOCK_PAIRS) {
+    for (int row = 0; row < rows; row++) {
+      int at = row * BLOCK_PAIRS;
       FloatVector factor = FloatVector.broadcast(SPECIES, vector[row]);
       IntVector pairs = IntVector.fromArray(INTS, matrix, start + at);
       h0 = pairs.reinterpretAsFloats().fma(factor, h0);

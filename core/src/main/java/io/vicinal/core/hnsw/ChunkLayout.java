@@ -44,6 +44,15 @@ record ChunkLayout(int width, int shift) {
     return ORIGIN + (row & ((1 << shift) - 1)) * width;
   }
 
+  /** Says where some rows lie: for the i-th its chunk at {@code 2i}, its offset after that. */
+  void locate(int[] rows, int count, int[] places) {
+    for (int i = 0; i < count; i++) {
+      int row = rows[i];
+      places[2 * i] = chunk(row);
+      places[2 * i + 1] = offset(row);
+    }
+  }
+
   /** Rows of a chunk. */
   int rows() {
     return 1 << shift;

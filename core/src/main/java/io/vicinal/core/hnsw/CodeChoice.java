@@ -213,7 +213,7 @@ final class CodeChoice {
       walk.search(vector, ef, scratch);
       long[] onVectors = nearest(scratch.pool);
       walk.search(codes.query(vectors, row, scratch), ef, scratch);
-      long[] onCodes = nearest(scratch.rerank(vector, K, codes));
+      long[] onCodes = nearest(scratch.rerank(vector, K, ef, codes));
       TrueNeighbors nearest =
           TrueNeighbors.of(
               LongStream.concat(Arrays.stream(onVectors), Arrays.stream(onCodes))

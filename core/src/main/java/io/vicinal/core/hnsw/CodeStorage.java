@@ -67,8 +67,8 @@ final class CodeStorage {
   }
 
   /** Loads the codes of rows into the cache; see {@link IntTable#touch}. */
-  int touch(int[] numbers, int count) {
-    return rows.touch(numbers, count);
+  int touch(int[] places, int count) {
+    return rows.touch(places, count);
   }
 
   /** The arrays that hold the rows, by the numbers that {@link #layout} has. */

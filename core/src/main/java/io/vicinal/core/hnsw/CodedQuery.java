@@ -12,7 +12,7 @@ final class CodedQuery implements QueryRanks {
   /** Where the codes of a batch of rows lie. */
   private int[] places = {};
 
-  /** What {@link #touch} loaded: nobody reads it, but the loads are not dropped. */
+  /** What {@link CodeStorage#touch} loaded: nobody reads it, but the loads are not dropped. */
   @SuppressWarnings("UnusedVariable")
   private int touched;
 
@@ -52,20 +52,11 @@ final class CodedQuery implements QueryRanks {
 
   @Override
   public void ranks(int[] rows, int count, float[] into) {
-    touch(rows, count);
     if (places.length < 2 * count) {
       places = new int[2 * count];
     }
-    ChunkLayout layout = codes.layout();
-    for (int i = 0; i < count; i++) {
-      places[2 * i] = layout.chunk(rows[i]);
-      places[2 * i + 1] = layout.offset(rows[i]);
-    }
+    codes.layout().locate(rows, count, places);
+    touched += codes.touch(places, count);
     codes.coder().ranks(query, codes.chunks(), places, count, into);
-  }
-
-  /** Loads what will be needed into the cache; see {@link IntTable#touch}. */
-  private void touch(int[] rows, int count) {
-    touched += codes.touch(rows, count);
   }
 }

@@ -34,6 +34,7 @@ final class HnswInserter {
   private final VectorStorage vectors;
   private final HnswParameters parameters;
   private final GraphWalk walk;
+  private final Shortlist shortlist;
   private final GraphLinks links;
   private final Object promotion = new Object();
 
@@ -42,6 +43,7 @@ final class HnswInserter {
     this.vectors = vectors;
     this.parameters = graph.parameters();
     this.walk = new GraphWalk(graph, vectors);
+    this.shortlist = new Shortlist(graph, vectors);
     this.links = links;
   }
 
@@ -142,7 +144,7 @@ final class HnswInserter {
   private boolean choose(int node, int layer, @Nullable CodeStorage codes, Scratch scratch) {
     CandidatePool found = scratch.pool;
     if (codes != null) {
-      scratch.distances += found.rankExactly(vector(node, scratch));
+      shortlist.make(vector(node, scratch), layer, codes, scratch);
     }
     int original = original(node, found);
     if (original != IntTable.NONE) {

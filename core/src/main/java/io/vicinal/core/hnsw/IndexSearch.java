@@ -127,7 +127,7 @@ final class IndexSearch {
     QueryRanks query = scratch.codedQuery(coded).set(scratch.prepared, 0);
     walk(query, k, ef, accept, plan, scratch);
     scratch.distancesOfCodes = scratch.distances;
-    return scratch.rerank(vector, k, coded);
+    return scratch.rerank(vector, k, ef, coded);
   }
 
   private void walk(

@@ -99,20 +99,25 @@ final class IntTable {
    * do not wait for each other, as those of one row after the other do behind its arithmetic.
    *
    * <p>Implementation note: the fewer instructions a row takes, the more rows are on their way at
-   * once; a processor looks some hundred instructions ahead.
+   * once; a processor looks some hundred instructions ahead. So there is no loop over the lines of
+   * a row, which takes longer to begin than to run. The last element counts, too: the rows of a
+   * small chunk do not begin where lines do.
    *
+   * @param places of the rows, as {@link ChunkLayout#locate} has them
    * @return a number that depends on all that was loaded, so that no load is dropped
    */
-  int touch(int[] rows, int count) {
+  int touch(int[] places, int count) {
     int[][] all = chunks;
-    ChunkLayout places = layout;
-    int width = places.width();
+    int last = layout.width() - 1;
     int sum = 0;
-    for (int i = 0; i < count; i++) {
-      int[] chunk = all[places.chunk(rows[i])];
-      int start = places.offset(rows[i]);
-      for (int at = start; at < start + width; at += LINE) {
-        sum += chunk[at];
+    for (int first = 0; first <= last; first += 4 * LINE) {
+      int second = Math.min(first + LINE, last);
+      int third = Math.min(first + 2 * LINE, last);
+      int fourth = Math.min(first + 3 * LINE, last);
+      for (int i = 0; i < 2 * count; i += 2) {
+        int[] chunk = all[places[i]];
+        int at = places[i + 1];
+        sum += chunk[at + first] + chunk[at + second] + chunk[at + third] + chunk[at + fourth];
       }
     }
     return sum;

@@ -200,7 +200,9 @@ final class VectorStorage extends IndexVectors {
         places[2 * i + 1] = layout.offset(row);
       }
       vectors.metric().ranks(query, offset, vectors.chunks, places, layout.width(), four);
-      System.arraycopy(four, 0, into, first, Math.min(DistanceKernels.ROWS, count - first));
+      for (int i = 0; i < DistanceKernels.ROWS; i++) {
+        into[Math.min(first + i, count - 1)] = four[i];
+      }
     }
   }
 }

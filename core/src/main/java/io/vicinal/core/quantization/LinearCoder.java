@@ -46,6 +46,9 @@ public final class LinearCoder extends VectorCoder {
   /** Where the code of each component is. */
   private final int[] placeOf;
 
+  /** The same as the number of its lowest bit in a row; a shift takes what is within its int. */
+  private final int[] bitOf;
+
   /** {@link #origin} of a query at the mean. */
   private final float originOfMean;
 
@@ -58,10 +61,12 @@ public final class LinearCoder extends VectorCoder {
     this.euclidean = metric == Metric.EUCLIDEAN;
     this.kernels = Kernels.best();
     this.placeOf = new int[components];
+    this.bitOf = new int[components];
     for (int i = 0; i < components; i++) {
       placeOf[i] = layout.place(i);
+      bitOf[i] = layout.index(placeOf[i]) * Integer.SIZE + layout.shift(placeOf[i]);
     }
-    this.originOfMean = euclidean ? 0 : squaredLength(projection.mean()) - 1;
+    this.originOfMean = euclidean ? 0 : (float) PrincipalAxes.squaredLength(projection.mean()) - 1;
   }
 
   /**
@@ -162,7 +167,7 @@ public final class LinearCoder extends VectorCoder {
     for (int i = 0; i < components; i++) {
       int code = code(projected[i], least, step, greatest);
       sum += code;
-      into[at + layout.index(placeOf[i])] |= code << layout.shift(placeOf[i]);
+      into[at + bitOf[i] / Integer.SIZE] |= code << bitOf[i];
     }
     int floats = at + layout.floats();
     into[floats + BIAS] = Float.floatToRawIntBits(bias(workspace.centred));
@@ -174,6 +179,27 @@ public final class LinearCoder extends VectorCoder {
   @Override
   public void code(float[] query, int offset, QueryCode into) {
     projection.project(query, offset, into.centred, into.projected, kernels);
+    into.origin = origin(into.centred);
+    codeProjected(into);
+  }
+
+  /**
+   * Prepares what a code stands for as a query, in a tenth of the time that its vector takes: it is
+   * projected already.
+   */
+  public void codeAgain(int[] codes, int at, QueryCode into) {
+    int floats = at + layout.floats();
+    float least = Float.intBitsToFloat(codes[floats + LEAST]);
+    float step = Float.intBitsToFloat(codes[floats + STEP]);
+    for (int i = 0; i < components; i++) {
+      int code = (codes[at + bitOf[i] / Integer.SIZE] >>> bitOf[i]) & greatest;
+      into.projected[i] = least + step * code;
+    }
+    into.origin = originOfMean - Float.intBitsToFloat(codes[floats + BIAS]);
+    codeProjected(into);
+  }
+
+  private void codeProjected(QueryCode into) {
     float[] projected = into.projected;
     float least = least(projected);
     float step = step(least, greatest(projected), MAX_QUERY_CODE);
@@ -184,7 +210,6 @@ public final class LinearCoder extends VectorCoder {
       sum += code;
       into.codes[placeOf[i]] = (short) code;
     }
-    into.origin = origin(into.centred);
     into.least = least;
     into.step = step;
     into.sum = least * components + step * sum;
@@ -225,14 +250,6 @@ public final class LinearCoder extends VectorCoder {
     return euclidean
         ? kernels.dot(centred, 0, centred, 0, centred.length)
         : -kernels.dot(projection.mean(), 0, centred, 0, centred.length);
-  }
-
-  private static float squaredLength(float[] vector) {
-    double sum = 0;
-    for (float component : vector) {
-      sum += (double) component * component;
-    }
-    return (float) sum;
   }
 
   /** What the components of a code of one bit are, but for the sign; 0 for the zero vector. */

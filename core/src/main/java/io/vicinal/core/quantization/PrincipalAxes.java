@@ -2,6 +2,7 @@ package io.vicinal.core.quantization;
 
 import io.vicinal.core.distance.DistanceKernels;
 import io.vicinal.core.distance.Kernels;
+import java.util.Arrays;
 import java.util.Random;
 
 /**
@@ -10,8 +11,8 @@ import java.util.Random;
  * leading eigenvectors. Within that span they are random: each component of a projection then
  * varies about as much as the others, and codes of few bits serve all alike.
  *
- * <p>Implementation note: all but a hundredth of the work is inner products of rows that lie one
- * after the other, for which there are kernels.
+ * <p>Implementation note: the work is inner products, for which there are kernels, and sums of
+ * axes, which are compiled to vectors where each axis has an array of its own.
  */
 final class PrincipalAxes {
   /** After that many rounds the span holds what it can of the variance, but for a per mille. */
@@ -25,15 +26,13 @@ final class PrincipalAxes {
 
   private final DistanceKernels kernels = Kernels.best();
   private final int dimension;
-  private final int count;
-
-  /** Axis after axis. */
-  private float[] axes;
+  private final int[] places = new int[2 * DistanceKernels.ROWS];
+  private final float[] products = new float[DistanceKernels.ROWS];
+  private float[][] axes;
 
   private PrincipalAxes(int dimension, int count) {
     this.dimension = dimension;
-    this.count = count;
-    this.axes = new float[count * dimension];
+    this.axes = new float[count][dimension];
   }
 
   /**
@@ -45,10 +44,12 @@ final class PrincipalAxes {
    */
   static float[] of(float[] centred, int dimension, int count, long seed) {
     PrincipalAxes result = new PrincipalAxes(dimension, count);
-    float[] covariance = result.covariance(centred);
+    float[][] covariance = result.covariance(centred);
     Random random = new Random(seed);
-    for (int i = 0; i < result.axes.length; i++) {
-      result.axes[i] = (float) random.nextGaussian();
+    for (float[] axis : result.axes) {
+      for (int i = 0; i < dimension; i++) {
+        axis[i] = (float) random.nextGaussian();
+      }
     }
     result.orthonormalise();
     for (int round = 0; round < ROUNDS; round++) {
@@ -57,52 +58,67 @@ final class PrincipalAxes {
     }
     result.mix(random);
     result.orthonormalise();
-    return result.axes;
+    float[] all = new float[count * dimension];
+    for (int axis = 0; axis < count; axis++) {
+      System.arraycopy(result.axes[axis], 0, all, axis * dimension, dimension);
+    }
+    return all;
   }
 
   /** The sum of the outer products: the covariance but for a factor. */
-  private float[] covariance(float[] centred) {
-    float[] sum = new float[dimension * dimension];
+  private float[][] covariance(float[] centred) {
+    float[][] sum = new float[dimension][dimension];
     int rows = centred.length / dimension;
-    float[] columns = new float[dimension * BLOCK];
+    float[][] columns = new float[dimension][BLOCK];
     for (int first = 0; first < rows; first += BLOCK) {
       int length = Math.min(BLOCK, rows - first);
       for (int row = 0; row < length; row++) {
         for (int j = 0; j < dimension; j++) {
-          columns[j * BLOCK + row] = centred[(first + row) * dimension + j];
+          columns[j][row] = centred[(first + row) * dimension + j];
         }
       }
-      for (int i = 0; i < dimension; i++) {
-        for (int j = i; j < dimension; j++) {
-          sum[i * dimension + j] += kernels.dot(columns, i * BLOCK, columns, j * BLOCK, length);
+      for (int j = 0; j < dimension; j += DistanceKernels.ROWS) {
+        for (int i = j; i < dimension; i++) {
+          addProducts(columns[i], columns, j, length, sum[i]);
         }
       }
     }
     for (int i = 0; i < dimension; i++) {
       for (int j = 0; j < i; j++) {
-        sum[i * dimension + j] = sum[j * dimension + i];
+        sum[j][i] = sum[i][j];
       }
     }
     return sum;
   }
 
   /** Multiplies every axis by a symmetric matrix. */
-  private void multiply(float[] matrix) {
-    float[] products = new float[axes.length];
-    for (int row = 0; row < dimension; row++) {
-      for (int at = 0; at < axes.length; at += dimension) {
-        products[at + row] = kernels.dot(matrix, row * dimension, axes, at, dimension);
+  private void multiply(float[][] matrix) {
+    float[][] multiplied = new float[axes.length][dimension];
+    for (int row = 0; row < dimension; row += DistanceKernels.ROWS) {
+      for (int axis = 0; axis < axes.length; axis++) {
+        addProducts(axes[axis], matrix, row, dimension, multiplied[axis]);
       }
     }
-    axes = products;
+    axes = multiplied;
+  }
+
+  /** Adds the inner products of a vector with a few rows, from the first on, to the rows' sums. */
+  private void addProducts(float[] vector, float[][] rows, int first, int length, float[] sums) {
+    for (int i = 0; i < DistanceKernels.ROWS; i++) {
+      places[2 * i] = Math.min(first + i, rows.length - 1);
+    }
+    kernels.dots(vector, 0, rows, places, length, products);
+    for (int i = 0; i < DistanceKernels.ROWS && first + i < rows.length; i++) {
+      sums[first + i] += products[i];
+    }
   }
 
   /** Replaces every axis by a random sum of all. */
   private void mix(Random random) {
-    float[] mixed = new float[axes.length];
-    for (int to = 0; to < axes.length; to += dimension) {
-      for (int from = 0; from < axes.length; from += dimension) {
-        addScaled(mixed, to, (float) random.nextGaussian(), axes, from);
+    float[][] mixed = new float[axes.length][dimension];
+    for (float[] sum : mixed) {
+      for (float[] axis : axes) {
+        addScaled(sum, (float) random.nextGaussian(), axis);
       }
     }
     axes = mixed;
@@ -113,38 +129,35 @@ final class PrincipalAxes {
    * sample varies in fewer directions.
    */
   private void orthonormalise() {
-    double[] before = new double[count];
-    for (int axis = 0; axis < count; axis++) {
-      before[axis] = squaredLength(axis * dimension);
-    }
-    for (int axis = 0; axis < count; axis++) {
-      int at = axis * dimension;
-      normalise(at, NOTHING_LEFT * before[axis]);
-      for (int other = at + dimension; other < axes.length; other += dimension) {
-        addScaled(axes, other, -kernels.dot(axes, at, axes, other, dimension), axes, at);
+    double[] before = Arrays.stream(axes).mapToDouble(PrincipalAxes::squaredLength).toArray();
+    for (int i = 0; i < axes.length; i++) {
+      normalise(axes[i], NOTHING_LEFT * before[i]);
+      for (int other = i + 1; other < axes.length; other++) {
+        addScaled(axes[other], -kernels.dot(axes[i], 0, axes[other], 0, dimension), axes[i]);
       }
     }
   }
 
-  private void normalise(int at, double least) {
-    double squares = squaredLength(at);
+  private static void normalise(float[] axis, double least) {
+    double squares = squaredLength(axis);
     float scale = squares > least ? (float) (1 / Math.sqrt(squares)) : 0;
-    for (int i = at; i < at + dimension; i++) {
-      axes[i] *= scale;
+    for (int i = 0; i < axis.length; i++) {
+      axis[i] *= scale;
     }
   }
 
-  private double squaredLength(int at) {
+  /** In float64: the square of a tiny or huge float is not a float. */
+  static double squaredLength(float[] vector) {
     double squares = 0;
-    for (int i = at; i < at + dimension; i++) {
-      squares += (double) axes[i] * axes[i];
+    for (float component : vector) {
+      squares += (double) component * component;
     }
     return squares;
   }
 
-  private void addScaled(float[] into, int intoAt, float factor, float[] from, int fromAt) {
-    for (int i = 0; i < dimension; i++) {
-      into[intoAt + i] += factor * from[fromAt + i];
+  private static void addScaled(float[] into, float factor, float[] added) {
+    for (int i = 0; i < into.length; i++) {
+      into[i] += factor * added[i];
     }
   }
 }

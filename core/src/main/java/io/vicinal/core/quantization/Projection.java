@@ -30,8 +30,10 @@ interface Projection {
 
   /** Takes the mean off a vector. */
   static void centre(float[] vector, int offset, float[] mean, float[] centred) {
+    // A loop is compiled to vectors only where its arrays have the same index.
+    System.arraycopy(vector, offset, centred, 0, mean.length);
     for (int i = 0; i < mean.length; i++) {
-      centred[i] = vector[offset + i] - mean[i];
+      centred[i] -= mean[i];
     }
   }
 }

@@ -36,10 +36,25 @@ class CandidatePoolTest {
     }
     CandidatePool found = new CandidatePool();
 
-    int compared = estimated.rerank(new Uncertain(), 1, 10, found);
+    int compared = estimated.rerank(new Uncertain(), 1, 10, 4, found);
 
     assertThat(found.node(0)).isEqualTo(63);
     assertThat(compared).isEqualTo(64);
+  }
+
+  @Test
+  void dropsWhatIsNearerToAnotherQueryWhateverTheOriginOfItsOwnRanks() {
+    CandidatePool pool = new CandidatePool();
+    pool.reset(40);
+    for (int node = 0; node < 40; node++) {
+      pool.offer(Candidates.of(500 + node, node));
+    }
+
+    int compared = pool.dropNearerTo(new Uncertain(), 500, 4);
+
+    assertThat(compared).isEqualTo(36);
+    assertThat(IntStream.range(0, pool.size()).map(pool::node).toArray())
+        .isEqualTo(IntStream.range(0, 40).filter(node -> node < 4 || node % 2 == 0).toArray());
   }
 
   /** Estimates that are wrong by much, and the nearest is behind many that seem nearer. */

@@ -97,6 +97,28 @@ class LinearCoderTest {
     assertThat(error).as("error, seed %d", SEED).isLessThan(tolerance * spread);
   }
 
+  @ParameterizedTest
+  @CsvSource({"EUCLIDEAN, 8, 0.01", "COSINE, 8, 0.01", "EUCLIDEAN, 4, 0.05", "COSINE, 4, 0.05"})
+  void aCodeAsAQueryEstimatesTheRanksOfItsVector(Metric metric, int bits, double tolerance) {
+    MetricDistance distance = MetricDistance.of(metric);
+    float[] vectors = vectors(distance, 3);
+    LinearCoder coder = LinearCoder.train(metric, vectors.clone(), DIMENSION, bits, 9, SEED);
+    int[] codes = codes(coder, vectors);
+    QueryCode query = coder.newQuery();
+
+    coder.codeAgain(codes, coder.codeInts(), query);
+
+    float[] second = Arrays.copyOfRange(vectors, DIMENSION, 2 * DIMENSION);
+    double error = 0;
+    double ranks = 0;
+    for (int row = 0; row < ROWS; row++) {
+      double exact = rank(distance, second, vectors, row);
+      error += Math.abs(found(coder, query, codes, row) - query.origin() - exact);
+      ranks += exact;
+    }
+    assertThat(error).as("error, seed %d", SEED).isLessThan(tolerance * ranks);
+  }
+
   /** RaBitQ's promise: over rotations, an inner product is estimated right on average. */
   @Test
   void estimatesFromOneBitWithoutBias() {
