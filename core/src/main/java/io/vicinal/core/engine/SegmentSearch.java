@@ -16,6 +16,7 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.arrow.ColumnValues;
 import io.vicinal.core.hnsw.HnswIndex;
 import io.vicinal.core.hnsw.HnswResult;
+import io.vicinal.core.hnsw.MarkedRows;
 import io.vicinal.core.hnsw.SearchForecast;
 import io.vicinal.core.hnsw.SearchPlan;
 import io.vicinal.core.segment.Keys;
@@ -246,7 +247,7 @@ final class SegmentSearch {
   private IntPredicate accepting(@Nullable Predicate<Optional<Object>> open) {
     int rows = segment.rows().count();
     IntPredicate passes =
-        accepted != null ? accepted::get : row -> row < rows && segment.isLive(row);
+        accepted != null ? MarkedRows.of(accepted) : row -> row < rows && segment.isLive(row);
     return open == null ? passes : row -> passes.test(row) && open.test(group(row));
   }
 

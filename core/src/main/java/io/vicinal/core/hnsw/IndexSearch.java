@@ -194,18 +194,28 @@ final class IndexSearch {
     VectorQuery vector = scratch.vectorQuery.set(scratch.prepared, 0);
     int rows = vectors.size();
     int[] batch = scratch.batch;
-    int count = 0;
-    for (int row = 0; row < rows; row++) {
-      if (accept == null || accept.test(row)) {
+    int row = nextAccepted(accept, 0, rows);
+    while (row < rows) {
+      int count = 0;
+      for (; count < batch.length && row < rows; row = nextAccepted(accept, row + 1, rows)) {
         batch[count++] = row;
       }
-      if (count == batch.length || row == rows - 1) {
-        vector.ranks(batch, count, scratch.ranks);
-        sink.take(batch, scratch.ranks, count);
-        scratch.distances += count;
-        count = 0;
-      }
+      vector.ranks(batch, count, scratch.ranks);
+      sink.take(batch, scratch.ranks, count);
+      scratch.distances += count;
     }
+  }
+
+  /** The first accepted row from one on; {@code end} or more if there is none before that. */
+  private static int nextAccepted(@Nullable IntPredicate accept, int from, int end) {
+    if (accept instanceof MarkedRows marked) {
+      return marked.next(from);
+    }
+    int row = from;
+    while (accept != null && row < end && !accept.test(row)) {
+      row++;
+    }
+    return row;
   }
 
   /** The k nearest of sorted candidates; of those as near as the last of them the first ones. */

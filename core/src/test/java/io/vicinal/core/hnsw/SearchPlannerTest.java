@@ -122,6 +122,21 @@ class SearchPlannerTest {
     assertThat(recall).as("recall@10, seed %d", SEED).isGreaterThanOrEqualTo(0.95);
   }
 
+  @ParameterizedTest
+  @CsvSource({"1", "0.5", "0.01", "0.0005", "0"})
+  void aScanOfMarkedRowsFindsWhatOneFindsThatAsksAboutEach(double share) {
+    Random random = new Random(SEED);
+    BitSet marks = new BitSet();
+    for (int row = 0; row < index.size() + 100; row++) {
+      marks.set(row, random.nextDouble() < share);
+    }
+
+    HnswResult found = index.exact(queries[0], 10, MarkedRows.of(marks));
+
+    assertThat(found.ordinals()).isEqualTo(index.exact(queries[0], 10, marks::get).ordinals());
+    assertThat(found.distanceComputations()).isEqualTo(marks.get(0, index.size()).cardinality());
+  }
+
   private static SearchPlan plan(int rows, int accepted) {
     return SearchPlanner.plan(rows, accepted, 64, MAX_M0, SearchPlanner.scan(128, false));
   }

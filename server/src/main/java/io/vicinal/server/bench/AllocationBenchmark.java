@@ -2,6 +2,7 @@ package io.vicinal.server.bench;
 
 import io.vicinal.core.hnsw.HnswIndex;
 import io.vicinal.core.hnsw.HnswResult;
+import io.vicinal.core.hnsw.MarkedRows;
 import io.vicinal.protocol.TypeNames;
 import java.util.BitSet;
 import java.util.List;
@@ -35,7 +36,7 @@ final class AllocationBenchmark {
 
   /** A line for each search that compares every row. */
   List<String> scans() {
-    IntPredicate half = each(2)::get;
+    IntPredicate half = MarkedRows.of(each(2));
     return List.of(
         line("floats", "exact", query -> index.exact(query, k, null)),
         line("floats", "exact half", query -> index.exact(query, k, half)));
@@ -43,7 +44,7 @@ final class AllocationBenchmark {
 
   private QuerySearch amongEach(int step) {
     BitSet rows = each(step);
-    IntPredicate accept = rows::get;
+    IntPredicate accept = MarkedRows.of(rows);
     int count = rows.cardinality();
     return query -> index.search(query, k, ef, accept, count);
   }

@@ -4,6 +4,7 @@ import io.vicinal.api.SearchEffort;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.hnsw.HnswIndex;
 import io.vicinal.core.hnsw.HnswResult;
+import io.vicinal.core.hnsw.MarkedRows;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.ForkJoinPool;
@@ -30,7 +31,7 @@ final class AnnSearch {
     }
     BitSet accepted = filtered.evaluate();
     return index.search(
-        query, k, RowOrder.BY_ORDINAL, effort, accepted::get, accepted.cardinality());
+        query, k, RowOrder.BY_ORDINAL, effort, MarkedRows.of(accepted), accepted.cardinality());
   }
 
   /** The width that the effort comes to; all rows where they are compared. */
@@ -43,7 +44,7 @@ final class AnnSearch {
     return index.exact(
         queries,
         k,
-        filtered == null ? null : filtered.accepted()::get,
+        filtered == null ? null : MarkedRows.of(filtered.accepted()),
         ForkJoinPool.commonPool(),
         Runtime.getRuntime().availableProcessors());
   }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.SearchEffort;
 import io.vicinal.core.hnsw.HnswIndex;
 import io.vicinal.core.hnsw.HnswResult;
+import io.vicinal.core.hnsw.MarkedRows;
 import io.vicinal.core.hnsw.SearchPlan;
 import io.vicinal.protocol.TypeNames;
 import java.time.Duration;
@@ -56,7 +57,7 @@ final class FilterBenchmark {
       return ways(null, index.size(), engine);
     }
     // One object for both: by two of different classes a scan would be compiled in different ways.
-    IntPredicate accept = filtered.accepted()::get;
+    IntPredicate accept = MarkedRows.of(filtered.accepted());
     return ways(accept, filtered.accepted().cardinality(), engine);
   }
 
