@@ -13,6 +13,7 @@ import io.vicinal.core.manifest.Manifest.ManifestDeletes;
 import io.vicinal.core.manifest.Manifest.ManifestSegment;
 import io.vicinal.core.manifest.ManifestStore;
 import io.vicinal.core.manifest.SavedSnapshot;
+import io.vicinal.core.manifest.StateCopier;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.segment.SegmentWriter;
@@ -176,7 +177,7 @@ final class Checkpoints {
   /** Has an empty directory hold the present state and all snapshots. */
   synchronized void copyTo(StorageDirectory target) {
     checkpoint();
-    manifests.copyTo(target);
+    new StateCopier(directory, manifests).copyNewest(target);
   }
 
   /** Deletes a snapshot; says whether there was one, be it that it could not be read. */

@@ -11,6 +11,7 @@ import io.vicinal.core.manifest.Manifest;
 import io.vicinal.core.manifest.Manifest.ManifestSegment;
 import io.vicinal.core.manifest.ManifestStore;
 import io.vicinal.core.manifest.SavedSnapshot;
+import io.vicinal.core.manifest.StateCopier;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.Segment;
 import io.vicinal.core.segment.SegmentFiles;
@@ -143,7 +144,7 @@ final class SnapshotReader {
   }
 
   /**
-   * Has an empty directory hold the state of a snapshot; see {@link ManifestStore#copyTo}.
+   * Has an empty directory hold the state of a snapshot; see {@link StateCopier#copySnapshot}.
    *
    * @param inherited the snapshots that it is to have, too, but those that are deleted meanwhile
    * @throws VicinalException also when a file is not what was written: the copy is of no use then
@@ -156,7 +157,7 @@ final class SnapshotReader {
           requireNamed(chosen);
           List<SavedSnapshot> others =
               inherited.stream().flatMap(each -> find(each).stream()).toList();
-          manifests.copyTo(target, chosen, others);
+          new StateCopier(directory, manifests).copySnapshot(target, chosen, others);
           // Others are about to depend on these files alone; and some may have been deleted while
           // they were copied.
           verify(target, chosen);

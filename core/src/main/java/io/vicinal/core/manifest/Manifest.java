@@ -6,9 +6,12 @@ import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.FormatVersions;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.log.LogPosition;
+import io.vicinal.core.segment.SegmentDescriptor;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The files of a collection as of a position in its log. Immutable.
@@ -96,5 +99,17 @@ public record Manifest(
 
   private static void putChecksum(ObjectNode node, FileChecksum checksum) {
     node.put("length", checksum.length()).put("crc32c", checksum.hex());
+  }
+
+  /** The segments and the files of deletes that some manifests name. */
+  static Set<String> namedBy(List<Manifest> manifests) {
+    Set<String> named = new HashSet<>();
+    for (Manifest manifest : manifests) {
+      for (ManifestSegment segment : manifest.segments()) {
+        named.add(SegmentDescriptor.directory(segment.id()));
+        segment.deletes().ifPresent(deletes -> named.add(deletes.file()));
+      }
+    }
+    return named;
   }
 }

@@ -11,8 +11,6 @@ import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.manifest.Manifest.ManifestSegment;
 import io.vicinal.core.segment.SegmentDescriptor;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * <p>While the store is open it deletes only what a manifest has named and none names any more: a
  * file that none has named yet may be one that is being written for a manifest to come.
  *
- * <p>One thread at a time changes the files; any thread may read and copy.
+ * <p>One thread at a time changes the files; any thread may read.
  */
 public final class ManifestStore {
   private static final Logger logger = LoggerFactory.getLogger(ManifestStore.class);
@@ -211,88 +209,15 @@ public final class ManifestStore {
     }
     snapshots
         .remove(snapshot)
-        .map(forgotten -> named(List.of(forgotten.manifest())))
+        .map(forgotten -> Manifest.namedBy(List.of(forgotten.manifest())))
         .ifPresent(unneeded -> attempt(directory, () -> deleteUnneeded(unneeded)));
     return true;
-  }
-
-  /**
-   * Has an empty directory hold the newest manifest and every snapshot that can be read, for
-   * another replica of the same log. No manifest may be published meanwhile.
-   */
-  public void copyTo(StorageDirectory target) {
-    Manifest newest = current;
-    List<SavedSnapshot> kept = List.copyOf(snapshots.readable().values());
-    copy(target, newest.segments(), newest.position(), kept, name -> true);
-  }
-
-  /**
-   * Has an empty directory hold the state of a snapshot as its newest manifest, at the start of a
-   * log. Files are shared where the disk can do that.
-   *
-   * @param inherited the snapshots that it is to have; of one that is deleted meanwhile files may
-   *     be missing
-   */
-  public void copyTo(
-      StorageDirectory target, SavedSnapshot chosen, Collection<SavedSnapshot> inherited) {
-    copy(
-        target,
-        chosen.manifest().segments(),
-        LogPosition.START,
-        inherited,
-        name -> isNeeded(name, chosen, inherited));
-  }
-
-  /** Copies segments and snapshots, and the manifest last: with it the copy is complete. */
-  private void copy(
-      StorageDirectory target,
-      List<ManifestSegment> segments,
-      LogPosition position,
-      Collection<SavedSnapshot> kept,
-      Predicate<String> isNeeded) {
-    Manifest newest = current;
-    // Numbers go on, because the names of files to come have them.
-    Manifest first = new Manifest(newest.version() + 1, position, newest.nextSegmentId(), segments);
-    List<Manifest> manifests = new ArrayList<>(List.of(first));
-    kept.forEach(each -> manifests.add(each.manifest()));
-    for (String name : named(manifests)) {
-      try {
-        link(name, target);
-      } catch (VicinalException e) {
-        if (isNeeded.test(name)) {
-          throw e;
-        }
-      }
-    }
-    target.sync();
-    kept.forEach(each -> each.write(target));
-    ChecksummedJson.write(target, name(first.version()), first.toJson());
-  }
-
-  private void link(String name, StorageDirectory target) {
-    if (DeletesFile.isName(name)) {
-      directory.link(name, target);
-    } else {
-      StorageDirectory segment = directory.subdirectory(name);
-      StorageDirectory copy = target.subdirectory(name);
-      segment.list().forEach(file -> segment.link(file, copy));
-      copy.sync();
-    }
-  }
-
-  /** Whether the copy is of no use without a file: other snapshots may be deleted meanwhile. */
-  private boolean isNeeded(String name, SavedSnapshot chosen, Collection<SavedSnapshot> inherited) {
-    List<Manifest> present = new ArrayList<>(List.of(chosen.manifest()));
-    inherited.stream()
-        .filter(each -> snapshots.readable().containsValue(each))
-        .forEach(each -> present.add(each.manifest()));
-    return named(present).contains(name);
   }
 
   private void deleteOldManifests() {
     List<Long> versions = versions(directory);
     List<Long> old = versions.subList(0, Math.max(0, versions.size() - kept));
-    Set<String> unneeded = named(readable(old));
+    Set<String> unneeded = Manifest.namedBy(readable(old));
     for (long version : old) {
       directory.delete(name(version));
     }
@@ -317,7 +242,7 @@ public final class ManifestStore {
         .map(
             kept -> {
               manifests.addAll(kept);
-              return named(manifests);
+              return Manifest.namedBy(manifests);
             });
   }
 
@@ -336,18 +261,6 @@ public final class ManifestStore {
       }
     }
     return manifests;
-  }
-
-  /** The segments and the files of deletes that some manifests name. */
-  private static Set<String> named(List<Manifest> manifests) {
-    Set<String> named = new HashSet<>();
-    for (Manifest manifest : manifests) {
-      for (ManifestSegment segment : manifest.segments()) {
-        named.add(SegmentDescriptor.directory(segment.id()));
-        segment.deletes().ifPresent(deletes -> named.add(deletes.file()));
-      }
-    }
-    return named;
   }
 
   /** Readers do not mind: they have the files mapped or in memory. */
