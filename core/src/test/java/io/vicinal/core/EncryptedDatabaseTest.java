@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.core.catalog.DataDirectory;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.encryption.Secrets;
 import io.vicinal.core.encryption.TestKeys;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +62,34 @@ class EncryptedDatabaseTest {
               .get(List.of(RecordId.of("Jane Doe 1"), RecordId.of("Jane Doe 29")), Projection.ALL);
       assertThat(records).hasSize(2);
     }
+  }
+
+  /** What was written under the newer key was called damaged, with the advice to drop it. */
+  @Test
+  void asksForTheNewerKeyWhereOldKeysWerePutBackAndLosesNothing() throws IOException {
+    live(TestKeys.under(1));
+    Path keys = directory.resolve(DataDirectory.KEYS_FILE);
+    byte[] old = Files.readAllBytes(keys);
+    Encryption both = TestKeys.under(2).insteadOf(TestKeys.key(1));
+    try (EmbeddedDatabase database = open(both)) {
+      database.collection("patients").upsert(Secrets.records(20, 30));
+    }
+    Files.write(keys, old);
+
+    // The first opening sets the newer keys aside, where the second finds them.
+    for (int opening = 0; opening < 2; opening++) {
+      try (EmbeddedDatabase database = open(TestKeys.under(1))) {
+        assertThatThrownBy(() -> database.collection("patients"))
+            .hasMessageContaining("under key '" + TestKeys.key(2).id() + "'")
+            .hasMessageNotContainingAny("drop", "damaged");
+      }
+    }
+    for (Encryption given : List.of(both, TestKeys.under(2))) {
+      try (EmbeddedDatabase database = open(given)) {
+        assertThat(database.collection("patients").statistics().records()).isEqualTo(30);
+      }
+    }
+    assertThat(directory).isDirectoryNotContaining("glob:**/keys-*-*.json");
   }
 
   /** With rows in a segment, in a snapshot and in the log. */

@@ -22,9 +22,9 @@ public record UnopenedCollection(CatalogEntry entry, String part, RuntimeExcepti
 
   /** A new error for somebody who asks for the collection. */
   public VicinalException error() {
-    if (code() == ErrorCode.UNAVAILABLE) {
-      return new VicinalException(
-          ErrorCode.UNAVAILABLE, part + " is not open: " + cause.getMessage(), cause);
+    if (code() == ErrorCode.UNAVAILABLE || code() == ErrorCode.INVALID_CONFIGURATION) {
+      // Nothing is known to be wrong with its files.
+      return new VicinalException(code(), part + " is not open: " + cause.getMessage(), cause);
     }
     return new VicinalException(
         code(),

@@ -65,6 +65,7 @@ final class EncryptedHeader {
     int reserved = header.getInt(EncryptedFormat.RESERVED_OFFSET);
     DataKey key = keys.find(id);
     if (key == null) {
+      keys.requireNotLocked(id, location);
       throw new DamagedFileException(
           location, EncryptedFormat.KEY_OFFSET, "one of " + keys, "data key " + id);
     }

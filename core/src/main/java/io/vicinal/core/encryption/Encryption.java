@@ -73,7 +73,7 @@ public record Encryption(List<KeyEncryptionKey> keys, KeyChange change) {
    */
   public KeyRing open(StorageDirectory directory) {
     if (isNew(directory)) {
-      KeyRing created = new KeyRing(directory, new SecureRandom(), List.of(), keys);
+      KeyRing created = new KeyRing(directory, new SecureRandom(), List.of(), keys, List.of());
       created.store(List.of(DataKey.random(created.random())), keys.get(0));
       return created;
     }
@@ -94,14 +94,34 @@ public record Encryption(List<KeyEncryptionKey> keys, KeyChange change) {
     boolean encrypted = KeysFile.exists(directory);
     requireAsGiven(directory, encrypted);
     if (!encrypted) {
-      return new KeyRing(directory, new SecureRandom(), List.of(), List.of());
+      return new KeyRing(directory, new SecureRandom(), List.of(), List.of(), List.of());
     }
     List<List<WrappedKey>> versions = KeysFile.read(directory);
     List<WrappedKey> stored =
         versions.stream().filter(this::isUnderGivenKeys).findFirst().orElse(versions.get(0));
-    List<DataKey> unwrapped = stored.stream().map(each -> unwrap(each, directory)).toList();
-    usable.accept(stored);
-    return new KeyRing(directory, new SecureRandom(), unwrapped, storedUnder(stored));
+    List<WrappedKey> all = withOthers(stored, directory);
+    List<DataKey> unwrapped = all.stream().map(each -> unwrap(each, directory)).toList();
+    usable.accept(all);
+    return new KeyRing(
+        directory,
+        new SecureRandom(),
+        unwrapped,
+        storedUnder(stored),
+        KeysFile.others(directory, all));
+  }
+
+  /** Adds the keys that only other files have, as far as the given ones open them. */
+  private List<WrappedKey> withOthers(List<WrappedKey> stored, StorageDirectory directory) {
+    List<WrappedKey> all = new ArrayList<>(stored);
+    for (WrappedKey other : KeysFile.others(directory, stored)) {
+      if (isUnderGivenKeys(List.of(other))
+          && all.stream().noneMatch(each -> each.id().equals(other.id()))) {
+        // Before the last, with which what is new is encrypted.
+        all.add(
+            all.size() - 1, WrappedKey.of(unwrap(other, directory), storedUnder(stored).get(0)));
+      }
+    }
+    return all;
   }
 
   /** The given keys, that of the directory first. */

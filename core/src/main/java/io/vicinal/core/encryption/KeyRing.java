@@ -1,5 +1,7 @@
 package io.vicinal.core.encryption;
 
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.StorageDirectory;
 import java.security.SecureRandom;
@@ -20,6 +22,7 @@ public final class KeyRing {
 
   private final StorageDirectory directory;
   private final SecureRandom random;
+  private final List<WrappedKey> locked;
   private volatile List<DataKey> keys;
 
   /** Under which keys are stored, the newest first: the present one, and former ones if known. */
@@ -31,16 +34,19 @@ public final class KeyRing {
    * @param directory where they are stored, which is not encrypted itself
    * @param keys the oldest first, and none for a directory that is not encrypted
    * @param encryptedBy the keys that these are stored under
+   * @param locked others that the directory has, under key-encryption keys that were not given
    */
   KeyRing(
       StorageDirectory directory,
       SecureRandom random,
       List<DataKey> keys,
-      List<KeyEncryptionKey> encryptedBy) {
+      List<KeyEncryptionKey> encryptedBy,
+      List<WrappedKey> locked) {
     this.directory = directory;
     this.random = random;
     this.keys = keys;
     this.encryptedBy = encryptedBy;
+    this.locked = locked;
   }
 
   /** Whether there are keys, because the directory is encrypted. */
@@ -138,8 +144,8 @@ public final class KeyRing {
    * there is keeps its keys, which are stored under the new one from now on, and everything new has
    * a new key. Nothing happens when it is that key already.
    *
-   * @throws io.vicinal.api.VicinalException when that cannot be stored; the former key-encryption
-   *     key is needed then, or this one
+   * @throws VicinalException when that cannot be stored; the former key-encryption key is needed
+   *     then, or this one
    */
   public synchronized void rotate(KeyEncryptionKey key) {
     if (!isEncrypted()) {
@@ -180,6 +186,32 @@ public final class KeyRing {
   DataKey current() {
     List<DataKey> present = keys;
     return present.get(present.size() - 1);
+  }
+
+  /**
+   * Tells a data key that cannot be used from one that there is not.
+   *
+   * @param location what needs it
+   * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION} when the directory has it
+   *     under a key-encryption key that was not given
+   */
+  void requireNotLocked(UUID id, String location) {
+    for (WrappedKey key : locked) {
+      if (key.id().equals(id)) {
+        throw new VicinalException(
+            ErrorCode.INVALID_CONFIGURATION,
+            location
+                + " needs data key "
+                + id
+                + ", which "
+                + directory.location()
+                + " has under key '"
+                + key.keyEncryptionKey()
+                + "'; expected to be given that key, and '"
+                + encryptedBy.get(0).id()
+                + "' as the former one");
+      }
+    }
   }
 
   /** The key of that number, or null. */

@@ -13,7 +13,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +32,7 @@ final class KeysFile {
   private static final Logger logger = LoggerFactory.getLogger(KeysFile.class);
   private static final String FILE = DataDirectory.KEYS_FILE;
   private static final String COPY = DataDirectory.KEYS_COPY;
+  private static final Pattern ASIDE = Pattern.compile("keys-[0-9a-f-]{36}\\.json");
   private static final FormatVersions VERSIONS = FormatVersions.only(1);
 
   private KeysFile() {}
@@ -83,6 +86,7 @@ final class KeysFile {
         write(directory, file, keys);
       }
     }
+    deleteSuperseded(directory, keys);
   }
 
   private static void setAside(StorageDirectory directory, String file, List<WrappedKey> keys) {
@@ -93,6 +97,33 @@ final class KeysFile {
         file,
         name);
     directory.rename(file, name);
+  }
+
+  /** The keys that some file has beside these, each as often as it is there. */
+  static List<WrappedKey> others(StorageDirectory directory, List<WrappedKey> keys) {
+    Set<UUID> known = ids(keys);
+    return Stream.concat(Stream.of(FILE, COPY), filesSetAside(directory).stream())
+        .flatMap(file -> Stream.ofNullable(find(directory, file)))
+        .flatMap(List::stream)
+        .filter(key -> !known.contains(key.id()))
+        .toList();
+  }
+
+  /**
+   * Deletes files that were set aside and have no keys but these, which are stored: a former
+   * key-encryption key is to open nothing.
+   */
+  private static void deleteSuperseded(StorageDirectory directory, List<WrappedKey> keys) {
+    for (String file : filesSetAside(directory)) {
+      List<WrappedKey> aside = find(directory, file);
+      if (aside != null && ids(keys).containsAll(ids(aside))) {
+        directory.delete(file);
+      }
+    }
+  }
+
+  private static List<String> filesSetAside(StorageDirectory directory) {
+    return directory.list().stream().filter(ASIDE.asMatchPredicate()).toList();
   }
 
   private static Set<UUID> ids(List<WrappedKey> keys) {

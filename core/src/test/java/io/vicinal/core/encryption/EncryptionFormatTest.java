@@ -29,6 +29,7 @@ class EncryptionFormatTest {
               new DataKey(
                   UUID.fromString("00112233-4455-6677-8899-aabbccddeeff"),
                   new byte[DataKey.LENGTH])),
+          List.of(),
           List.of());
 
   @Test

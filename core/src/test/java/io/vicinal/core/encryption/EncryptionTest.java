@@ -9,6 +9,7 @@ import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.catalog.DataDirectory;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.FaultyDirectory.Unsynced;
+import io.vicinal.core.io.PowerFailure;
 import io.vicinal.core.io.StorageDirectory;
 import java.util.Arrays;
 import java.util.UUID;
@@ -158,6 +159,28 @@ class EncryptionTest {
     assertReadable(TestKeys.under(1));
     String aside = "keys-" + changed.current().id() + ".json";
     assertThat(disk.bytes(aside)).isEqualTo(newest);
+  }
+
+  @Test
+  void losesNoKeyThatWasSetAsideWhereverThePowerFailsWhileItIsTakenBack() {
+    Encryption both = TestKeys.under(2).insteadOf(TestKeys.key(1));
+    createCatalog(TestKeys.under(1));
+    byte[] old = disk.bytes(KEYS);
+    UUID newer = both.open(disk).current().id();
+    disk.overwrite(KEYS, old);
+    assertReadable(TestKeys.under(1));
+    FaultyDirectory spared = disk.afterPowerFailure(Unsynced.KEPT, 0);
+    both.open(spared);
+
+    for (int crash = 1; crash < spared.operations(); crash++) {
+      FaultyDirectory victim = disk.afterPowerFailure(Unsynced.KEPT, 0).crashAfter(crash);
+      assertThatThrownBy(() -> both.open(victim)).isInstanceOf(PowerFailure.class);
+      for (Unsynced unsynced : Unsynced.values()) {
+        assertThat(both.open(victim.afterPowerFailure(unsynced, crash)).find(newer))
+            .as("crash %d, %s", crash, unsynced)
+            .isNotNull();
+      }
+    }
   }
 
   /** A directory that was under the new key already was put back under the former one. */
