@@ -22,7 +22,6 @@ import io.vicinal.core.engine.CollectionReader;
 import io.vicinal.core.engine.Ending;
 import io.vicinal.core.io.StorageDirectory;
 import java.nio.ByteBuffer;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -364,10 +363,7 @@ final class Shard implements ShardAccess {
     try {
       engine.forgetExpiredSnapshots();
       if (!membership.isAlone() && isLeader()) {
-        Instant now = engine.now();
-        engine.keptSnapshots().stream()
-            .filter(each -> each.isExpired(now))
-            .forEach(changes::deleteSnapshot);
+        engine.expiredSnapshots().forEach(changes::deleteSnapshot);
       }
     } catch (RuntimeException e) {
       if (!engine.hasEnded()) {

@@ -5,8 +5,8 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.ratis.RatisOptions;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.engine.StorageOptions;
+import io.vicinal.core.engine.TimeSource;
 import java.time.Duration;
-import java.time.InstantSource;
 
 /**
  * How a sharded database uses memory, threads and disk.
@@ -92,7 +92,7 @@ public record ShardedOptions(
   }
 
   /** These options with another clock. */
-  public ShardedOptions withClock(InstantSource other) {
+  public ShardedOptions withClock(TimeSource other) {
     return withStorage(storage.withClock(other));
   }
 

@@ -33,11 +33,13 @@ final class ShardedSnapshots {
 
   private final List<ShardAccess> shards;
   private final InstantSource clock;
+  private final InstantSource expiryClock;
   private final boolean isAlone;
 
   ShardedSnapshots(List<ShardAccess> shards, ShardContext context) {
     this.shards = shards;
     this.clock = context.engineOptions().storage().clock();
+    this.expiryClock = context.engineOptions().expiryClock();
     this.isAlone = context.membership().isAlone();
   }
 
@@ -52,7 +54,7 @@ final class ShardedSnapshots {
       throw new VicinalException(
           ErrorCode.SNAPSHOT_EXISTS, "snapshot '" + name + "' exists already");
     }
-    deleteLeftOver(name, now);
+    deleteLeftOver(name, expiryClock.instant());
     Snapshot wanted = new Snapshot(name, Snapshot.momentAfter(present, now), expiresAt, 0, 0);
     try {
       return sum(shards.stream().map(shard -> shard.createSnapshot(wanted)).toList());
@@ -125,7 +127,7 @@ final class ShardedSnapshots {
 
   /** As {@link #list}, without those that cannot be read. */
   List<Snapshot> readable() {
-    Instant now = clock.instant();
+    Instant now = expiryClock.instant();
     List<List<Snapshot>> each = shards.stream().map(ShardAccess::snapshots).toList();
     return each.get(0).stream()
         .map(first -> each.stream().flatMap(shard -> same(shard, first).stream()).toList())

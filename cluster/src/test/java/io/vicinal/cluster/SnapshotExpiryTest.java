@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.Existing;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Snapshot;
@@ -21,6 +22,25 @@ class SnapshotExpiryTest {
   private static final CollectionSchema SCHEMA =
       new CollectionSchema(
           IdType.INT64, List.of(VectorField.of("v", 2, Metric.EUCLIDEAN)), List.of());
+
+  /** A collection that is restored in place keeps only the snapshots that are listed. */
+  @Test
+  void snapshotsOutliveARestorationWhileTheClockIsAhead() {
+    SettableClock clock = new SettableClock();
+    try (VectorDatabase database =
+        SimulatedDatabase.open(
+            SimulatedDatabase.OPTIONS.withClock(clock), SimulatedReplicatedLogs.create())) {
+      VectorCollection points = database.createCollection(new CollectionSpec("points", SCHEMA, 2));
+      Snapshot day = points.createSnapshot("day", Optional.of(Duration.ofDays(1)));
+      Snapshot kept = points.createSnapshot("kept", Optional.empty());
+
+      clock.jump(Duration.ofDays(365));
+      database.restoreCollection("points@kept", "points", Existing.REPLACED);
+      clock.jump(Duration.ofDays(-365));
+
+      assertThat(database.collection("points").snapshots()).containsExactly(day, kept);
+    }
+  }
 
   @Test
   void allShardsGoByTheClockOfTheOptions() {

@@ -4,8 +4,8 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.engine.StorageOptions;
+import io.vicinal.core.engine.TimeSource;
 import io.vicinal.core.log.LogOptions;
-import java.time.InstantSource;
 
 /**
  * How an embedded database uses memory, threads and disk.
@@ -63,7 +63,7 @@ public record DatabaseOptions(
   }
 
   /** These options with another clock. */
-  public DatabaseOptions withClock(InstantSource other) {
+  public DatabaseOptions withClock(TimeSource other) {
     return withStorage(storage.withClock(other));
   }
 

@@ -119,7 +119,7 @@ public final class CollectionEngine implements AutoCloseable {
       Lifetime lifetime = new Lifetime();
       SegmentWriter writer = new SegmentWriter(directory, schema, memory, lifetime::requireOpen);
       Checkpoints checkpoints =
-          new Checkpoints(directory, state, manifests, writer, options.expiryClock(), saved);
+          new Checkpoints(directory, state, manifests, writer, options.deletionClock(), saved);
       SnapshotReader snapshots = new SnapshotReader(directory, manifests, state, schema, memory);
       // Writers wait for a segment that is sealed, and nobody for one that is merged.
       StorageDirectory paced = options.mergePace().limit(directory, lifetime::requireOpen);
@@ -271,8 +271,14 @@ public final class CollectionEngine implements AutoCloseable {
 
   /** The snapshots that are not gone and can be read, in no order. */
   public List<Snapshot> snapshots() {
-    Instant now = options.storage().clock().instant();
+    Instant now = options.expiryClock().instant();
     return snapshots.list().stream().filter(each -> !each.isExpired(now)).toList();
+  }
+
+  /** The snapshots whose time is over and that nobody has deleted yet. */
+  public List<Snapshot> expiredSnapshots() {
+    Instant now = options.expiryClock().instant();
+    return snapshots.list().stream().filter(each -> each.isExpired(now)).toList();
   }
 
   /** As {@link #snapshots}, with those whose time is over and that nobody has deleted yet. */

@@ -19,6 +19,7 @@ import java.util.concurrent.Executor;
  *     nothing else may wait for its threads
  * @param mergePace how fast merged segments are written
  * @param snapshotMemory opened snapshots
+ * @param expiryClock by which the time of snapshots is over; it follows no brief jump ahead
  * @param keepsExpired whether somebody else deletes snapshots whose time is over
  */
 public record EngineOptions(
@@ -29,6 +30,7 @@ public record EngineOptions(
     Executor mergeExecutor,
     WritePace mergePace,
     SnapshotMemory snapshotMemory,
+    InstantSource expiryClock,
     boolean keepsExpired) {
   /** Refuses another number of threads. */
   public EngineOptions {
@@ -60,6 +62,7 @@ public record EngineOptions(
         mergeExecutor,
         WritePace.of(storage.mergeBytesPerSecond()),
         SnapshotMemory.of(storage.snapshotBytes()),
+        new ExpiryClock(storage.clock()),
         false);
   }
 
@@ -85,8 +88,17 @@ public record EngineOptions(
   }
 
   /** These options with another clock. */
-  public EngineOptions withClock(InstantSource other) {
-    return with(storage.withClock(other), mergePace, snapshotMemory);
+  public EngineOptions withClock(TimeSource other) {
+    return new EngineOptions(
+        storage.withClock(other),
+        buildThreads,
+        buildExecutor,
+        sealExecutor,
+        mergeExecutor,
+        mergePace,
+        snapshotMemory,
+        new ExpiryClock(other),
+        keepsExpired);
   }
 
   /**
@@ -102,12 +114,13 @@ public record EngineOptions(
         mergeExecutor,
         mergePace,
         snapshotMemory,
+        expiryClock,
         true);
   }
 
   /** By which snapshots are deleted whose time is over. */
-  InstantSource expiryClock() {
-    return keepsExpired ? InstantSource.fixed(Instant.MIN) : storage.clock();
+  InstantSource deletionClock() {
+    return keepsExpired ? InstantSource.fixed(Instant.MIN) : expiryClock;
   }
 
   private EngineOptions with(StorageOptions limits, WritePace pace, SnapshotMemory snapshots) {
@@ -119,6 +132,7 @@ public record EngineOptions(
         mergeExecutor,
         pace,
         snapshots,
+        expiryClock,
         keepsExpired);
   }
 }

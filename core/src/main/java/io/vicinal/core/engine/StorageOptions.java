@@ -2,7 +2,6 @@ package io.vicinal.core.engine;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import java.time.InstantSource;
 
 /**
  * How the collections of a database, or its shards, use memory and disk.
@@ -22,7 +21,7 @@ public record StorageOptions(
     int keptManifests,
     long mergeBytesPerSecond,
     long snapshotBytes,
-    InstantSource clock) {
+    TimeSource clock) {
   /**
    * 250,000 rows or 1 GiB in memory, two manifests, merges written at 64 MiB a second, 512 MiB of
    * snapshots.
@@ -32,7 +31,7 @@ public record StorageOptions(
    * themselves.
    */
   public static final StorageOptions DEFAULT =
-      new StorageOptions(250_000, 1L << 30, 2, 64L << 20, 512L << 20, InstantSource.system());
+      new StorageOptions(250_000, 1L << 30, 2, 64L << 20, 512L << 20, TimeSource.SYSTEM);
 
   /** Refuses values outside the ranges above. */
   public StorageOptions {
@@ -62,7 +61,7 @@ public record StorageOptions(
   }
 
   /** These options with another clock. */
-  public StorageOptions withClock(InstantSource other) {
+  public StorageOptions withClock(TimeSource other) {
     return new StorageOptions(
         maxGrowingRows, maxGrowingBytes, keptManifests, mergeBytesPerSecond, snapshotBytes, other);
   }

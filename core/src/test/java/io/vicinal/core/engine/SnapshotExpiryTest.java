@@ -58,6 +58,37 @@ class SnapshotExpiryTest {
     assertThat(directory.list()).doesNotContain("snapshot-over.json");
   }
 
+  @Test
+  void aClockThatJumpsAheadForAWhileDeletesNothingThatIsNotDue() {
+    Snapshot week = create("week", Duration.ofDays(7));
+    create("minute", Duration.ofMinutes(1));
+
+    // Together they last longer than a jump is doubted.
+    for (int jump = 0; jump < 2; jump++) {
+      clock.jump(Duration.ofDays(365));
+      engine.forgetExpiredSnapshots();
+      clock.advance(ExpiryClock.PATIENCE.minusMillis(1));
+      engine.checkpoint();
+      assertThat(engine.snapshots()).containsExactly(week);
+      clock.jump(Duration.ofDays(-365));
+      assertThat(engine.snapshots()).containsExactly(week);
+    }
+  }
+
+  @Test
+  void aJumpCountsWhenItHasLastedAndAnotherOnTopOfItDoesNotYet() {
+    Snapshot week = create("week", Duration.ofDays(7));
+    create("day", Duration.ofDays(1));
+    clock.jump(Duration.ofDays(2));
+    assertThat(engine.expiredSnapshots()).isEmpty();
+
+    clock.advance(ExpiryClock.PATIENCE);
+    clock.jump(Duration.ofDays(365));
+    engine.forgetExpiredSnapshots();
+
+    assertThat(engine.keptSnapshots()).containsExactly(week);
+  }
+
   private Snapshot create(String name, Duration keepFor) {
     EngineFixture.apply(
         engine,

@@ -1,0 +1,69 @@
+package io.vicinal.core.engine;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The time of day, for what cannot be undone: a jump ahead counts only when it has lasted. Until
+ * then this clock goes on by the time that passes. It is never ahead of its source. Thread safe.
+ *
+ * <p>The first reading is believed, for want of another to compare it with.
+ */
+final class ExpiryClock implements InstantSource {
+  private static final Logger logger = LoggerFactory.getLogger(ExpiryClock.class);
+
+  /** Three times the 1024 s between the rarest polls of NTP, and a little more. */
+  static final Duration PATIENCE = Duration.ofHours(1);
+
+  /** The two clocks are not read at once, and may drift apart. */
+  private static final Duration TOLERANCE = Duration.ofMinutes(1);
+
+  private final TimeSource source;
+  private Reading believed;
+  private @Nullable Reading doubted;
+
+  private record Reading(Instant time, long nanos) {
+    static Reading of(TimeSource source) {
+      return new Reading(source.instant(), source.nanoTime());
+    }
+
+    /** What a later one says if nobody has set the clock. */
+    Instant expectedAt(Reading later) {
+      return time.plusNanos(later.nanos - nanos);
+    }
+  }
+
+  ExpiryClock(TimeSource source) {
+    this.source = source;
+    this.believed = Reading.of(source);
+  }
+
+  @Override
+  public synchronized Instant instant() {
+    Reading now = Reading.of(source);
+    if (doubted != null && now.nanos() - doubted.nanos() >= PATIENCE.toNanos()) {
+      // Not the present reading, which may be that of another jump.
+      believed = doubted;
+      doubted = null;
+    }
+    Instant expected = believed.expectedAt(now);
+    if (now.time().isBefore(expected.plus(TOLERANCE))) {
+      believed = now;
+      doubted = null;
+      return now.time();
+    }
+    if (doubted == null) {
+      doubted = now;
+      logger.warn(
+          "the clock jumped from {} to {}; snapshots expire by it when that has lasted for {}",
+          expected,
+          now.time(),
+          PATIENCE);
+    }
+    return expected;
+  }
+}
