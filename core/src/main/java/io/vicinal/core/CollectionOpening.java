@@ -5,7 +5,6 @@ import io.vicinal.core.catalog.CollectionHome;
 import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.DatabaseMemory;
 import io.vicinal.core.engine.EngineOptions;
-import io.vicinal.core.log.LogOptions;
 import io.vicinal.core.log.SyncTimer;
 import io.vicinal.core.log.WriteAheadLog;
 
@@ -13,21 +12,23 @@ import io.vicinal.core.log.WriteAheadLog;
  * Opens the collections of an embedded database.
  *
  * @param engineOptions for all of them
- * @param logOptions for the log of each
+ * @param options of the database
  * @param timer of syncs that nobody waits for
  * @param memory of the database
  */
 record CollectionOpening(
-    EngineOptions engineOptions, LogOptions logOptions, SyncTimer timer, DatabaseMemory memory) {
+    EngineOptions engineOptions, DatabaseOptions options, SyncTimer timer, DatabaseMemory memory) {
   /** Opens a collection, or creates an empty one, and recovers what was acknowledged. */
   EmbeddedCollection open(CatalogEntry entry, CollectionHome home) {
     CollectionEngine engine =
         CollectionEngine.open(home.data(), entry.spec().schema(), engineOptions, memory);
     try {
       WriteAheadLog log =
-          WriteAheadLog.open(home.log(), entry.uuid(), engine.durableSequence(), logOptions, timer);
+          WriteAheadLog.open(
+              home.log(), entry.uuid(), engine.durableSequence(), options.log(), timer);
       LoggedWrites writes = recover(entry, engine, log);
-      return new EmbeddedCollection(entry.spec(), engine, writes, memory);
+      CollectionUpkeep upkeep = new CollectionUpkeep(entry.spec().name(), engine, writes, options);
+      return new EmbeddedCollection(entry.spec(), engine, writes, upkeep, memory);
     } catch (RuntimeException | Error e) {
       engine.close();
       throw e;

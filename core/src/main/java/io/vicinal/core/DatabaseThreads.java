@@ -4,11 +4,14 @@ import io.vicinal.core.distance.Kernels;
 import io.vicinal.core.engine.EngineOptions;
 import io.vicinal.core.log.SyncTimer;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -25,6 +28,7 @@ final class DatabaseThreads implements AutoCloseable {
   private final Executor sealers;
   private final Executor mergers;
   private final SyncTimer timer;
+  private final Optional<ScheduledExecutorService> upkeep;
   private final List<ExecutorService> owned;
 
   private DatabaseThreads(
@@ -33,12 +37,14 @@ final class DatabaseThreads implements AutoCloseable {
       Executor sealers,
       Executor mergers,
       SyncTimer timer,
+      Optional<ScheduledExecutorService> upkeep,
       List<ExecutorService> owned) {
     this.buildThreads = buildThreads;
     this.builders = builders;
     this.sealers = sealers;
     this.mergers = mergers;
     this.timer = timer;
+    this.upkeep = upkeep;
     this.owned = owned;
   }
 
@@ -46,7 +52,7 @@ final class DatabaseThreads implements AutoCloseable {
   static DatabaseThreads start(int buildThreads) {
     ExecutorService builders =
         Executors.newFixedThreadPool(Math.max(1, buildThreads - 1), named("build"));
-    ExecutorService sealers = Executors.newSingleThreadExecutor(named("seal"));
+    ScheduledExecutorService sealers = Executors.newSingleThreadScheduledExecutor(named("seal"));
     ExecutorService mergers = Executors.newSingleThreadExecutor(named("merge"));
     mergers.execute(Kernels::warmUp);
     ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(named("sync"));
@@ -56,13 +62,15 @@ final class DatabaseThreads implements AutoCloseable {
         sealers,
         mergers,
         SyncTimer.on(timer),
+        Optional.of(sealers),
         List.of(timer, sealers, mergers, builders));
   }
 
-  /** None: the caller does everything, in an order that repeats. There are no periodic syncs. */
+  /** None: the caller does everything, in an order that repeats. Nothing is periodic. */
   static DatabaseThreads none() {
     Executor caller = Runnable::run;
-    return new DatabaseThreads(1, caller, caller, caller, SyncTimer.byCaller(), List.of());
+    return new DatabaseThreads(
+        1, caller, caller, caller, SyncTimer.byCaller(), Optional.empty(), List.of());
   }
 
   /** For all collections of a database: what they share is in here. */
@@ -72,6 +80,15 @@ final class DatabaseThreads implements AutoCloseable {
 
   SyncTimer timer() {
     return timer;
+  }
+
+  /** Has the thread that seals run a task every second, which must not throw. */
+  void repeat(Runnable task) {
+    upkeep.ifPresent(
+        executor -> {
+          // It ends with the executor; nobody waits for it.
+          Future<?> unused = executor.scheduleWithFixedDelay(task, 1, 1, TimeUnit.SECONDS);
+        });
   }
 
   /** Ends the threads; what they were to do is done or of no use any more. */

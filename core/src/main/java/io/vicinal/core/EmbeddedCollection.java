@@ -42,13 +42,18 @@ public final class EmbeddedCollection implements VectorCollection {
   private final CollectionEngine engine;
   private final CollectionReader reader;
   private final LoggedWrites writes;
+  private final CollectionUpkeep upkeep;
   private final WriteBatches batches;
   private final DatabaseMemory memory;
   private final ReentrantLock snapshotChanges = new ReentrantLock();
 
   EmbeddedCollection(
-      CollectionSpec spec, CollectionEngine engine, LoggedWrites writes, DatabaseMemory memory) {
-    this(spec, Optional.empty(), engine, engine.reader(), writes, memory);
+      CollectionSpec spec,
+      CollectionEngine engine,
+      LoggedWrites writes,
+      CollectionUpkeep upkeep,
+      DatabaseMemory memory) {
+    this(spec, Optional.empty(), engine, engine.reader(), writes, upkeep, memory);
   }
 
   private EmbeddedCollection(
@@ -57,12 +62,14 @@ public final class EmbeddedCollection implements VectorCollection {
       CollectionEngine engine,
       CollectionReader reader,
       LoggedWrites writes,
+      CollectionUpkeep upkeep,
       DatabaseMemory memory) {
     this.spec = spec;
     this.snapshot = snapshot;
     this.engine = engine;
     this.reader = reader;
     this.writes = writes;
+    this.upkeep = upkeep;
     this.batches = WriteBatches.of(spec.schema());
     this.memory = memory;
   }
@@ -201,6 +208,7 @@ public final class EmbeddedCollection implements VectorCollection {
         engine,
         engine.snapshotReader(chosen),
         writes,
+        upkeep,
         memory);
   }
 
@@ -221,6 +229,10 @@ public final class EmbeddedCollection implements VectorCollection {
   public int compact() {
     requireChangeable();
     return engine.compact();
+  }
+
+  CollectionUpkeep upkeep() {
+    return upkeep;
   }
 
   CollectionEngine engine() {

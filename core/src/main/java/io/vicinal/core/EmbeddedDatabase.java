@@ -86,8 +86,7 @@ public final class EmbeddedDatabase implements VectorDatabase {
     this.threads = threads;
     this.memory = memory;
     this.opening =
-        new CollectionOpening(
-            threads.engineOptions(options), options.log(), threads.timer(), memory);
+        new CollectionOpening(threads.engineOptions(options), options, threads.timer(), memory);
     this.catalog = Catalog.open(directory);
   }
 
@@ -426,6 +425,7 @@ public final class EmbeddedDatabase implements VectorDatabase {
       collections.values().forEach(open -> closeAfter(e, open.collection()));
       throw e;
     }
+    threads.repeat(() -> collections.values().forEach(open -> open.collection().upkeep().run()));
   }
 
   private void openCollection(CatalogEntry entry) {

@@ -1,0 +1,60 @@
+package io.vicinal.core;
+
+import io.vicinal.core.engine.CollectionEngine;
+import io.vicinal.core.engine.TimeSource;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What becomes due in an embedded collection while nobody calls: writes that have waited long are
+ * sealed, and expired snapshots deleted. For one thread at a time.
+ */
+final class CollectionUpkeep {
+  private static final Logger logger = LoggerFactory.getLogger(CollectionUpkeep.class);
+
+  private final String name;
+  private final CollectionEngine engine;
+  private final LoggedWrites writes;
+  private final TimeSource clock;
+  private final Duration maxAge;
+  private long sealed;
+  private long since;
+
+  CollectionUpkeep(
+      String name, CollectionEngine engine, LoggedWrites writes, DatabaseOptions options) {
+    this.name = name;
+    this.engine = engine;
+    this.writes = writes;
+    this.clock = options.storage().clock();
+    this.maxAge = options.maxGrowingAge();
+    this.sealed = engine.durableSequence();
+    this.since = clock.nanoTime();
+  }
+
+  /** Does what is due. A failure is logged: it loses nothing, and others are to have their turn. */
+  void run() {
+    try {
+      engine.forgetExpiredSnapshots();
+      sealWhatIsOld(clock.nanoTime());
+    } catch (RuntimeException | Error e) {
+      if (engine.hasEnded()) {
+        logger.debug("the upkeep of collection '{}' ended because it was closed", name, e);
+      } else {
+        logger.error("the upkeep of collection '{}' failed and will be tried again", name, e);
+      }
+    }
+  }
+
+  private void sealWhatIsOld(long now) {
+    long durable = engine.durableSequence();
+    if (durable != sealed || durable == engine.appliedSequence()) {
+      sealed = durable;
+      since = now;
+    } else if (Duration.ofNanos(now - since).compareTo(maxAge) >= 0) {
+      // First, so that a disk that refuses is not asked every second.
+      since = now;
+      writes.flush();
+    }
+  }
+}
