@@ -89,6 +89,10 @@ final class PeerAnswers implements PeerHandler {
         opened().prepare(request);
         yield done(NOTHING);
       }
+      case DISCARD_PREPARED -> {
+        opened().prepared().delete(request.group());
+        yield done(NOTHING);
+      }
       case HAS_LOG -> {
         Shard unused = opened().shard(request.group());
         yield done(NOTHING);

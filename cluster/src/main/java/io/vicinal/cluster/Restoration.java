@@ -15,9 +15,12 @@ import io.vicinal.core.backup.Backup;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.engine.FutureValue;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -204,14 +207,14 @@ final class Restoration {
     try {
       writing.accept(files);
     } catch (RuntimeException | Error e) {
-      deletePrepared(files, e);
+      deletePrepared(files, replicas, e);
       throw e;
     }
     try {
       changes.enter(files, spec, replicas.apply(files), place);
     } catch (RuntimeException e) {
-      if (!CollectionChanges.isUnknown(e)) {
-        deletePrepared(files, e);
+      if (!CollectionChanges.isUnknown(e) && !isEntered(files)) {
+        deletePrepared(files, replicas, e);
       }
       throw e;
     }
@@ -221,12 +224,32 @@ final class Restoration {
     return created;
   }
 
-  /** The disk may be full because of it. */
-  private void deletePrepared(UUID collection, Throwable cause) {
-    try {
+  /** What fails may come after the change of the catalog: the files are the collection then. */
+  private boolean isEntered(UUID collection) {
+    return changes.metadata().entries().stream().anyMatch(entry -> entry.uuid().equals(collection));
+  }
+
+  /** Disks may be full because of it. A node that cannot be told finds out when it starts. */
+  private void deletePrepared(
+      UUID collection, Function<UUID, List<List<String>>> replicas, Throwable cause) {
+    Set<String> nodes = new LinkedHashSet<>(List.of(self));
+    replicas.apply(collection).forEach(ofShard -> nodes.add(ofShard.get(0)));
+    for (String node : nodes) {
+      try {
+        deletePreparedOn(node, collection);
+      } catch (RuntimeException e) {
+        cause.addSuppressed(e);
+      }
+    }
+  }
+
+  private void deletePreparedOn(String node, UUID collection) {
+    if (node.equals(self)) {
       preparedFiles.delete(collection);
-    } catch (RuntimeException e) {
-      cause.addSuppressed(e);
+    } else {
+      PeerRequest request =
+          new PeerRequest(Kind.DISCARD_PREPARED, collection, ByteBuffer.allocate(0));
+      FutureValue.of(peers.ask(node, request.encode()));
     }
   }
 }

@@ -334,6 +334,7 @@ final class Shard implements ShardAccess {
           DATA_KEYS,
           READ_SHARD,
           PREPARE_SHARD,
+          DISCARD_PREPARED,
           HAS_LOG ->
           throw new IllegalArgumentException(request.kind() + " is not for a log");
     };

@@ -336,6 +336,7 @@ final class SimulatedNode {
           DATA_KEYS,
           READ_SHARD,
           PREPARE_SHARD,
+          DISCARD_PREPARED,
           HAS_LOG ->
           throw unavailable();
     };

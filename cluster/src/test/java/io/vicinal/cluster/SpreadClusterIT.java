@@ -13,6 +13,8 @@ import io.vicinal.core.backup.Compression;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.testkit.Seed;
 import io.vicinal.testkit.history.HistoryRun;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -86,6 +88,25 @@ class SpreadClusterIT {
     cluster.awaitCaughtUp("c");
     for (String node : NODES) {
       await().atMost(TestCluster.PATIENCE).until(() -> Points.all(points(node)).size() == 100);
+    }
+  }
+
+  /** What the others had prepared stayed until they started again. */
+  @Test
+  void aRestorationThatFailsLeavesNothingOnAnyNode() throws IOException {
+    cluster.node("a").createCollection(Points.spec(SHARDS)).upsert(Points.points(0, 100));
+    points("a").createSnapshot("first", Optional.empty());
+    for (String node : NODES) {
+      Path last = folder.resolve(node).resolve("collection-1/shard-" + (SHARDS - 1));
+      Files.deleteIfExists(last.resolve("segment-1/keys.idx"));
+    }
+
+    assertThatThrownBy(
+            () -> cluster.node("a").restoreCollection("points@first", "copy", Existing.KEPT))
+        .hasMessageContaining("keys.idx");
+
+    for (String node : NODES) {
+      assertThat(folder.resolve(node)).isDirectoryNotContaining("glob:**/restored-*");
     }
   }
 

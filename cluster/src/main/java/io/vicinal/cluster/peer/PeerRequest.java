@@ -54,7 +54,9 @@ public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
     /** To have a snapshot ready as the first records of a shard: {@code Preparation}. */
     PREPARE_SHARD(10),
     /** To answer if the asked node has opened a log, and to fail otherwise. */
-    HAS_LOG(11);
+    HAS_LOG(11),
+    /** To delete what was prepared for a collection, whose UUID is in place of the group. */
+    DISCARD_PREPARED(12);
 
     private final int code;
 
