@@ -1,7 +1,9 @@
 package io.vicinal.server.parquet;
 
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ListType;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.VicinalException;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.parquet.io.api.Binary;
@@ -15,6 +17,7 @@ public final class AttributeReading extends ColumnReading {
   private final ParquetColumn column;
   private final Converter converter;
   private @Nullable Object value;
+  private @Nullable String tooLarge;
 
   /** Of a column. */
   public AttributeReading(ParquetColumn column) {
@@ -34,8 +37,14 @@ public final class AttributeReading extends ColumnReading {
   /**
    * The value in the present row, in the class that the column's type names; null if there is none.
    * Elements of lists may be null.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_RECORD} for a number beyond those of int64
    */
   public @Nullable Object value() {
+    if (tooLarge != null) {
+      throw new VicinalException(
+          ErrorCode.INVALID_RECORD, tooLarge + "; expected at most " + Long.MAX_VALUE);
+    }
     return value;
   }
 
@@ -47,6 +56,7 @@ public final class AttributeReading extends ColumnReading {
   @Override
   void clear() {
     value = null;
+    tooLarge = null;
   }
 
   private final class Scalar extends PrimitiveConverter {
@@ -68,6 +78,10 @@ public final class AttributeReading extends ColumnReading {
 
     @Override
     public void addLong(long found) {
+      if (found < 0 && column.isUnsigned()) {
+        // What is thrown from here would pass for damage of the file.
+        tooLarge = Long.toUnsignedString(found);
+      }
       value = column.value(type, found);
     }
 

@@ -98,7 +98,7 @@ public record ParquetColumn(String name, AttributeType type, PrimitiveType primi
       return ScalarType.INT64;
     } else if (logical instanceof TimestampLogicalTypeAnnotation) {
       return ScalarType.TIMESTAMP;
-    } else if (logical instanceof IntLogicalTypeAnnotation integer && integer.isSigned()) {
+    } else if (logical instanceof IntLogicalTypeAnnotation) {
       return ScalarType.INT64;
     }
     return null;
@@ -112,6 +112,12 @@ public record ParquetColumn(String name, AttributeType type, PrimitiveType primi
       return ScalarType.STRING;
     }
     return logical instanceof JsonLogicalTypeAnnotation ? ScalarType.JSON : null;
+  }
+
+  /** Whether its numbers have no sign: one that reads as negative is too large for an int64. */
+  boolean isUnsigned() {
+    return primitive.getLogicalTypeAnnotation() instanceof IntLogicalTypeAnnotation integer
+        && !integer.isSigned();
   }
 
   Object value(ScalarType scalar, int stored) {

@@ -169,7 +169,7 @@ public final class ParquetRecords {
   }
 
   private static @Nullable Object read(Value source) {
-    Object value = source.column().value();
+    Object value = in(source.column(), source.column()::value);
     return value == null ? null : in(source.column(), () -> source.conversion().apply(value));
   }
 

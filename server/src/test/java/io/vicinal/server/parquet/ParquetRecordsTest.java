@@ -85,6 +85,30 @@ class ParquetRecordsTest {
   }
 
   @Test
+  void takesNumbersOf64BitsWithoutASignAsFarAsTheyFit() throws IOException {
+    String n = "optional int64 n (UINT_64);";
+    write(
+        "optional int64 id (UINT_64);" + V + n,
+        row -> vector(row.append("id", Long.MAX_VALUE).append("n", 5L), 1, 2));
+    assertThat(readAll())
+        .containsExactly(
+            new VectorRecord(
+                RecordId.of(Long.MAX_VALUE), Map.of("v", DenseVector.of(1, 2)), Map.of("n", 5)));
+
+    assertRefused(
+        ID + V + n,
+        row -> vector(row.append("id", 8L).append("n", -1L), 1, 2),
+        "row 1: column 'n': 18446744073709551615; expected at most");
+    assertRefused(
+        ID + V + list("int64", "tags").replace("element;", "element (UINT_64);"),
+        row -> {
+          vector(row.append("id", 8L), 1, 2);
+          row.addGroup("tags").addGroup("list").append("element", Long.MIN_VALUE);
+        },
+        "row 1: column 'tags': 9223372036854775808");
+  }
+
+  @Test
   void namesTheColumnThatIsMissingOrOfAnotherType() throws IOException {
     assertRefused(V, row -> {}, "has no column 'id'; expected a key of type int64", "[v]");
     assertRefused(ID, row -> {}, "has no column 'v'; expected a list of 2 floats or doubles");
