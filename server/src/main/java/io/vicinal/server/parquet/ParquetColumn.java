@@ -20,6 +20,7 @@ import org.apache.parquet.schema.LogicalTypeAnnotation.ListLogicalTypeAnnotation
 import org.apache.parquet.schema.LogicalTypeAnnotation.StringLogicalTypeAnnotation;
 import org.apache.parquet.schema.LogicalTypeAnnotation.TimeUnit;
 import org.apache.parquet.schema.LogicalTypeAnnotation.TimestampLogicalTypeAnnotation;
+import org.apache.parquet.schema.LogicalTypeAnnotation.UnknownLogicalTypeAnnotation;
 import org.apache.parquet.schema.PrimitiveType;
 import org.apache.parquet.schema.Type;
 import org.apache.parquet.schema.Type.Repetition;
@@ -49,6 +50,18 @@ public record ParquetColumn(String name, AttributeType type, PrimitiveType primi
             element ->
                 scalar(element)
                     .map(type -> new ParquetColumn(column.getName(), new ListType(type), element)));
+  }
+
+  /** Whether that is the type of nothing but nulls, which writers choose who saw no value. */
+  static boolean isNull(Type type) {
+    return type.getLogicalTypeAnnotation() instanceof UnknownLogicalTypeAnnotation;
+  }
+
+  /** A column of lists without a value in any of them, which are lists of whatever is wanted. */
+  static Optional<ParquetColumn> ofEmptyLists(Type column, AttributeType wanted) {
+    return element(column)
+        .filter(element -> isNull(element) && wanted instanceof ListType)
+        .map(element -> new ParquetColumn(column.getName(), wanted, element));
   }
 
   /** The elements of {@code optional group name (LIST) {repeated group list {… element}}}. */

@@ -59,7 +59,7 @@ public final class ParquetRecords {
       vectors.add(VectorReading.of(column).orElseThrow(() -> unfit(column, expected)));
     }
     for (SparseField field : schema.sparseFields()) {
-      column(field.name())
+      optional(field.name())
           .map(
               column ->
                   SparseReading.of(column)
@@ -69,7 +69,8 @@ public final class ParquetRecords {
           .ifPresent(sparse::add);
     }
     for (Attribute attribute : schema.attributes()) {
-      column(attribute.name()).ifPresent(column -> attributes.add(value(column, attribute.type())));
+      optional(attribute.name())
+          .ifPresent(column -> attributes.add(value(column, attribute.type())));
     }
   }
 
@@ -183,6 +184,7 @@ public final class ParquetRecords {
 
   private Value value(Type column, AttributeType wanted) {
     return ParquetColumn.of(column)
+        .or(() -> ParquetColumn.ofEmptyLists(column, wanted))
         .flatMap(
             found ->
                 ValueConversion.of(found.type(), wanted)
@@ -194,6 +196,11 @@ public final class ParquetRecords {
     return file.schema().containsField(name)
         ? Optional.of(file.schema().getType(name))
         : Optional.empty();
+  }
+
+  /** The column of a field that records may lack; one of nulls is as good as none. */
+  private Optional<Type> optional(String name) {
+    return column(name).filter(column -> !ParquetColumn.isNull(column));
   }
 
   private Type required(String name, String expected) {

@@ -109,6 +109,23 @@ class ParquetRecordsTest {
   }
 
   @Test
+  void takesColumnsOfNothingButNullsForAnyFieldThatMayBeMissing() throws IOException {
+    String nulls = "optional int32 x (UNKNOWN); optional int32 words (UNKNOWN);";
+    write(
+        ID + V + nulls + list("int32", "tags").replace("element;", "element (UNKNOWN);"),
+        row -> {
+          vector(row.append("id", 8L), 1, 2);
+          row.addGroup("tags");
+        });
+    assertThat(readAll())
+        .containsExactly(
+            new VectorRecord(
+                RecordId.of(8), Map.of("v", DenseVector.of(1, 2)), Map.of("tags", List.of())));
+
+    assertRefused("optional int32 id (UNKNOWN);" + V, row -> {}, "column 'id' of");
+  }
+
+  @Test
   void namesTheColumnThatIsMissingOrOfAnotherType() throws IOException {
     assertRefused(V, row -> {}, "has no column 'id'; expected a key of type int64", "[v]");
     assertRefused(ID, row -> {}, "has no column 'v'; expected a list of 2 floats or doubles");
