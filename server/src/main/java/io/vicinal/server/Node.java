@@ -32,8 +32,10 @@ import io.vicinal.server.rest.RestService;
 import io.vicinal.server.rest.Served;
 import io.vicinal.server.tls.TlsIdentity;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -79,6 +81,7 @@ public final class Node implements AutoCloseable {
     this.gate = Gate.of(this::apiKeys, configuration.access().adminKeyFile());
     this.metrics = NodeMetrics.create(NodeVersion.current(), this::openDatabase, this::logs);
     this.metrics.observeLogStorage(this::logStorage);
+    this.metrics.observeCopies(this::openDatabase, this::newestBackups);
     this.metrics.observeMemory(this::memoryUse, configuration.engine().snapshotBytes());
   }
 
@@ -360,6 +363,11 @@ public final class Node implements AutoCloseable {
   private BatchDatabase servedDatabase() {
     readiness.requireRecovered();
     return started(served);
+  }
+
+  private Map<String, Instant> newestBackups() {
+    NodeBackups open = backups;
+    return open == null ? Map.of() : open.newest();
   }
 
   private BackupService servedBackups() {

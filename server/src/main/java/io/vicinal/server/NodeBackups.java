@@ -16,8 +16,11 @@ import io.vicinal.server.config.Options;
 import io.vicinal.server.rest.BackupService;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +41,7 @@ final class NodeBackups implements BackupService, AutoCloseable {
   private final Supplier<ShardedDatabase> database;
   private Encryption encryption;
   private @Nullable BackupStore store;
+  private volatile Map<String, Instant> newest = Map.of();
 
   private NodeBackups(
       Path directory,
@@ -88,14 +92,34 @@ final class NodeBackups implements BackupService, AutoCloseable {
     if (open != null && !open.isPresent()) {
       // The disk was taken away, or another one is in its place.
       store = null;
+      newest = Map.of();
       open.close();
       open = null;
     }
     if (open == null) {
       open = openStore();
       store = open;
+      noteNewest(open);
     }
     return open;
+  }
+
+  /** Of when the newest backup of each collection is. It waits for no disk, which may hang. */
+  Map<String, Instant> newest() {
+    return newest;
+  }
+
+  private synchronized void noteNewest(BackupStore open) {
+    Map<String, Instant> found = new HashMap<>();
+    try {
+      // The oldest come first.
+      open.list().stream()
+          .flatMap(each -> each.readable().stream())
+          .forEach(backup -> found.put(backup.spec().name(), backup.snapshot().createdAt()));
+    } catch (VicinalException e) {
+      LOG.warn("backups cannot be listed; the metrics show none", e);
+    }
+    newest = Map.copyOf(found);
   }
 
   private BackupStore openStore() {
@@ -117,7 +141,10 @@ final class NodeBackups implements BackupService, AutoCloseable {
 
   @Override
   public Backup create(String snapshot) {
-    return database.get().backUp(snapshot, store());
+    BackupStore open = store();
+    Backup created = database.get().backUp(snapshot, open);
+    noteNewest(open);
+    return created;
   }
 
   @Override
@@ -133,7 +160,12 @@ final class NodeBackups implements BackupService, AutoCloseable {
 
   @Override
   public void delete(String backup) {
-    store().delete(SnapshotAddress.of(backup));
+    BackupStore open = store();
+    try {
+      open.delete(SnapshotAddress.of(backup));
+    } finally {
+      noteNewest(open);
+    }
   }
 
   @Override

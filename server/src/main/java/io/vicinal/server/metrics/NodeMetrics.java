@@ -21,7 +21,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -111,6 +113,16 @@ public final class NodeMetrics {
       metrics.operationsInFlight.initLabelValues(operation.label());
     }
     return metrics;
+  }
+
+  /**
+   * Adds how old snapshots and backups are.
+   *
+   * @param newestBackups of when the newest backup of each collection is
+   */
+  public void observeCopies(
+      Supplier<Optional<VectorDatabase>> database, Supplier<Map<String, Instant>> newestBackups) {
+    registry.register(new CopyMetrics(database, newestBackups));
   }
 
   /** Adds what replicated logs need of the disk. */
