@@ -41,6 +41,11 @@ public final class RowSets {
     return known;
   }
 
+  /** Bytes of the sets that are kept. */
+  synchronized long memoryBytes() {
+    return recent.values().stream().mapToLong(set -> set.size() / Byte.SIZE).sum();
+  }
+
   private synchronized @Nullable BitSet known(Object question) {
     return recent.get(question);
   }

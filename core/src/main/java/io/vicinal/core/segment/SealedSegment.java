@@ -126,7 +126,8 @@ public final class SealedSegment implements Segment {
     return new SegmentMemory(
         indexes.values().stream().mapToLong(index -> index.memory().total()).sum(),
         sparseIndexes.values().stream().mapToLong(SealedPostings::memoryBytes).sum(),
-        keys.memoryBytes());
+        keys.memoryBytes(),
+        rowSets.memoryBytes());
   }
 
   @Override

@@ -21,6 +21,15 @@ class RowSetsTest {
   }
 
   @Test
+  void countsTheBytesOfTheAnswersThatItKeeps() {
+    assertThat(sets.memoryBytes()).isZero();
+    for (int i = 0; i < 2 * RowSets.MOST; i++) {
+      assertThat(get("question " + i)).isNotNull();
+    }
+    assertThat(sets.memoryBytes()).isEqualTo(RowSets.MOST * Long.BYTES);
+  }
+
+  @Test
   void remembersTheLastAnswers() {
     BitSet first = get("first");
     assertThat(get("first")).isSameAs(first);

@@ -29,6 +29,7 @@ final class MemoryMetrics implements MultiCollector {
             .dataPoint(part("indexes", use.sealed().indexes()))
             .dataPoint(part("postings", use.sealed().postings()))
             .dataPoint(part("keys", use.sealed().keys()))
+            .dataPoint(part("filters", use.sealed().filters()))
             .dataPoint(part("snapshots", use.snapshots()))
             .build();
     GaugeSnapshot limit =
