@@ -25,9 +25,6 @@ class EmbeddedErrorIT {
   private static final Set<ErrorCategory> EXPECTED =
       EnumSet.of(ErrorCategory.UNAVAILABLE, ErrorCategory.UNKNOWN_OUTCOME, ErrorCategory.CONFLICT);
 
-  /** Bytes by which the disk grows from one life to the next. */
-  private static final int ROOM = 1511;
-
   @ParameterizedTest
   @EnumSource(Workload.class)
   void losesNothingWhereAnOperationFails(Workload workload) {
@@ -42,12 +39,12 @@ class EmbeddedErrorIT {
     assertThat(lives).isGreaterThan(40);
   }
 
-  /** The last write that fits in part is a short one. */
+  /** Where the operation is a write, it is a short one. */
   @ParameterizedTest
   @EnumSource(Workload.class)
   void losesNothingWhereTheDiskIsFull(Workload workload) {
-    int lives = sweep(workload, (disk, n) -> disk.capacity((long) n * ROOM));
-    assertThat(lives).isGreaterThan(10);
+    int lives = sweep(workload, FaultyDirectory::fillAt);
+    assertThat(lives).isGreaterThan(200);
   }
 
   @Test
@@ -62,10 +59,8 @@ class EmbeddedErrorIT {
   @Test
   void losesNothingOfWhatIsEncryptedWhereTheDiskIsFull() {
     int lives =
-        sweep(
-            () -> new DatabaseLife(Workload.WRITE, TestKeys.under(1)),
-            (disk, n) -> disk.capacity((long) n * ROOM));
-    assertThat(lives).isGreaterThan(10);
+        sweep(() -> new DatabaseLife(Workload.WRITE, TestKeys.under(1)), FaultyDirectory::fillAt);
+    assertThat(lives).isGreaterThan(200);
   }
 
   private static int sweep(Workload workload, BiConsumer<FaultyDirectory, Integer> fault) {

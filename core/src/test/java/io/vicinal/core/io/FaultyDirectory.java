@@ -125,6 +125,15 @@ public final class FaultyDirectory implements StorageDirectory {
     return this;
   }
 
+  /**
+   * Lets an operation, the first being 1, fail with "No space left on device", a write after half
+   * of its bytes. From then on there is room only for as much as is cut off files.
+   */
+  public FaultyDirectory fillAt(int number) {
+    disk.fillAt(number);
+    return this;
+  }
+
   /** Runs an action before each operation of a kind, in the thread of the operation. */
   public FaultyDirectory before(Operation operation, Runnable action) {
     disk.before(operation, action);

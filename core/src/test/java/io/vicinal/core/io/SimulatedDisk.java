@@ -9,6 +9,8 @@ import java.util.Map;
 
 /** What the files of one {@link FaultyDirectory} share: power, capacity, counters, faults. */
 final class SimulatedDisk {
+  private static final String NO_SPACE = "No space left on device";
+
   private final Map<Operation, String> failures = new EnumMap<>(Operation.class);
   private final Map<Operation, Runnable> actions = new EnumMap<>(Operation.class);
   private final Map<Operation, Integer> counts = new EnumMap<>(Operation.class);
@@ -16,6 +18,7 @@ final class SimulatedDisk {
   private int crashAfter = Integer.MAX_VALUE;
   private long capacity = Long.MAX_VALUE;
   private long used;
+  private int fullAt = -1;
   private Fault operationFault = Fault.NONE;
   private Fault readFault = Fault.NONE;
   private int reads;
@@ -54,6 +57,10 @@ final class SimulatedDisk {
 
   synchronized void capacity(long bytes) {
     capacity = bytes;
+  }
+
+  synchronized void fillAt(int number) {
+    fullAt = number;
   }
 
   synchronized long free() {
@@ -96,6 +103,10 @@ final class SimulatedDisk {
       if (operations == operationFault.number()) {
         reason = operationFault.reason();
       }
+      if (operations == fullAt && operation != Operation.WRITE) {
+        capacity = used;
+        reason = NO_SPACE;
+      }
       if (reason != null) {
         onFailure.run();
         throw failure(operation.name(), location, reason);
@@ -105,11 +116,14 @@ final class SimulatedDisk {
   }
 
   synchronized void write(String location, SimulatedFile file, byte[] bytes) {
+    if (operations == fullAt) {
+      capacity = used + bytes.length / 2;
+    }
     int room = (int) Math.max(0, Math.min(bytes.length, capacity - used));
     file.append(Arrays.copyOf(bytes, room));
     used += room;
     if (room < bytes.length) {
-      throw failure(Operation.WRITE.name(), location, "No space left on device");
+      throw failure(Operation.WRITE.name(), location, NO_SPACE);
     }
   }
 
