@@ -91,6 +91,11 @@ public record ShardedOptions(
     return withStorage(storage.withSnapshotMemory(bytes));
   }
 
+  /** These options with other memory for the rows that passed recent filters. */
+  public ShardedOptions withFilterMemory(long bytes) {
+    return withStorage(storage.withFilterMemory(bytes));
+  }
+
   /** These options with another clock. */
   public ShardedOptions withClock(TimeSource other) {
     return withStorage(storage.withClock(other));

@@ -80,6 +80,11 @@ public record DatabaseOptions(
     return withStorage(storage.withSnapshotMemory(bytes));
   }
 
+  /** These options with other memory for the rows that passed recent filters. */
+  public DatabaseOptions withFilterMemory(long bytes) {
+    return withStorage(storage.withFilterMemory(bytes));
+  }
+
   /** These options with another clock. */
   public DatabaseOptions withClock(TimeSource other) {
     return withStorage(storage.withClock(other));

@@ -82,7 +82,10 @@ public final class Node implements AutoCloseable {
     this.metrics = NodeMetrics.create(NodeVersion.current(), this::openDatabase, this::logs);
     this.metrics.observeLogStorage(this::logStorage);
     this.metrics.observeCopies(this::openDatabase, this::newestBackups);
-    this.metrics.observeMemory(this::memoryUse, configuration.engine().snapshotBytes());
+    this.metrics.observeMemory(
+        this::memoryUse,
+        configuration.engine().snapshotBytes(),
+        configuration.engine().filterBytes());
   }
 
   /**
@@ -248,6 +251,7 @@ public final class Node implements AutoCloseable {
           ShardedOptions.DEFAULT
               .withMergePace(configuration.engine().mergeBytesPerSecond())
               .withSnapshotMemory(configuration.engine().snapshotBytes())
+              .withFilterMemory(configuration.engine().filterBytes())
               .withEncryption(encryption),
           membership,
           new RootAllocator());

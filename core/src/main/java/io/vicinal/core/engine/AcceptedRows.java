@@ -16,11 +16,13 @@ import org.roaringbitmap.RoaringBitmap;
  */
 final class AcceptedRows {
   private final Optional<RowFilter> filter;
+  private final FilterMemory.RowSets remembered;
   private final Map<SegmentView, BitSet> found;
 
   /** Those of all rows that a bound filter is true on, if there is one. */
-  AcceptedRows(Optional<RowFilter> filter) {
+  AcceptedRows(Optional<RowFilter> filter, FilterMemory.RowSets remembered) {
     this.filter = filter;
+    this.remembered = remembered;
     this.found = filter.isEmpty() ? Map.of() : new IdentityHashMap<>();
   }
 
@@ -31,11 +33,12 @@ final class AcceptedRows {
         : found.computeIfAbsent(segment, each -> accepted(each, filter.get()));
   }
 
-  private static BitSet accepted(SegmentView segment, RowFilter filter) {
+  private BitSet accepted(SegmentView segment, RowFilter filter) {
     if (!(segment.segment() instanceof SealedSegment sealed)) {
       return without(segment.deleted(), filter.matches(segment.rows()));
     }
-    BitSet matches = sealed.rowSets().get(filter, () -> filter.matches(segment.rows()));
+    BitSet matches =
+        remembered.get(sealed.descriptor().uuid(), filter, () -> filter.matches(segment.rows()));
     return segment.deleted().isEmpty()
         ? matches
         : without(segment.deleted(), (BitSet) matches.clone());

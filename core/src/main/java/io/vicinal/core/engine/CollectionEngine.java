@@ -53,6 +53,7 @@ public final class CollectionEngine implements AutoCloseable {
   private final Checkpoints checkpoints;
   private final Compactor compactor;
   private final Lifetime lifetime;
+  private final FilterMemory.RowSets rowSets;
   private final CollectionReader reader;
   private final SnapshotReader snapshots;
   private final SnapshotViews snapshotViews;
@@ -76,7 +77,8 @@ public final class CollectionEngine implements AutoCloseable {
     this.checkpoints = checkpoints;
     this.compactor = compactor;
     this.lifetime = lifetime;
-    this.reader = new CollectionReader(schema, state::acquire, this::tryLater);
+    this.rowSets = options.filterMemory().open();
+    this.reader = new CollectionReader(schema, state::acquire, this::tryLater, rowSets);
     this.snapshots = snapshots;
     this.snapshotViews = new SnapshotViews(options.snapshotMemory(), snapshots::open, state::has);
   }
@@ -333,7 +335,8 @@ public final class CollectionEngine implements AutoCloseable {
 
   /** Reads of a snapshot: of this one, not of a later one that has its name. */
   public CollectionReader snapshotReader(Snapshot snapshot) {
-    return new CollectionReader(schema, () -> snapshotViews.acquire(snapshot), search -> {});
+    return new CollectionReader(
+        schema, () -> snapshotViews.acquire(snapshot), search -> {}, rowSets);
   }
 
   /**
@@ -358,7 +361,8 @@ public final class CollectionEngine implements AutoCloseable {
 
   /** Memory that the records take, for metrics: it waits for nobody. */
   public MemoryUse memoryUse() {
-    return new MemoryUse(state.growingBytes(), state.sealedMemory(), snapshotViews.bytes());
+    return new MemoryUse(
+        state.growingBytes(), state.sealedMemory(), snapshotViews.bytes(), rowSets.bytes());
   }
 
   /** Has the segments tried that cannot say how wide to search; later searches are faster. */
@@ -400,6 +404,7 @@ public final class CollectionEngine implements AutoCloseable {
     lifetime.end(how);
     compactor.await();
     snapshotViews.close();
+    rowSets.close();
     checkpoints.close(how);
   }
 

@@ -41,6 +41,7 @@ public final class CollectionReader implements ShardReader {
   private final CollectionSchema schema;
   private final Supplier<EngineView> views;
   private final Consumer<EngineSearch> opened;
+  private final FilterMemory.RowSets rowSets;
   private volatile @Nullable Known known;
 
   private record Known(Projection projection, RecordReader reader) {}
@@ -52,10 +53,14 @@ public final class CollectionReader implements ShardReader {
    * @param opened is told of each search before it runs
    */
   CollectionReader(
-      CollectionSchema schema, Supplier<EngineView> views, Consumer<EngineSearch> opened) {
+      CollectionSchema schema,
+      Supplier<EngineView> views,
+      Consumer<EngineSearch> opened,
+      FilterMemory.RowSets rowSets) {
     this.schema = schema;
     this.views = views;
     this.opened = opened;
+    this.rowSets = rowSets;
   }
 
   /** The schema of the collection. */
@@ -78,7 +83,7 @@ public final class CollectionReader implements ShardReader {
   @Override
   public ShardSearch openSearch(SearchRequest request) {
     request.check(schema);
-    AcceptedRows accepted = new AcceptedRows(bind(request.filter()));
+    AcceptedRows accepted = new AcceptedRows(bind(request.filter()), rowSets);
     RecordReader reader = reader(request.projection());
     return opened(new EngineSearch(request, schema, accepted, reader, views.get()));
   }
@@ -99,7 +104,7 @@ public final class CollectionReader implements ShardReader {
 
   @Override
   public List<ShardSearch> openSearches(List<SearchRequest> requests, Optional<Filter> filter) {
-    AcceptedRows accepted = new AcceptedRows(bind(filter));
+    AcceptedRows accepted = new AcceptedRows(bind(filter), rowSets);
     try (EngineView view = views.get()) {
       return requests.stream()
           .<ShardSearch>map(

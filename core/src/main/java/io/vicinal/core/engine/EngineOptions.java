@@ -9,7 +9,7 @@ import java.util.concurrent.Executor;
 
 /**
  * How collection engines use memory, threads and disk. Engines that are given the same object share
- * the pace of merges and the memory for snapshots.
+ * the pace of merges and the memory for snapshots and filters.
  *
  * @param storage limits of each engine
  * @param buildThreads threads that insert the vectors of a large batch, 1..256
@@ -19,6 +19,7 @@ import java.util.concurrent.Executor;
  *     nothing else may wait for its threads
  * @param mergePace how fast merged segments are written
  * @param snapshotMemory opened snapshots
+ * @param filterMemory rows that passed recent filters
  * @param expiryClock by which the time of snapshots is over; it follows no brief jump ahead
  * @param keepsExpired whether somebody else deletes snapshots whose time is over
  */
@@ -30,6 +31,7 @@ public record EngineOptions(
     Executor mergeExecutor,
     WritePace mergePace,
     SnapshotMemory snapshotMemory,
+    FilterMemory filterMemory,
     InstantSource expiryClock,
     boolean keepsExpired) {
   /** Refuses another number of threads. */
@@ -62,6 +64,7 @@ public record EngineOptions(
         mergeExecutor,
         WritePace.of(storage.mergeBytesPerSecond()),
         SnapshotMemory.of(storage.snapshotBytes()),
+        new FilterMemory(storage.filterBytes()),
         new ExpiryClock(storage.clock()),
         false);
   }
@@ -97,6 +100,7 @@ public record EngineOptions(
         mergeExecutor,
         mergePace,
         snapshotMemory,
+        filterMemory,
         new ExpiryClock(other),
         keepsExpired);
   }
@@ -114,6 +118,7 @@ public record EngineOptions(
         mergeExecutor,
         mergePace,
         snapshotMemory,
+        filterMemory,
         expiryClock,
         true);
   }
@@ -132,6 +137,7 @@ public record EngineOptions(
         mergeExecutor,
         pace,
         snapshots,
+        filterMemory,
         expiryClock,
         keepsExpired);
   }

@@ -13,6 +13,8 @@ import io.vicinal.api.VicinalException;
  *     or more; {@link Long#MAX_VALUE} is no limit
  * @param snapshotBytes bytes of memory that opened snapshots of all together may take, 0 or more;
  *     the one that was read last stays open in any case
+ * @param filterBytes bytes of memory for the rows that passed recent filters, of all together, 0 or
+ *     more
  * @param clock says when snapshots are made, and when their time is over
  */
 public record StorageOptions(
@@ -21,17 +23,18 @@ public record StorageOptions(
     int keptManifests,
     long mergeBytesPerSecond,
     long snapshotBytes,
+    long filterBytes,
     TimeSource clock) {
   /**
    * 250,000 rows or 1 GiB in memory, two manifests, merges written at 64 MiB a second, 512 MiB of
-   * snapshots.
+   * snapshots, 64 MiB for filters.
    *
    * <p>The pace of merges is half of what a plain cloud disk takes. A merge takes little longer for
    * it, as it builds graphs most of the time, while the rows that it copies would have the disk for
    * themselves.
    */
   public static final StorageOptions DEFAULT =
-      new StorageOptions(250_000, 1L << 30, 2, 64L << 20, 512L << 20, TimeSource.SYSTEM);
+      new StorageOptions(250_000, 1L << 30, 2, 64L << 20, 512L << 20, 64L << 20, TimeSource.SYSTEM);
 
   /** Refuses values outside the ranges above. */
   public StorageOptions {
@@ -40,30 +43,61 @@ public record StorageOptions(
     require(keptManifests >= 1 && keptManifests <= 1000, "keptManifests", keptManifests, "1..1000");
     require(mergeBytesPerSecond >= 1, "mergeBytesPerSecond", mergeBytesPerSecond, "1 or more");
     require(snapshotBytes >= 0, "snapshotBytes", snapshotBytes, "0 or more");
+    require(filterBytes >= 0, "filterBytes", filterBytes, "0 or more");
   }
 
   /** These options with other limits of what is in memory. */
   public StorageOptions withGrowingLimits(long rows, long bytes) {
     return new StorageOptions(
-        rows, bytes, keptManifests, mergeBytesPerSecond, snapshotBytes, clock);
+        rows, bytes, keptManifests, mergeBytesPerSecond, snapshotBytes, filterBytes, clock);
   }
 
   /** These options with another pace of merges. */
   public StorageOptions withMergePace(long bytesPerSecond) {
     return new StorageOptions(
-        maxGrowingRows, maxGrowingBytes, keptManifests, bytesPerSecond, snapshotBytes, clock);
+        maxGrowingRows,
+        maxGrowingBytes,
+        keptManifests,
+        bytesPerSecond,
+        snapshotBytes,
+        filterBytes,
+        clock);
   }
 
   /** These options with other memory for snapshots. */
   public StorageOptions withSnapshotMemory(long bytes) {
     return new StorageOptions(
-        maxGrowingRows, maxGrowingBytes, keptManifests, mergeBytesPerSecond, bytes, clock);
+        maxGrowingRows,
+        maxGrowingBytes,
+        keptManifests,
+        mergeBytesPerSecond,
+        bytes,
+        filterBytes,
+        clock);
+  }
+
+  /** These options with other memory for the rows that passed recent filters. */
+  public StorageOptions withFilterMemory(long bytes) {
+    return new StorageOptions(
+        maxGrowingRows,
+        maxGrowingBytes,
+        keptManifests,
+        mergeBytesPerSecond,
+        snapshotBytes,
+        bytes,
+        clock);
   }
 
   /** These options with another clock. */
   public StorageOptions withClock(TimeSource other) {
     return new StorageOptions(
-        maxGrowingRows, maxGrowingBytes, keptManifests, mergeBytesPerSecond, snapshotBytes, other);
+        maxGrowingRows,
+        maxGrowingBytes,
+        keptManifests,
+        mergeBytesPerSecond,
+        snapshotBytes,
+        filterBytes,
+        other);
   }
 
   private static void require(boolean legal, String name, long value, String expected) {

@@ -30,10 +30,15 @@ public final class RowFilter {
     }
   }
 
+  /** A boxed number and its reference are 28 bytes, and about seven characters in a list. */
+  private static final long BYTES_PER_CHARACTER = 4;
+
   private final Filter filter;
+  private final int hash;
 
   private RowFilter(Filter filter) {
     this.filter = filter;
+    this.hash = filter.hashCode();
   }
 
   /** A filter whose fields and literals fit the columns it will be asked about. */
@@ -49,7 +54,12 @@ public final class RowFilter {
 
   @Override
   public int hashCode() {
-    return filter.hashCode();
+    return hash;
+  }
+
+  /** About what it takes of the heap, by the length of its text: lists of values can be long. */
+  public long memoryBytes() {
+    return BYTES_PER_CHARACTER * filter.toString().length();
   }
 
   /** The rows on which the filter is true. */

@@ -33,7 +33,6 @@ public final class SealedSegment implements Segment {
   private final Map<String, HnswIndex> indexes;
   private final Map<String, SealedPostings> sparseIndexes;
   private final KeyIndex keys;
-  private final RowSets rowSets = new RowSets();
 
   SealedSegment(
       SegmentDescriptor descriptor,
@@ -111,11 +110,6 @@ public final class SealedSegment implements Segment {
     return rows;
   }
 
-  /** Rows that were found by looking at each, lately. */
-  public RowSets rowSets() {
-    return rowSets;
-  }
-
   /** Bytes of the file with the rows: mapped, or in memory where files are encrypted. */
   public long rowBytes() {
     return descriptor.checksum(RowsFile.FILE).length();
@@ -126,8 +120,7 @@ public final class SealedSegment implements Segment {
     return new SegmentMemory(
         indexes.values().stream().mapToLong(index -> index.memory().total()).sum(),
         sparseIndexes.values().stream().mapToLong(SealedPostings::memoryBytes).sum(),
-        keys.memoryBytes(),
-        rowSets.memoryBytes());
+        keys.memoryBytes());
   }
 
   @Override

@@ -6,23 +6,18 @@ package io.vicinal.core.segment;
  * @param indexes bytes of the indexes of vector fields
  * @param postings bytes of those of sparse fields
  * @param keys bytes of the rows by key
- * @param filters bytes of the rows that passed recent filters
  */
-public record SegmentMemory(long indexes, long postings, long keys, long filters) {
+public record SegmentMemory(long indexes, long postings, long keys) {
   /** That of no segment. */
-  public static final SegmentMemory NONE = new SegmentMemory(0, 0, 0, 0);
+  public static final SegmentMemory NONE = new SegmentMemory(0, 0, 0);
 
   /** Bytes of all parts. */
   public long total() {
-    return indexes + postings + keys + filters;
+    return indexes + postings + keys;
   }
 
   /** The memory of these and other segments. */
   public SegmentMemory plus(SegmentMemory other) {
-    return new SegmentMemory(
-        indexes + other.indexes,
-        postings + other.postings,
-        keys + other.keys,
-        filters + other.filters);
+    return new SegmentMemory(indexes + other.indexes, postings + other.postings, keys + other.keys);
   }
 }

@@ -64,14 +64,15 @@ class GrowingSegmentTest {
           AcceptedRows accepted =
               new AcceptedRows(
                   Optional.of(
-                      RowFilter.of(
-                          FilterBinding.bind(FilterParser.parse("number >= 40"), SCHEMA))));
+                      RowFilter.of(FilterBinding.bind(FilterParser.parse("number >= 40"), SCHEMA))),
+                  new FilterMemory(0).open());
 
           BitSet found = Objects.requireNonNull(accepted.of(view));
 
           assertThat(found.stream()).containsExactly(40, 43, 44, 45, 46, 47, 48, 49);
           assertThat(accepted.of(view)).isSameAs(found);
-          assertThat(new AcceptedRows(Optional.empty()).of(view)).isNull();
+          assertThat(new AcceptedRows(Optional.empty(), new FilterMemory(0).open()).of(view))
+              .isNull();
         });
   }
 

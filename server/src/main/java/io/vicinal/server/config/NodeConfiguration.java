@@ -171,8 +171,9 @@ public record NodeConfiguration(
    * @param mergeBytesPerSecond how fast merged segments are written; {@link Long#MAX_VALUE} is no
    *     limit
    * @param snapshotBytes what opened snapshots may take of the memory
+   * @param filterBytes what the rows that passed recent filters may take of it
    */
-  public record Engine(long mergeBytesPerSecond, long snapshotBytes) {}
+  public record Engine(long mergeBytesPerSecond, long snapshotBytes, long filterBytes) {}
 
   /**
    * REST.
@@ -271,7 +272,10 @@ public record NodeConfiguration(
             new Backups(
                 settings.value(Options.BACKUPS_DIRECTORY),
                 settings.value(Options.BACKUPS_COMPRESSION)),
-            new Engine(settings.value(Options.MERGE_PACE), settings.value(Options.SNAPSHOT_MEMORY)),
+            new Engine(
+                settings.value(Options.MERGE_PACE),
+                settings.value(Options.SNAPSHOT_MEMORY),
+                settings.value(Options.FILTER_MEMORY)),
             new Rest(
                 settings.value(Options.REST_HOST),
                 settings.value(Options.REST_PORT),

@@ -108,6 +108,15 @@ public final class Options {
           "How much memory snapshots that were read may take, so that they need not be opened"
               + " again; the last one stays open in any case.");
 
+  /** What the results of filters take of the memory. */
+  public static final Option<Long> FILTER_MEMORY =
+      new Option<>(
+          "filter.memory",
+          ValueType.size(),
+          "64MiB",
+          "How much memory the rows that passed recent filters may take, those of all collections"
+              + " together, so that a filter that comes again need not be evaluated.");
+
   /** The address of REST. */
   public static final Option<String> REST_HOST =
       new Option<>(
@@ -237,6 +246,7 @@ public final class Options {
           BACKUPS_COMPRESSION,
           MERGE_PACE,
           SNAPSHOT_MEMORY,
+          FILTER_MEMORY,
           REST_HOST,
           REST_PORT,
           REST_MAX_BODY,

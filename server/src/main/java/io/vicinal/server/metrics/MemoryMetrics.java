@@ -12,10 +12,12 @@ import java.util.function.Supplier;
 final class MemoryMetrics implements MultiCollector {
   private final Supplier<MemoryUse> memory;
   private final long snapshotLimit;
+  private final long filterLimit;
 
-  MemoryMetrics(Supplier<MemoryUse> memory, long snapshotLimit) {
+  MemoryMetrics(Supplier<MemoryUse> memory, long snapshotLimit, long filterLimit) {
     this.memory = memory;
     this.snapshotLimit = snapshotLimit;
+    this.filterLimit = filterLimit;
   }
 
   @Override
@@ -29,16 +31,27 @@ final class MemoryMetrics implements MultiCollector {
             .dataPoint(part("indexes", use.sealed().indexes()))
             .dataPoint(part("postings", use.sealed().postings()))
             .dataPoint(part("keys", use.sealed().keys()))
-            .dataPoint(part("filters", use.sealed().filters()))
+            .dataPoint(part("filters", use.filters()))
             .dataPoint(part("snapshots", use.snapshots()))
             .build();
-    GaugeSnapshot limit =
-        GaugeSnapshot.builder()
-            .name("vicinal_snapshot_memory_limit_bytes")
-            .help("What opened snapshots may take, but for the one that was read last.")
-            .dataPoint(GaugeDataPointSnapshot.builder().value((double) snapshotLimit).build())
-            .build();
-    return MetricSnapshots.of(parts, limit);
+    return MetricSnapshots.of(
+        parts,
+        limit(
+            "vicinal_snapshot_memory_limit_bytes",
+            "What opened snapshots may take, but for the one that was read last.",
+            snapshotLimit),
+        limit(
+            "vicinal_filter_memory_limit_bytes",
+            "What the rows that passed recent filters may take.",
+            filterLimit));
+  }
+
+  private static GaugeSnapshot limit(String name, String help, long bytes) {
+    return GaugeSnapshot.builder()
+        .name(name)
+        .help(help)
+        .dataPoint(GaugeDataPointSnapshot.builder().value((double) bytes).build())
+        .build();
   }
 
   private static GaugeDataPointSnapshot part(String name, long bytes) {

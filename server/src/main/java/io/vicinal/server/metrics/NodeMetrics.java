@@ -134,9 +134,10 @@ public final class NodeMetrics {
    * Adds what records take of the memory.
    *
    * @param snapshotLimit bytes that opened snapshots may take
+   * @param filterLimit bytes that the rows which passed recent filters may take
    */
-  public void observeMemory(Supplier<MemoryUse> memory, long snapshotLimit) {
-    registry.register(new MemoryMetrics(memory, snapshotLimit));
+  public void observeMemory(Supplier<MemoryUse> memory, long snapshotLimit, long filterLimit) {
+    registry.register(new MemoryMetrics(memory, snapshotLimit, filterLimit));
   }
 
   /**

@@ -85,6 +85,7 @@ class MetricsTest {
     assertThat(value("vicinal_memory_bytes{part=\"indexes\"}")).isZero();
     assertThat(value("vicinal_memory_bytes{part=\"snapshots\"}")).isZero();
     assertThat(value("vicinal_snapshot_memory_limit_bytes")).isEqualTo(512 << 20);
+    assertThat(value("vicinal_filter_memory_limit_bytes")).isEqualTo(64 << 20);
   }
 
   @Test

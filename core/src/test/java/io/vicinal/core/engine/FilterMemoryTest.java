@@ -1,0 +1,72 @@
+package io.vicinal.core.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vicinal.api.filter.FilterParser;
+import io.vicinal.core.filter.RowFilter;
+import java.util.BitSet;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class FilterMemoryTest {
+  private static final UUID SEGMENT = new UUID(0, 1);
+  private static final int SET_BYTES = 10_000;
+
+  /** Two sets and what holds them. */
+  private static final int LIMIT = 25_000;
+
+  private final FilterMemory memory = new FilterMemory(LIMIT);
+  private final FilterMemory.RowSets one = memory.open();
+  private final FilterMemory.RowSets other = memory.open();
+
+  @Test
+  void dropsWhatWasNotAskedForForLongestWhoeverHasIt() {
+    BitSet first = get(one, "n = 1");
+    BitSet second = get(one, "n = 2");
+    assertThat(get(one, "n = 1")).isSameAs(first);
+
+    assertThat(get(other, "n = 1")).isNotSameAs(first);
+
+    assertThat(one.bytes()).isEqualTo(other.bytes()).isBetween((long) SET_BYTES, LIMIT / 2L);
+    assertThat(get(one, "n = 1")).isSameAs(first);
+    assertThat(get(one, "n = 2")).isNotSameAs(second);
+    assertThat(other.bytes()).isZero();
+  }
+
+  @Test
+  void keepsSegmentsApart() {
+    BitSet first = get(one, "n = 1");
+    assertThat(one.get(new UUID(0, 2), filter("n = 1"), BitSet::new)).isNotSameAs(first);
+  }
+
+  @Test
+  void dropsNothingForAFilterThatIsLargerThanTheLimit() {
+    BitSet small = get(one, "n = 1");
+    String large = "text = '" + "x".repeat(LIMIT / 4) + "'";
+    BitSet first = get(one, large);
+
+    assertThat(get(one, large)).isNotSameAs(first);
+    assertThat(get(one, "n = 1")).isSameAs(small);
+  }
+
+  @Test
+  void givesTheRoomOfAClosedEngineToTheOthers() {
+    BitSet kept = get(other, "n = 1");
+    BitSet dropped = get(one, "n = 1");
+
+    one.close();
+
+    assertThat(get(one, "n = 1")).isNotSameAs(dropped);
+    assertThat(one.bytes()).isZero();
+    assertThat(get(other, "n = 2")).isNotSameAs(kept);
+    assertThat(get(other, "n = 1")).isSameAs(kept);
+  }
+
+  private static BitSet get(FilterMemory.RowSets sets, String sql) {
+    return sets.get(SEGMENT, filter(sql), () -> new BitSet(SET_BYTES * Byte.SIZE));
+  }
+
+  private static RowFilter filter(String sql) {
+    return RowFilter.of(FilterParser.parse(sql));
+  }
+}
