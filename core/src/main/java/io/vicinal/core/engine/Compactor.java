@@ -82,7 +82,7 @@ final class Compactor {
       SealedSegment merged = write(compaction);
       try {
         checkpoints.finishCompaction(compaction, merged);
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | Error e) {
         merged.release();
         throw e;
       }

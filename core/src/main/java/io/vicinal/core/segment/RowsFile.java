@@ -96,7 +96,7 @@ final class RowsFile {
         chunks.add(mapBatch(file, block, schema, allocator));
       }
       return chunks;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       chunks.forEach(RowChunk::release);
       throw e;
     }
