@@ -2,12 +2,15 @@ package io.vicinal.api;
 
 import java.util.regex.Pattern;
 
-/** Which names collections, snapshots and fields may have. */
+/** Which names collections, snapshots, fields and writers may have. */
 final class Names {
   private static final Pattern COLLECTION = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,127}");
   private static final Pattern FIELD = Pattern.compile("[A-Za-z][A-Za-z0-9_]{0,127}");
 
   private static final Pattern SNAPSHOT = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]{0,127}");
+
+  private static final Pattern WRITER =
+      Pattern.compile("[!-~]{1," + TransactionId.MAX_WRITER_LENGTH + "}");
 
   private Names() {}
 
@@ -39,6 +42,18 @@ final class Names {
           "field name '"
               + name
               + "'; expected 1..128 letters, digits or '_', starting with a letter, and not 'id'");
+    }
+  }
+
+  static void checkWriter(String name) {
+    if (!WRITER.matcher(name).matches()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "writer '"
+              + name
+              + "'; expected 1.."
+              + TransactionId.MAX_WRITER_LENGTH
+              + " printable ASCII characters without spaces");
     }
   }
 }

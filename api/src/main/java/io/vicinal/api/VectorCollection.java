@@ -39,6 +39,31 @@ public interface VectorCollection {
    */
   WriteResult write(List<Mutation> mutations);
 
+  /**
+   * As {@link #write}, once however often it is called: the number of the transaction becomes
+   * durable in one step with the changes, of which there may be none. If the writer has committed
+   * this number or a larger one, nothing changes, conditions are not looked at, and the result is
+   * {@link WriteResult#replayed}. One that is refused does not use up its number.
+   *
+   * <p>A writer commits one transaction after the other. After {@link ErrorCode#UNKNOWN_OUTCOME} it
+   * sends the same changes under the same number again before it goes on. On several shards a
+   * transaction is atomic on each and not across them; sent again, it is completed on those that
+   * lack it.
+   *
+   * @throws VicinalException as {@link #write} does; {@link ErrorCode#TOO_LARGE} if the collection
+   *     has {@value TransactionId#MAX_WRITERS} other writers
+   */
+  WriteResult commit(TransactionId transaction, List<Mutation> mutations);
+
+  /**
+   * The number of the last transaction of a writer that every shard has, whichever node
+   * acknowledged it; 0 if there is none. Numbers belong to the records: a snapshot has those of its
+   * moment, and so has a collection that is restored from it.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if it is no id of a writer
+   */
+  long lastCommitted(String writer);
+
   /** Inserts or replaces the records; see {@link #write}. */
   default WriteResult upsert(List<VectorRecord> records) {
     return write(records.stream().<Mutation>map(Mutation.Upsert::new).toList());

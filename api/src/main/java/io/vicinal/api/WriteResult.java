@@ -8,5 +8,18 @@ package io.vicinal.api;
  * @param upserted number of records inserted, replaced or patched; what came too late for its
  *     {@linkplain CollectionSchema#versionField version} is not counted
  * @param deleted number of records removed; a delete of an absent record is not counted
+ * @param replayed whether it was a {@linkplain VectorCollection#commit transaction} that was
+ *     committed before. Then nothing changed, and position and counts are not those of the first
+ *     time
  */
-public record WriteResult(long sequenceNumber, long upserted, long deleted) {}
+public record WriteResult(long sequenceNumber, long upserted, long deleted, boolean replayed) {
+  /** Of a write that is no replay. */
+  public WriteResult(long sequenceNumber, long upserted, long deleted) {
+    this(sequenceNumber, upserted, deleted, false);
+  }
+
+  /** Of a transaction that was committed before. */
+  public static WriteResult ofReplay(long sequenceNumber) {
+    return new WriteResult(sequenceNumber, 0, 0, true);
+  }
+}

@@ -32,9 +32,15 @@ public final class BatchMessages {
 
   /** The message of a batch, whose memory is copied once. */
   public static ByteBuffer encode(VectorSchemaRoot batch) {
+    return encode(new byte[0], batch);
+  }
+
+  /** The same behind some bytes of the caller's. */
+  public static ByteBuffer encode(byte[] header, VectorSchemaRoot batch) {
     try (ArrowRecordBatch message = new VectorUnloader(batch).getRecordBatch()) {
-      long expected = message.computeBodyLength() + EXPECTED_METADATA_BYTES;
+      long expected = header.length + message.computeBodyLength() + EXPECTED_METADATA_BYTES;
       Output bytes = new Output((int) Math.min(expected, Integer.MAX_VALUE / 2));
+      bytes.writeBytes(header);
       MessageSerializer.serialize(new WriteChannel(Channels.newChannel(bytes)), message);
       return bytes.written();
     } catch (IOException e) {

@@ -2,10 +2,12 @@ package io.vicinal.client;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.arrow.flight.FlightDescriptor;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -70,7 +72,7 @@ public final class BatchWriter implements AutoCloseable {
           ErrorCode.INVALID_RECORD,
           "a batch with the columns " + found + "; expected " + names(schema()));
     }
-    return call.send(batch);
+    return call.send(batch, Optional.empty());
   }
 
   /**
@@ -80,6 +82,14 @@ public final class BatchWriter implements AutoCloseable {
   public CompletableFuture<WriteResult> append(List<Mutation> mutations) {
     try (VectorSchemaRoot batch = layout.encode(mutations, connection.allocator())) {
       return append(batch);
+    }
+  }
+
+  /** Sends changes that the stream was opened for, perhaps as a transaction. */
+  CompletableFuture<WriteResult> send(
+      List<Mutation> mutations, Optional<TransactionId> transaction) {
+    try (VectorSchemaRoot batch = layout.encode(mutations, connection.allocator())) {
+      return call.send(batch, transaction);
     }
   }
 

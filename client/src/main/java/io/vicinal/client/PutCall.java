@@ -1,13 +1,17 @@
 package io.vicinal.client;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.client.RemoteErrors.Effect;
+import io.vicinal.protocol.Json;
 import io.vicinal.protocol.PutAcknowledgement;
+import io.vicinal.protocol.TransactionDocument;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
@@ -73,7 +77,7 @@ final class PutCall {
     }
   }
 
-  CompletableFuture<WriteResult> send(VectorSchemaRoot batch) {
+  CompletableFuture<WriteResult> send(VectorSchemaRoot batch, Optional<TransactionId> transaction) {
     CompletableFuture<WriteResult> result = new CompletableFuture<>();
     synchronized (sending) {
       awaitRoom();
@@ -84,7 +88,7 @@ final class PutCall {
           pending.add(result);
           silence.await();
         }
-        put();
+        put(transaction);
       } finally {
         root.clear();
       }
@@ -188,7 +192,7 @@ final class PutCall {
     stream().error(reason);
   }
 
-  private void put() {
+  private void put(Optional<TransactionId> transaction) {
     try {
       // putNext spins until gRPC takes more; waiting here first keeps the processor free.
       while (!stream().isReady() && !isOver()) {
@@ -197,13 +201,25 @@ final class PutCall {
           throw connection.error(new InterruptedException(), Effect.WRITE);
         }
       }
-      stream().putNext();
+      if (transaction.isPresent()) {
+        stream().putNext(metadata(transaction.get()));
+      } else {
+        stream().putNext();
+      }
     } catch (RuntimeException e) {
       fail(connection.error(e, Effect.WRITE));
       synchronized (state) {
         throwIfFailed();
       }
     }
+  }
+
+  /** The stream that it is given to frees it. */
+  private ArrowBuf metadata(TransactionId transaction) {
+    byte[] json = Json.write(TransactionDocument.of(transaction));
+    ArrowBuf metadata = connection.allocator().buffer(json.length);
+    metadata.writeBytes(json);
+    return metadata;
   }
 
   private ClientStreamListener stream() {

@@ -18,6 +18,7 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.SearchStatistics;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
@@ -47,7 +48,9 @@ import io.vicinal.protocol.SnapshotList;
 import io.vicinal.protocol.SnapshotReference;
 import io.vicinal.protocol.TicketDocument;
 import io.vicinal.protocol.TicketDocument.RecordsDocument;
+import io.vicinal.protocol.TransactionDocument;
 import io.vicinal.protocol.WriterName;
+import io.vicinal.protocol.WriterReference;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,11 +105,25 @@ public final class RemoteCollection implements VectorCollection {
   public WriteResult write(List<Mutation> mutations) {
     mutations.forEach(mutation -> mutation.check(schema()));
     if (mutations.stream().allMatch(each -> each.condition().equals(Condition.NONE))) {
-      return connection.attempt(Effect.WRITE, () -> writeOnce(mutations));
+      return connection.attempt(Effect.WRITE, () -> writeOnce(mutations, Optional.empty()));
     }
     // Were it tried again after it had an effect, its condition would fail.
     RetryPolicy careful = connection.options().retry().on(UnknownOutcome.FAIL);
-    return connection.attempt(Effect.WRITE, careful, () -> writeOnce(mutations));
+    return connection.attempt(Effect.WRITE, careful, () -> writeOnce(mutations, Optional.empty()));
+  }
+
+  @Override
+  public WriteResult commit(TransactionId transaction, List<Mutation> mutations) {
+    mutations.forEach(mutation -> mutation.check(schema()));
+    // Also with conditions: those of a replay are not looked at.
+    return connection.attempt(Effect.WRITE, () -> writeOnce(mutations, Optional.of(transaction)));
+  }
+
+  @Override
+  public long lastCommitted(String writer) {
+    byte[] answer =
+        action(Effect.NONE, Actions.LAST_COMMITTED, new WriterReference(name(), writer));
+    return Json.read(answer, TransactionDocument.class, "answer").number();
   }
 
   @Override
@@ -293,11 +310,11 @@ public final class RemoteCollection implements VectorCollection {
     return connection.allocator();
   }
 
-  private WriteResult writeOnce(List<Mutation> mutations) {
+  private WriteResult writeOnce(List<Mutation> mutations, Optional<TransactionId> transaction) {
     BatchWriter writer = openWriter(writes.schema(mutations));
     WriteResult written;
     try {
-      written = writer.await(writer.append(mutations));
+      written = writer.await(writer.send(mutations, transaction));
     } catch (RuntimeException e) {
       Closing.after(e, writer);
       throw e;

@@ -27,7 +27,7 @@ public record RetryPolicy(
   public enum UnknownOutcome {
     /** The caller gets {@link ErrorCode#UNKNOWN_OUTCOME} and decides. */
     FAIL,
-    /** They are sent again. For keys that only this client writes. */
+    /** They are sent again. For keys that only this client writes, and for transactions. */
     RETRY
   }
 

@@ -9,6 +9,7 @@ import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.shard.RemoteShardReads;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.engine.Ending;
+import io.vicinal.core.engine.EntryBatch;
 import io.vicinal.core.engine.ShardReader;
 import io.vicinal.core.io.StorageDirectory;
 import java.util.List;
@@ -17,7 +18,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.arrow.vector.VectorSchemaRoot;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -178,7 +178,7 @@ final class RemoteShard implements ShardAccess {
   }
 
   @Override
-  public CompletableFuture<WriteResult> write(VectorSchemaRoot batch) {
+  public CompletableFuture<WriteResult> write(EntryBatch batch) {
     requireOpen();
     return changes.write(batch);
   }

@@ -20,6 +20,7 @@ import io.vicinal.core.engine.BatchOutcome;
 import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.CollectionReader;
 import io.vicinal.core.engine.Ending;
+import io.vicinal.core.engine.EntryBatch;
 import io.vicinal.core.io.StorageDirectory;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -28,7 +29,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.apache.arrow.vector.VectorSchemaRoot;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -244,7 +244,7 @@ final class Shard implements ShardAccess {
   }
 
   @Override
-  public CompletableFuture<WriteResult> write(VectorSchemaRoot batch) {
+  public CompletableFuture<WriteResult> write(EntryBatch batch) {
     writes.requireOpen();
     return changes.write(batch);
   }
@@ -322,7 +322,7 @@ final class Shard implements ShardAccess {
         engine.checkpoint();
         yield log.submit(request.body());
       }
-      case WRITE, WRITE_CONDITIONALLY ->
+      case WRITE, WRITE_CONDITIONALLY, COMMIT ->
           writes
               .write(request.body(), request.kind() == Kind.WRITE_CONDITIONALLY)
               .thenApply(Shard::applied);

@@ -4,7 +4,6 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
-import io.vicinal.arrow.BatchMessages;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.entry.LogEntry;
 import io.vicinal.cluster.entry.SnapshotEntries;
@@ -12,11 +11,12 @@ import io.vicinal.cluster.entry.WriteOutcomes;
 import io.vicinal.cluster.log.Applied;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
+import io.vicinal.core.engine.EntryBatch;
+import io.vicinal.core.engine.EntryBatchFormat;
 import io.vicinal.core.engine.FutureValue;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import org.apache.arrow.vector.VectorSchemaRoot;
 
 /**
  * Changes of a shard, which the node makes that leads its log.
@@ -27,12 +27,19 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  */
 record ShardChanges(String name, UUID group, LeaderCalls leader, WriteBudget budget) {
   /** Writes a batch that fits the schema; it is copied at once. */
-  CompletableFuture<WriteResult> write(VectorSchemaRoot batch) {
-    Kind kind = WriteBatches.isConditional(batch) ? Kind.WRITE_CONDITIONALLY : Kind.WRITE;
-    ByteBuffer message = BatchMessages.encode(batch);
+  CompletableFuture<WriteResult> write(EntryBatch batch) {
+    Kind kind = kind(batch);
+    ByteBuffer message = EntryBatchFormat.encode(batch);
     return budget
         .during(name, message.remaining(), () -> leader.call(new PeerRequest(kind, group, message)))
         .thenApply(ShardChanges::written);
+  }
+
+  private static Kind kind(EntryBatch batch) {
+    if (batch.transaction().isPresent()) {
+      return Kind.COMMIT;
+    }
+    return WriteBatches.isConditional(batch.changes()) ? Kind.WRITE_CONDITIONALLY : Kind.WRITE;
   }
 
   private static WriteResult written(Applied applied) {

@@ -1,7 +1,6 @@
 package io.vicinal.cluster;
 
 import io.vicinal.api.Snapshot;
-import io.vicinal.arrow.BatchMessages;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.entry.EntrySlices;
 import io.vicinal.cluster.entry.LogEntry;
@@ -9,6 +8,8 @@ import io.vicinal.cluster.entry.SnapshotEntries;
 import io.vicinal.cluster.entry.WriteOutcomes;
 import io.vicinal.cluster.log.ReplicatedStateMachine;
 import io.vicinal.core.engine.CollectionEngine;
+import io.vicinal.core.engine.EntryBatch;
+import io.vicinal.core.engine.EntryBatchFormat;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.log.LogPosition;
 import java.nio.ByteBuffer;
@@ -20,7 +21,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.arrow.memory.BufferAllocator;
-import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Schema;
 
 /**
@@ -135,14 +135,14 @@ final class ShardStateMachine implements ReplicatedStateMachine {
   }
 
   private ByteBuffer write(LogPosition position, LogEntry entry, String location) {
-    List<VectorSchemaRoot> batches = new ArrayList<>(entry.parts().size());
+    List<EntryBatch> batches = new ArrayList<>(entry.parts().size());
     try {
       for (ByteBuffer part : entry.parts()) {
-        batches.add(BatchMessages.decode(part, schemas, allocator, location));
+        batches.add(EntryBatchFormat.decode(part, schemas, allocator, location));
       }
       return WriteOutcomes.encode(engine.apply(position, batches));
     } finally {
-      batches.forEach(VectorSchemaRoot::close);
+      batches.forEach(batch -> batch.changes().close());
     }
   }
 }

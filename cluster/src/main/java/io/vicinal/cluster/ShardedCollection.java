@@ -14,6 +14,7 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
@@ -23,6 +24,7 @@ import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.BatchValidator;
 import io.vicinal.core.engine.DatabaseMemory;
+import io.vicinal.core.engine.EntryBatch;
 import io.vicinal.core.engine.FusedSearch;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.engine.ShardReader;
@@ -121,14 +123,30 @@ public final class ShardedCollection implements VectorCollection {
 
   @Override
   public WriteResult write(List<Mutation> mutations) {
+    return change(mutations, Optional.empty());
+  }
+
+  @Override
+  public WriteResult commit(TransactionId transaction, List<Mutation> mutations) {
+    return change(mutations, Optional.of(transaction));
+  }
+
+  @Override
+  public long lastCommitted(String writer) {
+    TransactionId.checkWriter(writer);
+    awaitLatest(shards);
+    return readers().stream().mapToLong(reader -> reader.lastCommitted(writer)).min().orElseThrow();
+  }
+
+  private WriteResult change(List<Mutation> mutations, Optional<TransactionId> transaction) {
     requireChangeable();
     mutations.forEach(mutation -> mutation.check(spec.schema()));
-    if (mutations.isEmpty()) {
+    if (mutations.isEmpty() && transaction.isEmpty()) {
       return new WriteResult(sequenceNumber(), 0, 0);
     }
     retainMemory();
     try (VectorSchemaRoot batch = batches.encode(mutations, memory.allocator())) {
-      return writeBatch(batch);
+      return submit(new EntryBatch(batch, transaction));
     } finally {
       memory.release();
     }
@@ -143,9 +161,18 @@ public final class ShardedCollection implements VectorCollection {
    *     had one on some shards only
    */
   public WriteResult writeBatch(VectorSchemaRoot batch) {
+    return submit(EntryBatch.of(batch));
+  }
+
+  /** As {@link #writeBatch}, once however often it is called; see {@link #commit}. */
+  public WriteResult commitBatch(TransactionId transaction, VectorSchemaRoot batch) {
+    return submit(EntryBatch.of(transaction, batch));
+  }
+
+  private WriteResult submit(EntryBatch batch) {
     requireChangeable();
-    validator.validate(batch);
-    if (batch.getRowCount() == 0) {
+    validator.validate(batch.changes());
+    if (batch.isEmpty()) {
       return new WriteResult(sequenceNumber(), 0, 0);
     }
     if (shards.size() == 1) {

@@ -11,6 +11,7 @@ import io.vicinal.cluster.log.Applied;
 import io.vicinal.cluster.log.ReplicatedLog;
 import io.vicinal.core.engine.BatchOutcome;
 import io.vicinal.core.engine.Ending;
+import io.vicinal.core.engine.EntryBatchFormat;
 import io.vicinal.core.engine.FutureValue;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -68,8 +69,8 @@ final class WriteGathering {
   /**
    * Writes a batch.
    *
-   * @param message the batch, which the shard accepts, as an Arrow message; not changed until the
-   *     future is complete
+   * @param message the batch, which the shard accepts, in its {@link EntryBatchFormat}; not changed
+   *     until the future is complete
    * @param isConditional whether it has the columns of patches and conditions
    * @return completes when the write is durable and applied, or with a {@link VicinalException}
    */
@@ -162,12 +163,7 @@ final class WriteGathering {
   private void submit(Group group) {
     CompletableFuture<Applied> applied;
     try {
-      List<ByteBuffer> messages = group.writes().stream().map(Waiting::message).toList();
-      boolean conditional = group.writes().stream().anyMatch(Waiting::isConditional);
-      LogEntry entry =
-          conditional
-              ? LogEntry.ofConditionalWrites(messages)
-              : new LogEntry(EntryType.WRITE, messages);
+      LogEntry entry = entry(group.writes());
       applied = group.isSliced() ? submitSlices(entry) : log.submit(entry.encode());
     } catch (RuntimeException | Error e) {
       // Also for want of memory: the callers wait, and the place in the window is theirs.
@@ -175,6 +171,16 @@ final class WriteGathering {
     }
     CompletableFuture<?> unused =
         applied.whenComplete((outcome, failure) -> finish(group, outcome, failure));
+  }
+
+  private static LogEntry entry(List<Waiting> writes) {
+    List<ByteBuffer> messages = writes.stream().map(Waiting::message).toList();
+    if (messages.stream().anyMatch(EntryBatchFormat::isTransaction)) {
+      return LogEntry.ofTransactions(messages);
+    }
+    return writes.stream().anyMatch(Waiting::isConditional)
+        ? LogEntry.ofConditionalWrites(messages)
+        : new LogEntry(EntryType.WRITE, messages);
   }
 
   /** Submits the slices one after the other; the result is that of the last. */

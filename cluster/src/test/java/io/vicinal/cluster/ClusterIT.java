@@ -9,10 +9,12 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.ratis.RatisOptions;
 import io.vicinal.testkit.Seed;
@@ -154,6 +156,8 @@ class ClusterIT {
     cluster.node("a").createCollection(Points.spec(2)).upsert(Points.points(0, 10));
     points("a").createSnapshot("first", Optional.empty());
     cluster.stop("c");
+    TransactionId missed = new TransactionId("loader", 7);
+    points("a").commit(missed, List.of());
     for (int i = 0; i < 40; i++) {
       points("a").upsert(Points.points(10, 4000));
     }
@@ -163,6 +167,9 @@ class ClusterIT {
     }
     cluster.start("c");
     await().atMost(TestCluster.PATIENCE).until(() -> hasPoints("c", 4000));
+    assertThat(points("c").lastCommitted("loader")).isEqualTo(7);
+    assertThat(points("c").commit(missed, List.of(new Mutation.Delete(RecordId.of(1)))).replayed())
+        .isTrue();
     assertThat(points("c").snapshots()).isEqualTo(points("a").snapshots()).hasSize(1);
     assertThat(Points.all(cluster.node("c").collection("points@first"))).hasSize(10);
     points("c").upsert(Points.points(4000, 4010));

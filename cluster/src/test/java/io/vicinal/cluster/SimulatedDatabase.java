@@ -1,6 +1,5 @@
 package io.vicinal.cluster;
 
-import io.vicinal.api.VectorDatabase;
 import io.vicinal.cluster.log.SimulatedReplicatedLogs;
 import io.vicinal.core.io.FaultyDirectory;
 import org.apache.arrow.memory.RootAllocator;
@@ -11,7 +10,7 @@ final class SimulatedDatabase {
 
   private SimulatedDatabase() {}
 
-  static VectorDatabase open(ShardedOptions options, SimulatedReplicatedLogs logs) {
+  static ShardedDatabase open(ShardedOptions options, SimulatedReplicatedLogs logs) {
     return ShardedDatabase.open(
         FaultyDirectory.create(),
         options,

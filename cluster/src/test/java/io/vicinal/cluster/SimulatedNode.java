@@ -332,6 +332,7 @@ final class SimulatedNode {
       case SUBMIT,
           WRITE,
           WRITE_CONDITIONALLY,
+          COMMIT,
           INTRODUCE,
           DATA_KEYS,
           READ_SHARD,

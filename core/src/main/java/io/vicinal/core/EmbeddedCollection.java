@@ -14,6 +14,7 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
@@ -24,6 +25,7 @@ import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.CollectionReader;
 import io.vicinal.core.engine.DatabaseMemory;
 import io.vicinal.core.engine.Ending;
+import io.vicinal.core.engine.EntryBatch;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -86,16 +88,31 @@ public final class EmbeddedCollection implements VectorCollection {
 
   @Override
   public WriteResult write(List<Mutation> mutations) {
+    return change(mutations, Optional.empty());
+  }
+
+  @Override
+  public WriteResult commit(TransactionId transaction, List<Mutation> mutations) {
+    return change(mutations, Optional.of(transaction));
+  }
+
+  @Override
+  public long lastCommitted(String writer) {
+    TransactionId.checkWriter(writer);
+    return reader.lastCommitted(writer);
+  }
+
+  private WriteResult change(List<Mutation> mutations, Optional<TransactionId> transaction) {
     requireChangeable();
     mutations.forEach(mutation -> mutation.check(spec.schema()));
-    if (mutations.isEmpty()) {
+    if (mutations.isEmpty() && transaction.isEmpty()) {
       return new WriteResult(engine.appliedSequence(), 0, 0);
     }
     if (!memory.tryRetain()) {
       throw new VicinalException(ErrorCode.UNAVAILABLE, "collection '" + name() + "' is closed");
     }
     try (VectorSchemaRoot batch = batches.encode(mutations, memory.allocator())) {
-      return writes.write(batch);
+      return writes.write(new EntryBatch(batch, transaction));
     } finally {
       memory.release();
     }
@@ -112,7 +129,7 @@ public final class EmbeddedCollection implements VectorCollection {
     if (batch.getRowCount() == 0) {
       return new WriteResult(engine.appliedSequence(), 0, 0);
     }
-    return writes.write(batch);
+    return writes.write(EntryBatch.of(batch));
   }
 
   @Override

@@ -3,11 +3,13 @@ package io.vicinal.core;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
-import io.vicinal.arrow.BatchMessages;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.BatchOutcome;
 import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.Ending;
+import io.vicinal.core.engine.EntryBatch;
+import io.vicinal.core.engine.EntryBatchFormat;
+import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.log.LogRecordType;
 import io.vicinal.core.log.WriteAheadLog;
 import java.nio.ByteBuffer;
@@ -16,7 +18,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.arrow.memory.BufferAllocator;
-import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Schema;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,11 +56,11 @@ final class LoggedWrites {
   private volatile @Nullable Throwable failure;
 
   private static final class PendingWrite {
-    private final VectorSchemaRoot batch;
+    private final EntryBatch batch;
     private final long sequenceNumber;
     private @Nullable BatchOutcome outcome;
 
-    PendingWrite(VectorSchemaRoot batch, long sequenceNumber) {
+    PendingWrite(EntryBatch batch, long sequenceNumber) {
       this.batch = batch;
       this.sequenceNumber = sequenceNumber;
     }
@@ -81,11 +82,13 @@ final class LoggedWrites {
         (sequence, type, payload) -> {
           // All hold write batches; the second kind, which nobody writes, none but deletes.
           switch (type) {
-            case WRITE_BATCH, DELETE_BATCH, CONDITIONAL_BATCH -> {
+            case WRITE_BATCH, DELETE_BATCH, CONDITIONAL_BATCH, TRANSACTION -> {
               String record = location + ", record " + sequence + " of its log";
-              try (VectorSchemaRoot batch =
-                  BatchMessages.decode(payload, schemas, allocator, record)) {
-                engine.apply(sequence, List.of(batch));
+              EntryBatch batch = EntryBatchFormat.decode(payload, schemas, allocator, record);
+              try {
+                engine.apply(LogPosition.of(sequence), List.of(batch));
+              } finally {
+                batch.changes().close();
               }
             }
           }
@@ -94,9 +97,9 @@ final class LoggedWrites {
   }
 
   /** Writes a batch; when this returns it is durable and visible. */
-  WriteResult write(VectorSchemaRoot batch) {
-    engine.validate(batch);
-    ByteBuffer payload = BatchMessages.encode(batch);
+  WriteResult write(EntryBatch batch) {
+    engine.validate(batch.changes());
+    ByteBuffer payload = EntryBatchFormat.encode(batch);
     PendingWrite write = append(batch, payload);
     try {
       log.commit(write.sequenceNumber);
@@ -137,7 +140,7 @@ final class LoggedWrites {
     }
   }
 
-  private PendingWrite append(VectorSchemaRoot batch, ByteBuffer payload) {
+  private PendingWrite append(EntryBatch batch, ByteBuffer payload) {
     appendLock.lock();
     try {
       if (ending != null) {
@@ -155,7 +158,7 @@ final class LoggedWrites {
     }
   }
 
-  private PendingWrite appendAndQueue(VectorSchemaRoot batch, ByteBuffer payload) {
+  private PendingWrite appendAndQueue(EntryBatch batch, ByteBuffer payload) {
     try {
       PendingWrite write = new PendingWrite(batch, log.append(type(batch), payload));
       queue.add(write);
@@ -170,8 +173,11 @@ final class LoggedWrites {
     }
   }
 
-  private static LogRecordType type(VectorSchemaRoot batch) {
-    return WriteBatches.isConditional(batch)
+  private static LogRecordType type(EntryBatch batch) {
+    if (batch.transaction().isPresent()) {
+      return LogRecordType.TRANSACTION;
+    }
+    return WriteBatches.isConditional(batch.changes())
         ? LogRecordType.CONDITIONAL_BATCH
         : LogRecordType.WRITE_BATCH;
   }
@@ -214,7 +220,7 @@ final class LoggedWrites {
       return;
     }
     try {
-      next.outcome = engine.apply(next.sequenceNumber, List.of(next.batch)).get(0);
+      next.outcome = engine.apply(LogPosition.of(next.sequenceNumber), List.of(next.batch)).get(0);
     } catch (RuntimeException e) {
       // Every writer whose write is not applied is told, this one by apply().
       failure = e;

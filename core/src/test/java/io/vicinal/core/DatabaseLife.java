@@ -9,9 +9,11 @@ import io.vicinal.api.DenseVector;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.Storage;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.core.encryption.Encryption;
@@ -38,6 +40,9 @@ final class DatabaseLife {
           .withLog(LogOptions.DEFAULT.withFileBytes(4096))
           .withGrowingLimits(7, 1L << 20);
   private static final int WRITES = 12;
+
+  /** Also the id of a record, in which each of its transactions leaves its number. */
+  private static final String WRITER = "writer";
 
   /** What is done between the writes. */
   enum Workload {
@@ -89,9 +94,32 @@ final class DatabaseLife {
         });
     for (int i = 0; i < WRITES && created; i++) {
       int write = i;
-      attempt.accept(() -> history.write(database.collection("c"), mutations(write)));
+      attempt.accept(() -> write(database.collection("c"), write));
       attempt.accept(() -> between(database, write));
     }
+  }
+
+  /** Every other write is a transaction. */
+  private void write(EmbeddedCollection collection, int write) {
+    List<Mutation> mutations = mutations(write);
+    if (write % 2 == 0) {
+      history.write(collection, mutations);
+      return;
+    }
+    mutations.add(
+        new Mutation.Upsert(
+            new VectorRecord(
+                RecordId.of(WRITER),
+                Map.of("v", DenseVector.of(-1, write)),
+                Map.of("n", (long) write))));
+    history.commit(collection, new TransactionId(WRITER, write), mutations);
+  }
+
+  /** No number is there without its changes, and no changes without their number. */
+  private static void checkWriter(EmbeddedCollection collection, String where) {
+    List<VectorRecord> left = collection.get(List.of(RecordId.of(WRITER)), Projection.ALL);
+    Object number = left.isEmpty() ? 0L : left.get(0).attributes().get("n");
+    assertThat(number).as(where).isEqualTo(collection.lastCommitted(WRITER));
   }
 
   private static void closeAfter(PowerFailure cause, EmbeddedDatabase database) {
@@ -133,6 +161,7 @@ final class DatabaseLife {
     if (database.collectionNames().contains("c")) {
       assertThat(creating).as(where).isTrue();
       history.check(database, "c", where);
+      checkWriter(database.collection("c"), where);
     } else {
       assertThat(created).as(where).isFalse();
     }

@@ -17,6 +17,9 @@ public final class Actions {
   /** {@link CollectionReference} to {@link CollectionReference}. */
   public static final String AWAIT_LATEST = "await-latest";
 
+  /** {@link WriterReference} to {@link TransactionDocument}. */
+  public static final String LAST_COMMITTED = "last-committed";
+
   /** {@link CollectionReference} to {@link CollectionReference}. */
   public static final String FLUSH = "flush";
 

@@ -1,6 +1,7 @@
 package io.vicinal.server;
 
 import io.vicinal.api.ScanRequest;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.WriteResult;
@@ -45,6 +46,11 @@ final class ShardedBatches implements BatchDatabase {
     @Override
     public WriteResult write(VectorSchemaRoot batch) {
       return sharded.writeBatch(batch);
+    }
+
+    @Override
+    public WriteResult commit(TransactionId transaction, VectorSchemaRoot batch) {
+      return sharded.commitBatch(transaction, batch);
     }
 
     @Override

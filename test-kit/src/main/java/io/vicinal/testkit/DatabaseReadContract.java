@@ -10,8 +10,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The part of {@link VectorDatabaseContract} that is about reads, for databases that share the rest
- * with one that is tested by all of it.
+ * The part of {@link VectorDatabaseContract} that is about reads, also of snapshots and of what
+ * writers have committed, for databases that share the rest with one that is tested by all of it.
  */
 public abstract class DatabaseReadContract
     implements ReadContract,
@@ -23,7 +23,8 @@ public abstract class DatabaseReadContract
         SparseContract,
         ExplanationContract,
         ScanContract,
-        SnapshotContract {
+        SnapshotContract,
+        TransactionContract {
   private VectorDatabase database;
 
   /** For subclasses. */

@@ -14,7 +14,6 @@ import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
 import io.vicinal.api.Grouping;
 import io.vicinal.api.Metric;
-import io.vicinal.api.Mmr;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Neighbor;
 import io.vicinal.api.NeighborGroup;
@@ -31,6 +30,7 @@ import io.vicinal.api.Selection;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.SparseVector;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
@@ -41,7 +41,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,7 +51,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A sorted map of records. Every search is exact, whatever its mode. Thread safe. */
@@ -65,6 +63,7 @@ public final class ExactCollection implements VectorCollection {
   private final AtomicInteger openScans;
   private final Map<RecordId, VectorRecord> records = new TreeMap<>();
   private final Map<String, ExactSnapshot> snapshots = new TreeMap<>();
+  private final Map<String, Long> writers = new TreeMap<>();
   private Optional<SnapshotAddress> address = Optional.empty();
   private long sequence;
   private boolean closed;
@@ -103,6 +102,33 @@ public final class ExactCollection implements VectorCollection {
   }
 
   @Override
+  public synchronized WriteResult commit(TransactionId transaction, List<Mutation> mutations) {
+    requireOpen();
+    requireChangeable();
+    mutations.forEach(mutation -> mutation.check(schema()));
+    String writer = transaction.writer();
+    if (transaction.number() <= lastCommitted(writer)) {
+      return WriteResult.ofReplay(++sequence);
+    }
+    if (writers.size() == TransactionId.MAX_WRITERS && !writers.containsKey(writer)) {
+      throw new VicinalException(
+          ErrorCode.TOO_LARGE,
+          "writer '" + writer + "'; expected one of the " + writers.size() + " that there are");
+    }
+    sequence += mutations.isEmpty() ? 1 : 0;
+    WriteResult result = write(mutations);
+    writers.put(writer, transaction.number());
+    return result;
+  }
+
+  @Override
+  public synchronized long lastCommitted(String writer) {
+    requireOpen();
+    TransactionId.checkWriter(writer);
+    return writers.getOrDefault(writer, 0L);
+  }
+
+  @Override
   public synchronized List<VectorRecord> get(List<RecordId> ids, Projection projection) {
     requireOpen();
     projection.check(schema());
@@ -137,7 +163,8 @@ public final class ExactCollection implements VectorCollection {
             .toList();
     SearchStatistics statistics = statistics(request, all.size(), Way.EXACT_SCAN);
     if (selection.mmr().isPresent()) {
-      List<Neighbor> chosen = diverse(all, selection.mmr().get(), selection.depth(), field);
+      List<Neighbor> chosen =
+          ExactMmr.diverse(all, selection.mmr().get(), selection.depth(), field);
       return new SearchResult(page(chosen, request), statistics);
     }
     return selection.grouping().isEmpty()
@@ -185,36 +212,6 @@ public final class ExactCollection implements VectorCollection {
     List<SearchExplanation.Segment> segments = records.isEmpty() ? List.of() : List.of(all);
     return new SearchStatistics(
         distances, "every record", Optional.of(new SearchExplanation(1, segments)));
-  }
-
-  private static List<Neighbor> diverse(
-      List<Neighbor> all, Mmr mmr, int wanted, VectorField field) {
-    List<Neighbor> left = all.stream().limit(mmr.candidates()).collect(Collectors.toList());
-    List<Neighbor> chosen = new ArrayList<>();
-    while (chosen.size() < wanted && !left.isEmpty()) {
-      // The first of equals is the nearest of them.
-      Neighbor next =
-          Collections.min(
-              left, Comparator.comparingDouble(each -> penalty(each, chosen, mmr, field)));
-      chosen.add(next);
-      left.remove(next);
-    }
-    return chosen;
-  }
-
-  private static double penalty(
-      Neighbor candidate, List<Neighbor> chosen, Mmr mmr, VectorField field) {
-    if (chosen.isEmpty()) {
-      return candidate.distance();
-    }
-    float nearest = Float.POSITIVE_INFINITY;
-    for (Neighbor other : chosen) {
-      DenseVector one = vector(candidate.record(), field);
-      DenseVector two = vector(other.record(), field);
-      nearest = Math.min(nearest, (float) ExactDistance.of(field.metric(), one, two));
-    }
-    // Adding zero turns -0 into +0, which is as large.
-    return mmr.lambda() * candidate.distance() - (1 - mmr.lambda()) * nearest + 0.0;
   }
 
   private List<NeighborGroup> groups(List<Neighbor> all, Grouping grouping, SearchRequest request) {
@@ -337,7 +334,7 @@ public final class ExactCollection implements VectorCollection {
               throw new VicinalException(
                   ErrorCode.SNAPSHOT_EXISTS, "snapshot '" + snapshot + "' exists already");
             });
-    snapshots.put(snapshot, new ExactSnapshot(created, Map.copyOf(records)));
+    snapshots.put(snapshot, new ExactSnapshot(created, Map.copyOf(records), Map.copyOf(writers)));
     return created;
   }
 
@@ -380,6 +377,7 @@ public final class ExactCollection implements VectorCollection {
     ExactSnapshot chosen = Objects.requireNonNull(snapshots.get(wanted.choose(snapshots()).name()));
     ExactCollection copy = new ExactCollection(spec.named(name), openScans);
     copy.records.putAll(chosen.records());
+    copy.writers.putAll(chosen.writers());
     copy.sequence = chosen.description().sequenceNumber();
     if (name.equals(spec.name())) {
       copy.snapshots.putAll(snapshots);
@@ -387,7 +385,8 @@ public final class ExactCollection implements VectorCollection {
     return copy;
   }
 
-  private record ExactSnapshot(Snapshot description, Map<RecordId, VectorRecord> records) {}
+  private record ExactSnapshot(
+      Snapshot description, Map<RecordId, VectorRecord> records, Map<String, Long> writers) {}
 
   private void requireChangeable() {
     SnapshotAddress.requireCollection(name());
@@ -481,7 +480,7 @@ public final class ExactCollection implements VectorCollection {
     }
   }
 
-  private static DenseVector vector(VectorRecord record, VectorField field) {
+  static DenseVector vector(VectorRecord record, VectorField field) {
     return Objects.requireNonNull(record.vectors().get(field.name()));
   }
 }

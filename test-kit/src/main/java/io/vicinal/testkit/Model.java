@@ -19,6 +19,7 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SparseField;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
@@ -39,6 +40,7 @@ import java.util.function.Supplier;
 /** A collection beside an exact one: does the same to both, and compares what they say. */
 final class Model {
   private static final String NAME = "model";
+  private static final List<String> WRITERS = List.of("a", "b", "c");
 
   private final ModelSubject subject;
   private final int keys;
@@ -150,10 +152,23 @@ final class Model {
 
   void write(List<Mutation> mutations) {
     tell(() -> "write " + mutations);
-    WriteResult expected = exact.write(mutations);
-    WriteResult result = actual.write(mutations);
+    checkResult(actual.write(mutations), exact.write(mutations));
+  }
+
+  private static void checkResult(WriteResult result, WriteResult expected) {
+    assertThat(result.replayed()).as("replayed").isEqualTo(expected.replayed());
     assertThat(result.upserted()).as("upserted").isEqualTo(expected.upserted());
     assertThat(result.deleted()).as("deleted").isEqualTo(expected.deleted());
+  }
+
+  void commit(SplittableRandom random) {
+    String writer = ValueGenerator.oneOf(WRITERS, random);
+    long last = exact.lastCommitted(writer);
+    TransactionId id = new TransactionId(writer, Math.max(1, last + random.nextInt(-1, 4)));
+    List<Mutation> mutations = mutations(random.nextInt(5), random);
+    tell(() -> "commit " + id + " " + mutations);
+    assertThat(actual.lastCommitted(writer)).as("last committed").isEqualTo(last);
+    checkResult(actual.commit(id, mutations), exact.commit(id, mutations));
   }
 
   void get(List<RecordId> ids, Projection projection) {
@@ -263,6 +278,11 @@ final class Model {
     assertThat(DatabaseUnderTest.records(found))
         .as("records of %s", expected.name())
         .isEqualTo(DatabaseUnderTest.records(expected));
+    for (String writer : WRITERS) {
+      assertThat(found.lastCommitted(writer))
+          .as("writer %s of %s", writer, expected.name())
+          .isEqualTo(expected.lastCommitted(writer));
+    }
   }
 
   private static List<VectorRecord> sorted(VectorCollection collection, ScanRequest request) {

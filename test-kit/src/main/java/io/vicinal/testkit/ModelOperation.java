@@ -42,6 +42,13 @@ enum ModelOperation {
       model.writeConditionally(random);
     }
   },
+  /** The next transaction of a writer, or one that it has committed. */
+  COMMIT(8) {
+    @Override
+    void run(Model model, SplittableRandom random) {
+      model.commit(random);
+    }
+  },
   /** As users do: they scan for ids and delete these. */
   DELETE_BY_FILTER(1) {
     @Override

@@ -11,6 +11,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VectorField;
@@ -41,6 +42,12 @@ public final class WriteHistory {
   /** Makes a write. */
   public void write(VectorCollection collection, List<Mutation> mutations) {
     change(before -> after(before, mutations), () -> collection.write(mutations));
+  }
+
+  /** Commits a transaction that was not sent before. */
+  public void commit(
+      VectorCollection collection, TransactionId transaction, List<Mutation> mutations) {
+    change(before -> after(before, mutations), () -> collection.commit(transaction, mutations));
   }
 
   /** Makes a snapshot. */

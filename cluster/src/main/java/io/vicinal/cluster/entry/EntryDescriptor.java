@@ -43,7 +43,7 @@ final class EntryDescriptor {
    * snapshots, and the origins of collections, version 6 that of collections whose shards some of
    * the nodes have, version 7 that of shards that move.
    */
-  static final FormatVersions VERSIONS = new FormatVersions(1, 7);
+  static final FormatVersions VERSIONS = new FormatVersions(1, 8);
 
   /** Of replaced collections, and of writes with patches or conditions. */
   static final int WITH_CONDITIONS = 3;
@@ -55,6 +55,9 @@ final class EntryDescriptor {
   static final int WITH_REPLICAS = 6;
 
   static final int WITH_MOVES = 7;
+
+  /** Of writes among which is a transaction. */
+  static final int WITH_TRANSACTIONS = 8;
 
   private EntryDescriptor() {}
 

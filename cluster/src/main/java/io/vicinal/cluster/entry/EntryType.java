@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /** What an entry does. The codes are a part of the format and are never used again. */
 public enum EntryType {
-  /** Changes records of a shard: each part is a batch of writes, an Arrow record batch message. */
+  /** Changes records of a shard: each part is a batch of writes; see {@code EntryBatchFormat}. */
   WRITE(1),
   /**
    * A slice of an entry that is too large for the log: one part says which, the other is the slice;

@@ -37,6 +37,11 @@ public record LogEntry(int version, EntryType type, List<ByteBuffer> parts) {
     return new LogEntry(EntryDescriptor.WITH_CONDITIONS, EntryType.WRITE, batches);
   }
 
+  /** An entry of batches of which some are transactions. */
+  public static LogEntry ofTransactions(List<ByteBuffer> batches) {
+    return new LogEntry(EntryDescriptor.WITH_TRANSACTIONS, EntryType.WRITE, batches);
+  }
+
   /** The size of an entry of so many parts, which have so many bytes together. */
   public static long encodedBytes(int parts, long partBytes) {
     return EntryDescriptor.partsStart(parts) + partBytes;

@@ -1,5 +1,6 @@
 package io.vicinal.cluster.entry;
 
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.WriteResult;
 import io.vicinal.core.engine.BatchOutcome;
 import java.nio.ByteBuffer;
@@ -12,11 +13,13 @@ import java.util.List;
  * What became of the batches of an entry, as the result of the entry: for each batch the number of
  * records upserted and of records deleted, little-endian int64. Where a condition was not met there
  * is −1 instead of the first, and instead of the second the length of the conflict, which follows
- * in UTF-8.
+ * in UTF-8. The same with −2 is of one writer too many; −3 and 0 are of a replay.
  */
 public final class WriteOutcomes {
   private static final int BATCH_BYTES = 2 * Long.BYTES;
   private static final long CONFLICT = -1;
+  private static final long TOO_MANY_WRITERS = -2;
+  private static final long REPLAY = -3;
 
   private WriteOutcomes() {}
 
@@ -24,7 +27,8 @@ public final class WriteOutcomes {
   public static ByteBuffer encode(List<BatchOutcome> outcomes) {
     List<byte[]> conflicts =
         outcomes.stream()
-            .map(outcome -> outcome.conflict().orElse("").getBytes(StandardCharsets.UTF_8))
+            .map(outcome -> outcome.conflict().map(BatchOutcome.Conflict::message).orElse(""))
+            .map(message -> message.getBytes(StandardCharsets.UTF_8))
             .toList();
     int bytes = conflicts.stream().mapToInt(conflict -> BATCH_BYTES + conflict.length).sum();
     ByteBuffer target = ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
@@ -32,9 +36,11 @@ public final class WriteOutcomes {
       WriteResult counts = outcomes.get(i).counts();
       if (outcomes.get(i).conflict().isPresent()) {
         byte[] conflict = conflicts.get(i);
-        target.putLong(CONFLICT).putLong(conflict.length).put(conflict);
+        ErrorCode code = outcomes.get(i).conflict().orElseThrow().code();
+        target.putLong(code == ErrorCode.TOO_LARGE ? TOO_MANY_WRITERS : CONFLICT);
+        target.putLong(conflict.length).put(conflict);
       } else {
-        target.putLong(counts.upserted()).putLong(counts.deleted());
+        target.putLong(counts.replayed() ? REPLAY : counts.upserted()).putLong(counts.deleted());
       }
     }
     return target.flip();
@@ -47,11 +53,15 @@ public final class WriteOutcomes {
     while (source.hasRemaining()) {
       long first = source.getLong();
       long second = source.getLong();
-      if (first == CONFLICT) {
+      if (first == CONFLICT || first == TOO_MANY_WRITERS) {
         byte[] conflict = new byte[(int) second];
         source.get(conflict);
+        ErrorCode code = first == CONFLICT ? ErrorCode.CONDITION_FAILED : ErrorCode.TOO_LARGE;
+        String message = new String(conflict, StandardCharsets.UTF_8);
         outcomes.add(
-            BatchOutcome.refused(sequenceNumber, new String(conflict, StandardCharsets.UTF_8)));
+            BatchOutcome.refused(sequenceNumber, new BatchOutcome.Conflict(code, message)));
+      } else if (first == REPLAY) {
+        outcomes.add(BatchOutcome.of(WriteResult.ofReplay(sequenceNumber)));
       } else {
         outcomes.add(BatchOutcome.of(new WriteResult(sequenceNumber, first, second)));
       }

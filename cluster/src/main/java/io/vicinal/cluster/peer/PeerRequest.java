@@ -56,7 +56,9 @@ public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
     /** To answer if the asked node has opened a log, and to fail otherwise. */
     HAS_LOG(11),
     /** To delete what was prepared for a collection, whose UUID is in place of the group. */
-    DISCARD_PREPARED(12);
+    DISCARD_PREPARED(12),
+    /** As {@link #WRITE}, of a transaction, which a leader that cannot apply it must not log. */
+    COMMIT(13);
 
     private final int code;
 

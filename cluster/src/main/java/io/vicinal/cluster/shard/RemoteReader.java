@@ -119,4 +119,10 @@ final class RemoteReader implements ShardReader {
   public CollectionStatistics statistics() {
     return askNow(Operation.STATISTICS, null).message().as(CollectionStatistics.class);
   }
+
+  @Override
+  public long lastCommitted(String writer) {
+    Answer answer = askNow(Operation.LAST_COMMITTED, new ShardCall.Committer(writer));
+    return answer.message().as(ShardAnswer.LastCommitted.class).number();
+  }
 }

@@ -5,12 +5,12 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
+import io.vicinal.core.engine.EntryBatch;
 import io.vicinal.core.engine.ShardReader;
 import io.vicinal.core.io.StorageDirectory;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.apache.arrow.vector.VectorSchemaRoot;
 
 /** A shard of a collection, on this node or on others. Thread safe. */
 public interface ShardAccess {
@@ -49,7 +49,7 @@ public interface ShardAccess {
   void requireWritable();
 
   /** Writes a batch that fits the schema of the collection; it is copied at once. */
-  CompletableFuture<WriteResult> write(VectorSchemaRoot batch);
+  CompletableFuture<WriteResult> write(EntryBatch batch);
 
   /** The last entry of its log that reads see, as far as this node knows. */
   long appliedSequence();

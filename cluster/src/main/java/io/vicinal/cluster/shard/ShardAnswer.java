@@ -23,4 +23,7 @@ final class ShardAnswer {
 
   /** A number. */
   record Count(int count) {}
+
+  /** The number of the last transaction of a writer. */
+  record LastCommitted(long number) {}
 }

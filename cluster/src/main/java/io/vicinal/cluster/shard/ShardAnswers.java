@@ -71,6 +71,10 @@ public final class ShardAnswers implements AutoCloseable {
               reader.scanBatches(
                   call.arguments(ScanDocument.class).toRequest(), memory.allocator()));
       case STATISTICS -> ShardMessage.of(reader.statistics(), ShardMessage.NOTHING);
+      case LAST_COMMITTED -> {
+        long number = reader.lastCommitted(call.arguments(ShardCall.Committer.class).writer());
+        yield ShardMessage.of(new ShardAnswer.LastCommitted(number), ShardMessage.NOTHING);
+      }
       case SNAPSHOTS -> snapshots(shard);
       case VERIFY -> {
         shard.verifySnapshot(snapshot.orElseThrow());

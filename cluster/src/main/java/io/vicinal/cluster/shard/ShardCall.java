@@ -43,6 +43,8 @@ record ShardCall(
     END,
     /** For the counts. */
     STATISTICS,
+    /** For the number of the last transaction of a {@link Committer}. */
+    LAST_COMMITTED,
     /** For the {@link ShardSnapshots}. */
     SNAPSHOTS,
     /** To read every file of the snapshot. */
@@ -54,7 +56,11 @@ record ShardCall(
 
     /** Whether two nodes may be asked at once, which costs little and leaves nothing open. */
     boolean isSmall() {
-      return this == NEAREST || this == RECORDS || this == STATISTICS || this == SNAPSHOTS;
+      return this == NEAREST
+          || this == RECORDS
+          || this == STATISTICS
+          || this == LAST_COMMITTED
+          || this == SNAPSHOTS;
     }
   }
 
@@ -91,6 +97,9 @@ record ShardCall(
 
   /** For records by their ids. */
   record Records(List<RecordId> ids, Projection fields) {}
+
+  /** A writer of transactions. */
+  record Committer(String writer) {}
 
   /** A scan that the other node has open, by the name that it gave it. */
   record Scan(String name) {}

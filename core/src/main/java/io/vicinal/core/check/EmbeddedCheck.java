@@ -1,11 +1,11 @@
 package io.vicinal.core.check;
 
 import io.vicinal.api.VicinalException;
-import io.vicinal.arrow.BatchMessages;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.CollectionHome;
+import io.vicinal.core.engine.EntryBatchFormat;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.log.LogInspection;
 import io.vicinal.core.log.LogPosition;
@@ -158,7 +158,7 @@ public final class EmbeddedCheck {
   private void decode(
       StorageDirectory files, long sequence, ByteBuffer payload, List<Schema> schemas) {
     String record = "record " + sequence + " in " + files.location();
-    BatchMessages.decode(payload, schemas, allocator, record).close();
+    EntryBatchFormat.decode(payload, schemas, allocator, record).changes().close();
   }
 
   private void report(StorageDirectory files, LogInspection log) {

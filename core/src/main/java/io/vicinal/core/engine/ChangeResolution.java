@@ -2,6 +2,7 @@ package io.vicinal.core.engine;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Condition;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RecordId;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.WriteBatches;
@@ -67,7 +68,7 @@ final class ChangeResolution {
         Optional<StoredRow> present = present(id, changedHere);
         Optional<String> conflict = conflict(id, WriteBatches.condition(batch, row), present);
         if (conflict.isPresent()) {
-          return ResolvedBatch.refused(conflict.get());
+          return ResolvedBatch.refused(ErrorCode.CONDITION_FAILED, conflict.get());
         }
         if (changes.isDelete(row)) {
           plain.append(batch, row, 1);

@@ -98,7 +98,8 @@ final class Checkpoints {
       Stream.of(segments).filter(Objects::nonNull).forEach(segment -> segment.segment().release());
       throw e;
     }
-    return new SavedState(manifest.position(), manifests.firstSegmentId(), List.of(segments));
+    return new SavedState(
+        manifest.position(), manifest.writers(), manifests.firstSegmentId(), List.of(segments));
   }
 
   /** A segment with the deletes that a manifest names. */
@@ -155,7 +156,8 @@ final class Checkpoints {
       }
     }
     List<SegmentView> before = saved.segments();
-    publish(new SavedState(captured.position(), captured.nextSegmentId(), sealed));
+    publish(
+        new SavedState(captured.position(), captured.writers(), captured.nextSegmentId(), sealed));
     release(before, sealed);
   }
 
@@ -202,7 +204,7 @@ final class Checkpoints {
     List<SegmentView> before = saved.segments();
     List<SegmentView> after = compaction.applyTo(before, merged);
     try {
-      publish(new SavedState(saved.position(), state.nextSegmentId(), after));
+      publish(new SavedState(saved.position(), saved.writers(), state.nextSegmentId(), after));
     } catch (VicinalException e) {
       if (e.code() != ErrorCode.UNKNOWN_OUTCOME) {
         discard(merged, e);
@@ -232,7 +234,7 @@ final class Checkpoints {
         segment.segment().release();
       }
     }
-    saved = new SavedState(saved.position(), saved.nextSegmentId(), List.of());
+    saved = new SavedState(saved.position(), saved.writers(), saved.nextSegmentId(), List.of());
     state.close(how);
   }
 
@@ -289,7 +291,7 @@ final class Checkpoints {
               segment.descriptorChecksum(),
               deletes(segment, view.deleted())));
     }
-    manifests.publish(next.position(), next.nextSegmentId(), segments);
+    manifests.publish(next.position(), next.writers(), next.nextSegmentId(), segments);
     entries.clear();
     segments.forEach(segment -> entries.put(segment.id(), segment));
     saved = next;

@@ -179,7 +179,7 @@ public final class CollectionEngine implements AutoCloseable {
    *     segment is far over its limits and cannot be sealed: the entry was not applied, and may be
    *     applied again; {@link io.vicinal.api.ErrorCode#READ_ONLY} when an earlier entry failed
    */
-  public List<BatchOutcome> apply(LogPosition position, List<VectorSchemaRoot> batches) {
+  public List<BatchOutcome> apply(LogPosition position, List<EntryBatch> batches) {
     if (isFull(BACK_PRESSURE)) {
       checkpoints.checkpoint();
     }
@@ -190,9 +190,11 @@ public final class CollectionEngine implements AutoCloseable {
     return outcomes;
   }
 
-  /** As {@link #apply(LogPosition, List)}, for the entries of a log without terms. */
+  /**
+   * As {@link #apply(LogPosition, List)}, for the entries of a log without terms and transactions.
+   */
   public List<BatchOutcome> apply(long sequenceNumber, List<VectorSchemaRoot> batches) {
-    return apply(LogPosition.of(sequenceNumber), batches);
+    return apply(LogPosition.of(sequenceNumber), batches.stream().map(EntryBatch::of).toList());
   }
 
   /** The last entry that reads see. */

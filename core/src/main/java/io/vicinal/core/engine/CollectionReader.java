@@ -184,6 +184,13 @@ public final class CollectionReader implements ShardReader {
     }
   }
 
+  @Override
+  public long lastCommitted(String writer) {
+    try (EngineView view = views.get()) {
+      return view.writers().lastCommitted(writer);
+    }
+  }
+
   private Optional<RowFilter> bind(Optional<Filter> filter) {
     return filter.map(condition -> RowFilter.of(FilterBinding.bind(condition, schema)));
   }

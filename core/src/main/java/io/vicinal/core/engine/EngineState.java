@@ -2,8 +2,10 @@ package io.vicinal.core.engine;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.log.LogPosition;
+import io.vicinal.core.manifest.Writers;
 import io.vicinal.core.segment.ReferenceCount;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.Segment;
@@ -11,6 +13,8 @@ import io.vicinal.core.segment.SegmentMemory;
 import io.vicinal.core.segment.SegmentSchema;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
@@ -71,7 +75,7 @@ final class EngineState {
     List<SegmentView> segments = new ArrayList<>(saved.segments());
     segments.add(empty(growing));
     memory.retain();
-    this.view = EngineView.of(saved.position(), segments, memory::release);
+    this.view = EngineView.of(saved.position(), saved.writers(), segments, memory::release);
   }
 
   /**
@@ -106,7 +110,7 @@ final class EngineState {
   }
 
   /** Applies one log entry; a failure leaves the view as it was and refuses every later entry. */
-  synchronized List<BatchOutcome> apply(LogPosition position, List<VectorSchemaRoot> batches) {
+  synchronized List<BatchOutcome> apply(LogPosition position, List<EntryBatch> batches) {
     requireUsable();
     EngineView before = view;
     if (!position.isAfter(before.position())) {
@@ -114,7 +118,7 @@ final class EngineState {
     }
     List<ResolvedBatch> resolved = new ArrayList<>();
     try {
-      resolve(batches, before, resolved);
+      Writers writers = resolve(batches, before, resolved);
       EntryApplication entry =
           new EntryApplication(position.sequenceNumber(), before.segments(), growing);
       entry.appendRows(
@@ -127,7 +131,7 @@ final class EngineState {
       for (ResolvedBatch batch : resolved) {
         outcomes.add(entry.applyChanges(batch));
       }
-      publish(position, entry.outcome());
+      publish(position, writers, entry.outcome());
       return outcomes;
     } catch (RuntimeException | Error e) {
       // Rows may have been appended that no key addresses: only a replay gets this right again.
@@ -138,14 +142,44 @@ final class EngineState {
     }
   }
 
-  private void resolve(
-      List<VectorSchemaRoot> batches, EngineView before, List<ResolvedBatch> resolved) {
-    if (!ChangeResolution.isNeeded(schema, batches)) {
-      batches.forEach(batch -> resolved.add(ResolvedBatch.plain(batch)));
-      return;
+  /** Adds what each batch comes to after those before it; returns the writers after the last. */
+  private Writers resolve(
+      List<EntryBatch> batches, EngineView before, List<ResolvedBatch> resolved) {
+    Function<VectorSchemaRoot, ResolvedBatch> resolution =
+        ChangeResolution.isNeeded(schema, batches.stream().map(EntryBatch::changes).toList())
+            ? new ChangeResolution(schema, before, allocator)::resolve
+            : ResolvedBatch::plain;
+    Writers writers = before.writers();
+    for (EntryBatch batch : batches) {
+      ResolvedBatch next =
+          leftOut(batch, writers).orElseGet(() -> resolution.apply(batch.changes()));
+      resolved.add(next);
+      if (next.changes().isPresent() && batch.transaction().isPresent()) {
+        writers = writers.after(batch.transaction().get());
+      }
     }
-    ChangeResolution resolution = new ChangeResolution(schema, before, allocator);
-    batches.forEach(batch -> resolved.add(resolution.resolve(batch)));
+    return writers;
+  }
+
+  /** What becomes of a batch whose changes are not even looked at. */
+  private static Optional<ResolvedBatch> leftOut(EntryBatch batch, Writers writers) {
+    if (batch.transaction().isEmpty()) {
+      return Optional.empty();
+    }
+    TransactionId transaction = batch.transaction().get();
+    if (!writers.hasRoomFor(transaction.writer())) {
+      return Optional.of(
+          ResolvedBatch.refused(
+              ErrorCode.TOO_LARGE,
+              "writer '"
+                  + transaction.writer()
+                  + "' is one more than the "
+                  + TransactionId.MAX_WRITERS
+                  + " that a collection can have; expected one that has committed before"));
+    }
+    return transaction.number() <= writers.lastCommitted(transaction.writer())
+        ? Optional.of(ResolvedBatch.REPLAY)
+        : Optional.empty();
   }
 
   /** Rows in memory: of the growing segment and of those that are not sealed yet. */
@@ -189,13 +223,13 @@ final class EngineState {
     List<SegmentView> segments = new ArrayList<>(view.segments());
     if (growing.rows().count() == 0) {
       segments.remove(segments.size() - 1);
-      return new SavedState(view.position(), nextSegmentId, segments);
+      return new SavedState(view.position(), view.writers(), nextSegmentId, segments);
     }
     List<SegmentView> frozen = List.copyOf(segments);
     growing = GrowingSegment.create(nextSegmentId++, schema, allocator);
     segments.add(empty(growing));
-    publish(view.position(), segments);
-    return new SavedState(view.position(), nextSegmentId, frozen);
+    publish(view.position(), view.writers(), segments);
+    return new SavedState(view.position(), view.writers(), nextSegmentId, frozen);
   }
 
   /** A segment number that no other segment has had or will have. */
@@ -214,7 +248,7 @@ final class EngineState {
    */
   synchronized void replace(UnaryOperator<List<SegmentView>> replacement) {
     requireOpen();
-    publish(view.position(), replacement.apply(view.segments()));
+    publish(view.position(), view.writers(), replacement.apply(view.segments()));
   }
 
   /**
@@ -232,16 +266,17 @@ final class EngineState {
   }
 
   /** A view of other segments, which its user closes; it holds the same memory. */
-  synchronized EngineView viewOf(LogPosition position, List<SegmentView> segments) {
+  synchronized EngineView viewOf(
+      LogPosition position, Writers writers, List<SegmentView> segments) {
     requireOpen();
     memory.retain();
-    return EngineView.of(position, segments, memory::release);
+    return EngineView.of(position, writers, segments, memory::release);
   }
 
-  private void publish(LogPosition position, List<SegmentView> segments) {
+  private void publish(LogPosition position, Writers writers, List<SegmentView> segments) {
     EngineView before = view;
     memory.retain();
-    view = EngineView.of(position, segments, memory::release);
+    view = EngineView.of(position, writers, segments, memory::release);
     growingBytes = growing().mapToLong(GrowingSegment::bytes).sum();
     before.close();
   }

@@ -2,6 +2,7 @@ package io.vicinal.core.engine;
 
 import io.vicinal.api.RecordId;
 import io.vicinal.core.log.LogPosition;
+import io.vicinal.core.manifest.Writers;
 import io.vicinal.core.segment.ReferenceCount;
 import java.util.List;
 import java.util.Optional;
@@ -12,11 +13,14 @@ import java.util.Optional;
  */
 final class EngineView implements AutoCloseable {
   private final LogPosition position;
+  private final Writers writers;
   private final List<SegmentView> segments;
   private final ReferenceCount users;
 
-  private EngineView(LogPosition position, List<SegmentView> segments, Runnable freed) {
+  private EngineView(
+      LogPosition position, Writers writers, List<SegmentView> segments, Runnable freed) {
     this.position = position;
+    this.writers = writers;
     this.segments = List.copyOf(segments);
     this.users =
         new ReferenceCount(
@@ -27,9 +31,10 @@ final class EngineView implements AutoCloseable {
   }
 
   /** A view with one user, the caller; {@code freed} runs after the last has gone. */
-  static EngineView of(LogPosition position, List<SegmentView> segments, Runnable freed) {
+  static EngineView of(
+      LogPosition position, Writers writers, List<SegmentView> segments, Runnable freed) {
     segments.forEach(segment -> segment.rows().retain());
-    return new EngineView(position, segments, freed);
+    return new EngineView(position, writers, segments, freed);
   }
 
   /** The last entry that it contains. */
@@ -40,6 +45,11 @@ final class EngineView implements AutoCloseable {
   /** The number of that entry. */
   long sequenceNumber() {
     return position.sequenceNumber();
+  }
+
+  /** Their last transactions up to that entry. */
+  Writers writers() {
+    return writers;
   }
 
   /** The segments, the oldest first. */

@@ -66,7 +66,8 @@ final class EntryApplication {
     return batch
         .changes()
         .map(changes -> BatchOutcome.of(applyChanges(changes)))
-        .orElseGet(() -> BatchOutcome.refused(sequenceNumber, batch.conflict().orElseThrow()));
+        .or(() -> batch.conflict().map(why -> BatchOutcome.refused(sequenceNumber, why)))
+        .orElseGet(() -> BatchOutcome.of(WriteResult.ofReplay(sequenceNumber)));
   }
 
   private WriteResult applyChanges(VectorSchemaRoot batch) {

@@ -1,5 +1,6 @@
 package io.vicinal.core.engine;
 
+import io.vicinal.api.ErrorCode;
 import io.vicinal.core.segment.RowChunk;
 import java.util.Optional;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -10,10 +11,16 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  * @param changes the columns of {@link io.vicinal.arrow.ArrowSchemas#writes}; a row that was a
  *     patch is a whole record, whatever its operation says
  * @param memory of the changes, to be released after their use
- * @param conflict the condition that was not met
+ * @param conflict why it is refused
  */
 record ResolvedBatch(
-    Optional<VectorSchemaRoot> changes, Optional<RowChunk> memory, Optional<String> conflict) {
+    Optional<VectorSchemaRoot> changes,
+    Optional<RowChunk> memory,
+    Optional<BatchOutcome.Conflict> conflict) {
+  /** A transaction that was committed before: neither changes nor a conflict. */
+  static final ResolvedBatch REPLAY =
+      new ResolvedBatch(Optional.empty(), Optional.empty(), Optional.empty());
+
   static ResolvedBatch of(RowChunk changes) {
     return new ResolvedBatch(
         Optional.of(changes.columns()), Optional.of(changes), Optional.empty());
@@ -24,8 +31,9 @@ record ResolvedBatch(
     return new ResolvedBatch(Optional.of(batch), Optional.empty(), Optional.empty());
   }
 
-  static ResolvedBatch refused(String conflict) {
-    return new ResolvedBatch(Optional.empty(), Optional.empty(), Optional.of(conflict));
+  static ResolvedBatch refused(ErrorCode code, String message) {
+    return new ResolvedBatch(
+        Optional.empty(), Optional.empty(), Optional.of(new BatchOutcome.Conflict(code, message)));
   }
 
   void release() {

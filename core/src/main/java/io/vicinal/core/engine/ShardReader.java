@@ -49,4 +49,7 @@ public interface ShardReader {
 
   /** Counts, as of now. */
   CollectionStatistics statistics();
+
+  /** The number of the last transaction of a writer, as of now; 0 if there is none. */
+  long lastCommitted(String writer);
 }

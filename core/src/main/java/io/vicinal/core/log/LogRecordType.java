@@ -9,7 +9,9 @@ public enum LogRecordType {
   /** As {@link #WRITE_BATCH}, with ids to delete only. It is read; nothing writes it. */
   DELETE_BATCH(2),
   /** As {@link #WRITE_BATCH}, with the columns of patches and conditions. */
-  CONDITIONAL_BATCH(3);
+  CONDITIONAL_BATCH(3),
+  /** A batch of either kind behind the id of its transaction. */
+  TRANSACTION(4);
 
   private final short code;
 
@@ -28,6 +30,7 @@ public enum LogRecordType {
       case 1 -> WRITE_BATCH;
       case 2 -> DELETE_BATCH;
       case 3 -> CONDITIONAL_BATCH;
+      case 4 -> TRANSACTION;
       default -> null;
     };
   }

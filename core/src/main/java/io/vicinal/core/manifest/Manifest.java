@@ -18,12 +18,20 @@ import java.util.Set;
  *
  * @param version 1 for the first manifest of a new collection; each later one has a larger
  * @param position the last log entry whose effect is in the files
+ * @param writers their last transactions up to that entry
  * @param nextSegmentId larger than the number of every segment there ever was
  * @param segments those that were merged first
  */
 public record Manifest(
-    long version, LogPosition position, long nextSegmentId, List<ManifestSegment> segments) {
-  private static final FormatVersions VERSIONS = FormatVersions.only(1);
+    long version,
+    LogPosition position,
+    Writers writers,
+    long nextSegmentId,
+    List<ManifestSegment> segments) {
+  /** A release that would forget the writers must refuse it; without any, it may go on. */
+  private static final int WITH_WRITERS = 2;
+
+  private static final FormatVersions VERSIONS = new FormatVersions(1, WITH_WRITERS);
 
   /**
    * A segment of a manifest.
@@ -52,10 +60,15 @@ public record Manifest(
 
   ObjectNode toJson() {
     ObjectNode json = ChecksummedJson.create();
-    json.put("formatVersion", VERSIONS.newest());
+    boolean hasWriters = !writers.numbers().isEmpty();
+    json.put("formatVersion", hasWriters ? WITH_WRITERS : VERSIONS.oldest());
     json.put("version", version);
     json.put("sequenceNumber", position.sequenceNumber());
     json.put("term", position.term());
+    if (hasWriters) {
+      ObjectNode numbers = json.putObject("writers");
+      writers.numbers().forEach(numbers::put);
+    }
     json.put("nextSegmentId", nextSegmentId);
     ArrayNode list = json.putArray("segments");
     for (ManifestSegment segment : segments) {
@@ -89,6 +102,9 @@ public record Manifest(
         json.number("version"),
         // Manifests from before there were terms have none.
         new LogPosition(json.numberOr("term", 0), json.number("sequenceNumber")),
+        json.integer("formatVersion") < WITH_WRITERS
+            ? Writers.NONE
+            : Writers.ofJson(json.object("writers")),
         json.number("nextSegmentId"),
         segments);
   }

@@ -123,7 +123,7 @@ public final class ManifestStore {
 
   private static ManifestStore create(StorageDirectory directory, int kept) {
     requireNoSegments(directory);
-    Manifest first = new Manifest(1, LogPosition.START, 1, List.of());
+    Manifest first = new Manifest(1, LogPosition.START, Writers.NONE, 1, List.of());
     ChecksummedJson.write(directory, name(1), first.toJson());
     return new ManifestStore(directory, kept, first, SavedSnapshots.open(directory));
   }
@@ -159,8 +159,9 @@ public final class ManifestStore {
    * @throws VicinalException when that fails: the manifest may be on disk all the same, so its
    *     version and the names of its files are not used again
    */
-  public void publish(LogPosition position, long nextSegmentId, List<ManifestSegment> segments) {
-    Manifest next = new Manifest(nextVersion++, position, nextSegmentId, segments);
+  public void publish(
+      LogPosition position, Writers writers, long nextSegmentId, List<ManifestSegment> segments) {
+    Manifest next = new Manifest(nextVersion++, position, writers, nextSegmentId, segments);
     // The names of the files of deletes, before the manifest that needs them.
     directory.sync();
     ChecksummedJson.write(directory, name(next.version()), next.toJson());

@@ -3,7 +3,6 @@ package io.vicinal.core.manifest;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.log.LogPosition;
-import io.vicinal.core.manifest.Manifest.ManifestSegment;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -29,7 +28,7 @@ public final class StateCopier {
   public void copyNewest(StorageDirectory target) {
     Manifest newest = store.current();
     List<SavedSnapshot> kept = List.copyOf(store.snapshots().values());
-    copy(target, newest.segments(), newest.position(), kept, name -> true);
+    copy(target, newest, newest.position(), kept, name -> true);
   }
 
   /**
@@ -43,7 +42,7 @@ public final class StateCopier {
       StorageDirectory target, SavedSnapshot chosen, Collection<SavedSnapshot> inherited) {
     copy(
         target,
-        chosen.manifest().segments(),
+        chosen.manifest(),
         LogPosition.START,
         inherited,
         name -> isNeeded(name, chosen, inherited));
@@ -52,13 +51,19 @@ public final class StateCopier {
   /** Copies segments and snapshots, and the manifest last: with it the copy is complete. */
   private void copy(
       StorageDirectory target,
-      List<ManifestSegment> segments,
+      Manifest state,
       LogPosition position,
       Collection<SavedSnapshot> kept,
       Predicate<String> isNeeded) {
     Manifest newest = store.current();
     // Numbers go on, because the names of files to come have them.
-    Manifest first = new Manifest(newest.version() + 1, position, newest.nextSegmentId(), segments);
+    Manifest first =
+        new Manifest(
+            newest.version() + 1,
+            position,
+            state.writers(),
+            newest.nextSegmentId(),
+            state.segments());
     List<Manifest> manifests = new ArrayList<>(List.of(first));
     kept.forEach(each -> manifests.add(each.manifest()));
     for (String name : Manifest.namedBy(manifests)) {

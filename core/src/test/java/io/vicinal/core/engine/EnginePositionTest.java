@@ -56,7 +56,7 @@ class EnginePositionTest {
             .encode(
                 List.of(EngineFixture.upsert(EngineFixture.record(SCHEMA, 1, random))),
                 allocator)) {
-      engine.apply(position, List.of(batch));
+      engine.apply(position, List.of(EntryBatch.of(batch)));
     }
   }
 }

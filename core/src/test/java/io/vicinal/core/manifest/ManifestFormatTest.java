@@ -1,9 +1,12 @@
 package io.vicinal.core.manifest;
 
+import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.TransactionId;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.FileHeader;
@@ -80,11 +83,31 @@ class ManifestFormatTest {
 
   @Test
   void writesAndReadsManifestsAsTheyWereReleased() {
-    byte[] golden = GoldenFile.read("manifest/v1/manifest-2.json");
-    ChecksummedJson.write(directory, "manifest-2.json", manifest().toJson());
+    assertReleased("v1", manifest(Writers.NONE));
+  }
+
+  @Test
+  void writesAndReadsManifestsWithWritersAsTheyWereReleased() {
+    assertReleased("v2", manifest());
+  }
+
+  @Test
+  void aManifestThatLacksItsWritersOrTheirNumbersIsDamaged() {
+    ObjectNode json = manifest().toJson();
+    json.putObject("writers").put("loader", 0);
+    assertRefused(
+        ErrorCode.DAMAGED_FILE, () -> Manifest.ofJson(StoredJson.of(json, "m")), "'loader'");
+    json.remove("writers");
+    assertRefused(
+        ErrorCode.DAMAGED_FILE, () -> Manifest.ofJson(StoredJson.of(json, "m")), "writers");
+  }
+
+  private void assertReleased(String version, Manifest manifest) {
+    byte[] golden = GoldenFile.read("manifest/" + version + "/manifest-2.json");
+    ChecksummedJson.write(directory, "manifest-2.json", manifest.toJson());
     assertThat(directory.bytes("manifest-2.json")).isEqualTo(golden);
     StoredJson json = StoredJson.of(ChecksummedJson.read(directory, "manifest-2.json"), "golden");
-    assertThat(Manifest.ofJson(json)).isEqualTo(manifest());
+    assertThat(Manifest.ofJson(json)).isEqualTo(manifest);
   }
 
   private ManifestDeletes writeDeletes() {
@@ -93,11 +116,16 @@ class ManifestFormatTest {
   }
 
   private static Manifest manifest() {
+    return manifest(Writers.NONE.after(new TransactionId("loader", 17)));
+  }
+
+  private static Manifest manifest(Writers writers) {
     ManifestDeletes deletes =
         new ManifestDeletes("deletes-3-2.bin", 1, new FileChecksum(90, 0x01234567));
     return new Manifest(
         2,
         new LogPosition(5, 1234),
+        writers,
         4,
         List.of(
             new ManifestSegment(3, 10, new FileChecksum(612, 0x89abcdef), Optional.of(deletes))));

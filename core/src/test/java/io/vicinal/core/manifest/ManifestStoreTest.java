@@ -32,7 +32,8 @@ class ManifestStoreTest {
   @Test
   void anEmptyDirectoryGetsTheFirstManifest() {
     ManifestStore store = ManifestStore.open(directory, 2);
-    assertThat(store.current()).isEqualTo(new Manifest(1, LogPosition.START, 1, List.of()));
+    assertThat(store.current())
+        .isEqualTo(new Manifest(1, LogPosition.START, Writers.NONE, 1, List.of()));
     assertThat(directory.list()).containsExactly("manifest-1.json");
     assertThat(ManifestStore.open(directory, 2).current()).isEqualTo(store.current());
   }
@@ -43,8 +44,8 @@ class ManifestStoreTest {
     ManifestSegment plain = segment(1, Optional.empty());
     ManifestSegment withDeletes = segment(2, Optional.of(deletes(store, 2)));
     LogPosition position = new LogPosition(7, Long.MAX_VALUE);
-    store.publish(position, 9, List.of(plain, withDeletes));
-    Manifest expected = new Manifest(2, position, 9, List.of(plain, withDeletes));
+    store.publish(position, Writers.NONE, 9, List.of(plain, withDeletes));
+    Manifest expected = new Manifest(2, position, Writers.NONE, 9, List.of(plain, withDeletes));
     assertThat(store.current()).isEqualTo(expected);
     assertThat(ManifestStore.open(directory, 2).current()).isEqualTo(expected);
   }
@@ -53,7 +54,11 @@ class ManifestStoreTest {
   void keepsSoManyManifestsAndTheFilesThatTheyNameAndNoOthers() {
     ManifestStore store = ManifestStore.open(directory, 2);
     for (int i = 1; i <= 4; i++) {
-      store.publish(LogPosition.of(i), i + 1, List.of(segment(i, Optional.of(deletes(store, i)))));
+      store.publish(
+          LogPosition.of(i),
+          Writers.NONE,
+          i + 1,
+          List.of(segment(i, Optional.of(deletes(store, i)))));
     }
     assertThat(directory.list())
         .containsExactly(
@@ -64,7 +69,7 @@ class ManifestStoreTest {
   @Test
   void deletesWhatNoManifestNamesAndWhatWasNotFinished() {
     ManifestStore store = ManifestStore.open(directory, 2);
-    store.publish(LogPosition.of(1), 2, List.of(segment(1, Optional.empty())));
+    store.publish(LogPosition.of(1), Writers.NONE, 2, List.of(segment(1, Optional.empty())));
     segment(77, Optional.empty());
     // It was not written to the end, and no manifest names it.
     directory.subdirectory("segment-79").writeAtomically("rows.arrow", ByteBuffer.allocate(9));
@@ -86,8 +91,8 @@ class ManifestStoreTest {
     ManifestStore store = ManifestStore.open(directory, 1);
     // A merge writes a segment while a checkpoint publishes.
     segment(5, Optional.empty());
-    store.publish(LogPosition.of(1), 6, List.of());
-    store.publish(LogPosition.of(2), 6, List.of());
+    store.publish(LogPosition.of(1), Writers.NONE, 6, List.of());
+    store.publish(LogPosition.of(2), Writers.NONE, 6, List.of());
     assertThat(directory.subdirectories()).containsExactly("segment-5");
     ManifestStore.open(directory, 1).deleteOrphans();
     assertThat(directory.subdirectories()).isEmpty();
@@ -95,7 +100,7 @@ class ManifestStoreTest {
 
   @Test
   void aDamagedNewestManifestIsAnErrorAndNeverAnOlderStateInItsPlace() {
-    ManifestStore.open(directory, 2).publish(LogPosition.of(5), 1, List.of());
+    ManifestStore.open(directory, 2).publish(LogPosition.of(5), Writers.NONE, 1, List.of());
     byte[] intact = directory.bytes("manifest-2.json");
     for (int bit = 0; bit < intact.length * 8; bit++) {
       byte[] damaged = intact.clone();
@@ -112,14 +117,14 @@ class ManifestStoreTest {
   @Test
   void opensBesideADamagedOlderManifestAndDeletesNothingThatItMayName() {
     ManifestStore store = ManifestStore.open(directory, 2);
-    store.publish(LogPosition.of(1), 2, List.of(segment(1, Optional.empty())));
-    store.publish(LogPosition.of(2), 3, List.of(segment(2, Optional.empty())));
+    store.publish(LogPosition.of(1), Writers.NONE, 2, List.of(segment(1, Optional.empty())));
+    store.publish(LogPosition.of(2), Writers.NONE, 3, List.of(segment(2, Optional.empty())));
     directory.overwrite("manifest-2.json", new byte[20]);
     ManifestStore reopened = ManifestStore.open(directory, 2);
     assertThat(reopened.current()).isEqualTo(store.current());
     assertThat(directory.subdirectories()).containsExactly("segment-1", "segment-2");
     // The next manifest takes its place, and an opening deletes what it alone has named.
-    reopened.publish(LogPosition.of(3), 3, List.of(segment(2, Optional.empty())));
+    reopened.publish(LogPosition.of(3), Writers.NONE, 3, List.of(segment(2, Optional.empty())));
     assertThat(directory.list()).containsExactly("manifest-3.json", "manifest-4.json");
     ManifestStore.open(directory, 2).deleteOrphans();
     assertThat(directory.subdirectories()).containsExactly("segment-2");
@@ -129,8 +134,8 @@ class ManifestStoreTest {
   @Test
   void leavesWhatOnlyALostManifestNamedUntilTheLogIsKnownToBeComplete() {
     ManifestStore store = ManifestStore.open(directory, 2);
-    store.publish(LogPosition.of(1), 2, List.of(segment(1, Optional.empty())));
-    store.publish(LogPosition.of(2), 3, List.of(segment(2, Optional.empty())));
+    store.publish(LogPosition.of(1), Writers.NONE, 2, List.of(segment(1, Optional.empty())));
+    store.publish(LogPosition.of(2), Writers.NONE, 3, List.of(segment(2, Optional.empty())));
     byte[] newest = directory.bytes("manifest-3.json");
     directory.delete("manifest-3.json");
     assertThat(ManifestStore.open(directory, 2).current().position()).isEqualTo(LogPosition.of(1));
@@ -158,8 +163,8 @@ class ManifestStoreTest {
   @Test
   void refusesTheManifestOfANewerReleaseAndLeavesEverythingAsItIs() {
     ManifestStore.open(directory, 2);
-    ObjectNode newer = new Manifest(2, LogPosition.of(1), 1, List.of()).toJson();
-    newer.put("formatVersion", 2);
+    ObjectNode newer = new Manifest(2, LogPosition.of(1), Writers.NONE, 1, List.of()).toJson();
+    newer.put("formatVersion", 3);
     newer.remove("segments");
     ChecksummedJson.write(directory, "manifest-2.json", newer);
     directory.subdirectory("segment-1");
@@ -176,7 +181,7 @@ class ManifestStoreTest {
       strings = {"formatVersion", "version", "sequenceNumber", "nextSegmentId", "segments"})
   void aFieldThatIsMissingOrOfAnotherKindIsDamage(String field) {
     ManifestStore.open(directory, 2);
-    ObjectNode json = new Manifest(2, LogPosition.of(1), 1, List.of()).toJson();
+    ObjectNode json = new Manifest(2, LogPosition.of(1), Writers.NONE, 1, List.of()).toJson();
     json.put(field, "x");
     ChecksummedJson.write(directory, "manifest-2.json", json);
     assertDamaged("manifest-2.json", field);
@@ -188,7 +193,7 @@ class ManifestStoreTest {
   @Test
   void anUnknownFieldIsLeftAlone() {
     ManifestStore.open(directory, 2);
-    ObjectNode json = new Manifest(2, LogPosition.of(1), 1, List.of()).toJson();
+    ObjectNode json = new Manifest(2, LogPosition.of(1), Writers.NONE, 1, List.of()).toJson();
     json.put("comment", "of a later release");
     ChecksummedJson.write(directory, "manifest-2.json", json);
     assertThat(ManifestStore.open(directory, 2).current().version()).isEqualTo(2);
@@ -197,7 +202,7 @@ class ManifestStoreTest {
   @Test
   void aManifestWithoutATermHasTermZero() {
     ManifestStore.open(directory, 2);
-    ObjectNode json = new Manifest(2, LogPosition.of(6), 1, List.of()).toJson();
+    ObjectNode json = new Manifest(2, LogPosition.of(6), Writers.NONE, 1, List.of()).toJson();
     json.remove("term");
     ChecksummedJson.write(directory, "manifest-2.json", json);
     assertThat(ManifestStore.open(directory, 2).current().position())
@@ -208,7 +213,7 @@ class ManifestStoreTest {
   @Test
   void leavesASegmentAloneThatLacksItsDescription() {
     ManifestStore store = ManifestStore.open(directory, 2);
-    store.publish(LogPosition.of(1), 3, List.of(segment(1, Optional.empty())));
+    store.publish(LogPosition.of(1), Writers.NONE, 3, List.of(segment(1, Optional.empty())));
     directory.subdirectory("segment-1").delete("segment.json");
     directory.subdirectory("segment-2").create("rows.arrow").close();
     ManifestStore.open(directory, 2);
@@ -220,7 +225,7 @@ class ManifestStoreTest {
     ManifestStore store = ManifestStore.open(directory, 2);
     directory.before(
         Operation.RENAME, () -> directory.failNext(Operation.SYNC_DIRECTORY, "Input/output error"));
-    assertThatThrownBy(() -> store.publish(LogPosition.of(1), 1, List.of()))
+    assertThatThrownBy(() -> store.publish(LogPosition.of(1), Writers.NONE, 1, List.of()))
         .isInstanceOfSatisfying(
             VicinalException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNKNOWN_OUTCOME));
     assertThat(store.current().version()).isEqualTo(1);
@@ -230,11 +235,11 @@ class ManifestStoreTest {
   void aVersionWhosePublicationFailedIsNotUsedAgain() {
     ManifestStore store = ManifestStore.open(directory, 2);
     directory.failNext(Operation.RENAME, "Input/output error");
-    assertThatThrownBy(() -> store.publish(LogPosition.of(1), 1, List.of()))
+    assertThatThrownBy(() -> store.publish(LogPosition.of(1), Writers.NONE, 1, List.of()))
         .isInstanceOfSatisfying(
             VicinalException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.STORAGE_FAILURE));
     assertThat(store.current().version()).isEqualTo(1);
-    store.publish(LogPosition.of(2), 1, List.of());
+    store.publish(LogPosition.of(2), Writers.NONE, 1, List.of());
     assertThat(store.current().version()).isEqualTo(3);
     assertThat(ManifestStore.open(directory, 2).current()).isEqualTo(store.current());
   }
@@ -243,11 +248,11 @@ class ManifestStoreTest {
   void aManifestStandsAlthoughOldFilesCannotBeDeleted() {
     ManifestStore store = ManifestStore.open(directory, 1);
     directory.failNext(Operation.DELETE, "Input/output error");
-    store.publish(LogPosition.of(1), 1, List.of());
+    store.publish(LogPosition.of(1), Writers.NONE, 1, List.of());
     directory.failNext(Operation.DELETE, "Input/output error");
-    store.publish(LogPosition.of(2), 1, List.of());
+    store.publish(LogPosition.of(2), Writers.NONE, 1, List.of());
     assertThat(ManifestStore.open(directory, 1).current().position()).isEqualTo(LogPosition.of(2));
-    store.publish(LogPosition.of(3), 1, List.of());
+    store.publish(LogPosition.of(3), Writers.NONE, 1, List.of());
     assertThat(directory.list()).containsExactly("manifest-4.json");
   }
 

@@ -24,7 +24,7 @@ class SnapshotFormatTest {
               Optional.of(Instant.parse("2026-12-14T08:00:00Z")),
               0,
               1234),
-          new Manifest(2, new LogPosition(5, 1234), 4, List.of()));
+          new Manifest(2, new LogPosition(5, 1234), Writers.NONE, 4, List.of()));
 
   private final FaultyDirectory directory = FaultyDirectory.create();
 

@@ -1,6 +1,7 @@
 package io.vicinal.server.access;
 
 import io.vicinal.api.ScanRequest;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.WriteResult;
 import io.vicinal.core.access.Role;
@@ -30,6 +31,12 @@ record GuardedBatches(BatchCollection inner, Caller caller) implements BatchColl
   public WriteResult write(VectorSchemaRoot batch) {
     requireWritable();
     return inner.write(batch);
+  }
+
+  @Override
+  public WriteResult commit(TransactionId transaction, VectorSchemaRoot batch) {
+    requireWritable();
+    return inner.commit(transaction, batch);
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.WriteResult;
@@ -36,6 +37,17 @@ record GuardedCollection(VectorCollection inner, Caller caller) implements Vecto
   public WriteResult write(List<Mutation> mutations) {
     caller.require(Role.WRITE, name());
     return inner.write(mutations);
+  }
+
+  @Override
+  public WriteResult commit(TransactionId transaction, List<Mutation> mutations) {
+    caller.require(Role.WRITE, name());
+    return inner.commit(transaction, mutations);
+  }
+
+  @Override
+  public long lastCommitted(String writer) {
+    return inner.lastCommitted(writer);
   }
 
   @Override

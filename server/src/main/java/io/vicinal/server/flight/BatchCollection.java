@@ -2,9 +2,11 @@ package io.vicinal.server.flight;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ScanRequest;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
+import io.vicinal.arrow.WriteBatches;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
@@ -35,6 +37,14 @@ public interface BatchCollection {
    *     {@link ErrorCode#UNKNOWN_FIELD} if any change does not fit the schema: then none is applied
    */
   WriteResult write(VectorSchemaRoot batch);
+
+  /**
+   * As {@link #write}, once however often it is called; see {@link VectorCollection#commit}. By way
+   * of records, where there is no shorter one.
+   */
+  default WriteResult commit(TransactionId transaction, VectorSchemaRoot batch) {
+    return collection().commit(transaction, WriteBatches.of(collection().schema()).decode(batch));
+  }
 
   /**
    * A scan of one shard, as of now.

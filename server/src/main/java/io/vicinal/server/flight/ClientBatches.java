@@ -1,5 +1,6 @@
 package io.vicinal.server.flight;
 
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -8,6 +9,7 @@ import org.apache.arrow.flight.CallStatus;
 import org.apache.arrow.flight.FlightDescriptor;
 import org.apache.arrow.flight.FlightProducer.CallContext;
 import org.apache.arrow.flight.FlightStream;
+import org.apache.arrow.memory.ArrowBuf;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +77,17 @@ final class ClientBatches {
 
   VectorSchemaRoot root() {
     return stream.getRoot();
+  }
+
+  /** What the client sent beside the present batch, if anything. */
+  Optional<byte[]> metadata() {
+    ArrowBuf metadata = stream.getLatestMetadata();
+    if (metadata == null || metadata.readableBytes() == 0) {
+      return Optional.empty();
+    }
+    byte[] bytes = new byte[(int) metadata.readableBytes()];
+    metadata.getBytes(metadata.readerIndex(), bytes);
+    return Optional.of(bytes);
   }
 
   /** Ends the stream because the node stops. */

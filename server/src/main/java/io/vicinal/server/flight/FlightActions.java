@@ -16,6 +16,8 @@ import io.vicinal.protocol.SnapshotCreation;
 import io.vicinal.protocol.SnapshotDocument;
 import io.vicinal.protocol.SnapshotList;
 import io.vicinal.protocol.SnapshotReference;
+import io.vicinal.protocol.TransactionDocument;
+import io.vicinal.protocol.WriterReference;
 import java.util.List;
 import org.apache.arrow.flight.ActionType;
 
@@ -28,6 +30,7 @@ final class FlightActions {
           new ActionType(Actions.LIST_COLLECTIONS, "Names the collections."),
           new ActionType(Actions.DESCRIBE_COLLECTION, "Shows schema and counts of a collection."),
           new ActionType(Actions.AWAIT_LATEST, "Waits for what any node has acknowledged."),
+          new ActionType(Actions.LAST_COMMITTED, "Shows the last transaction of a writer."),
           new ActionType(Actions.FLUSH, "Seals what a collection has in memory."),
           new ActionType(Actions.CREATE_SNAPSHOT, "Keeps the records of a collection as they are."),
           new ActionType(Actions.LIST_SNAPSHOTS, "Shows the snapshots of a collection."),
@@ -65,6 +68,7 @@ final class FlightActions {
         database.collection(reference.collection()).awaitLatest();
         yield reference;
       }
+      case Actions.LAST_COMMITTED -> lastCommitted(Json.read(body, WriterReference.class, "body"));
       case Actions.FLUSH -> {
         CollectionReference reference = reference(body);
         database.collection(reference.collection()).flush();
@@ -102,6 +106,11 @@ final class FlightActions {
                   + "'; expected one of "
                   + TYPES.stream().map(ActionType::getType).toList());
     };
+  }
+
+  private TransactionDocument lastCommitted(WriterReference asked) {
+    long number = database.collection(asked.collection()).lastCommitted(asked.writer());
+    return new TransactionDocument(asked.writer(), number);
   }
 
   private static CollectionDescription describe(VectorCollection collection) {

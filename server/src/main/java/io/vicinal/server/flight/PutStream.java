@@ -1,9 +1,13 @@
 package io.vicinal.server.flight;
 
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.protocol.Json;
 import io.vicinal.protocol.PutAcknowledgement;
+import io.vicinal.protocol.TransactionDocument;
+import java.util.Optional;
 import org.apache.arrow.flight.FlightProducer.StreamListener;
 import org.apache.arrow.flight.PutResult;
 import org.apache.arrow.memory.ArrowBuf;
@@ -51,12 +55,21 @@ final class PutStream implements Runnable {
   private WriteResult apply(WriteBatches writes, VectorSchemaRoot received, long batch) {
     try {
       Limits.checkRows(received.getRowCount(), maxBatchRows);
+      Optional<TransactionId> transaction = batches.metadata().map(PutStream::transaction);
       try (VectorSchemaRoot conformed = writes.conform(received, allocator)) {
-        return fence.apply(() -> target.write(conformed));
+        return fence.apply(
+            () ->
+                transaction.isPresent()
+                    ? target.commit(transaction.get(), conformed)
+                    : target.write(conformed));
       }
     } catch (VicinalException e) {
       throw new VicinalException(e.code(), "batch " + batch + ": " + e.getMessage(), e);
     }
+  }
+
+  private static TransactionId transaction(byte[] metadata) {
+    return Json.read(metadata, TransactionDocument.class, "transaction").toId();
   }
 
   private void acknowledge(PutAcknowledgement acknowledgement) {

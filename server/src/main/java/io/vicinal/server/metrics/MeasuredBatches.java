@@ -1,6 +1,7 @@
 package io.vicinal.server.metrics;
 
 import io.vicinal.api.ScanRequest;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.WriteResult;
 import io.vicinal.server.flight.BatchCollection;
@@ -31,6 +32,13 @@ final class MeasuredBatches implements BatchCollection {
   @Override
   public WriteResult write(VectorSchemaRoot batch) {
     WriteResult result = metrics.measure(Operation.WRITE, () -> inner.write(batch));
+    metrics.written(result);
+    return result;
+  }
+
+  @Override
+  public WriteResult commit(TransactionId transaction, VectorSchemaRoot batch) {
+    WriteResult result = metrics.measure(Operation.WRITE, () -> inner.commit(transaction, batch));
     metrics.written(result);
     return result;
   }

@@ -12,6 +12,7 @@ import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.WriteResult;
@@ -44,6 +45,19 @@ final class MeasuredCollection implements VectorCollection {
     WriteResult result = metrics.measure(Operation.WRITE, () -> inner.write(mutations));
     metrics.written(result);
     return result;
+  }
+
+  @Override
+  public WriteResult commit(TransactionId transaction, List<Mutation> mutations) {
+    WriteResult result =
+        metrics.measure(Operation.WRITE, () -> inner.commit(transaction, mutations));
+    metrics.written(result);
+    return result;
+  }
+
+  @Override
+  public long lastCommitted(String writer) {
+    return inner.lastCommitted(writer);
   }
 
   @Override

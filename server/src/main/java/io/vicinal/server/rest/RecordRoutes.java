@@ -5,6 +5,7 @@ import static io.vicinal.server.rest.CollectionRoutes.COLLECTION;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IdType;
+import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
@@ -17,6 +18,7 @@ import io.vicinal.protocol.IdsDocument;
 import io.vicinal.protocol.RecordCodec;
 import io.vicinal.protocol.RecordList;
 import io.vicinal.protocol.ScanOptions;
+import io.vicinal.protocol.TransactionDocument;
 import io.vicinal.protocol.UpsertDocument;
 import io.vicinal.protocol.WriteDocument;
 import io.vicinal.server.access.Caller;
@@ -29,6 +31,7 @@ final class RecordRoutes {
   private static final String RECORDS = COLLECTION + "/records";
   private static final String ID = "id";
   private static final String FIELDS = "fields";
+  private static final String WRITER = "writer";
 
   private final Function<Caller, VectorDatabase> database;
   private final int scanLimit;
@@ -44,6 +47,7 @@ final class RecordRoutes {
         Route.get(RECORDS, this::getByParameters),
         Route.delete(RECORDS, this::deleteByParameters),
         Route.post(RECORDS + "/write", this::write),
+        Route.get(COLLECTION + "/last-committed", this::lastCommitted),
         Route.post(RECORDS + "/get", this::get),
         Route.post(RECORDS + "/delete", this::delete),
         Route.post(COLLECTION + "/scan", this::scan));
@@ -59,8 +63,27 @@ final class RecordRoutes {
   private void write(Exchange exchange) {
     exchange.allowParameters();
     VectorCollection collection = collection(exchange);
+    WriteDocument write = exchange.body(WriteDocument.class);
+    List<Mutation> changes = write.decode(collection.schema());
+    TransactionDocument transaction = write.transaction();
     exchange.answer(
-        200, collection.write(exchange.body(WriteDocument.class).decode(collection.schema())));
+        200,
+        transaction == null
+            ? collection.write(changes)
+            : collection.commit(transaction.toId(), changes));
+  }
+
+  private void lastCommitted(Exchange exchange) {
+    exchange.allowParameters(WRITER);
+    VectorCollection collection = collection(exchange);
+    List<String> writers = exchange.parameters(WRITER);
+    if (writers.size() != 1) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          writers.size() + " query parameters 'writer'; expected one, as in ?writer=loader");
+    }
+    String writer = writers.get(0);
+    exchange.answer(200, new TransactionDocument(writer, collection.lastCommitted(writer)));
   }
 
   private void get(Exchange exchange) {

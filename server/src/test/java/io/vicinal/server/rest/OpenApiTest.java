@@ -38,6 +38,7 @@ import io.vicinal.protocol.SearchDocument;
 import io.vicinal.protocol.SnapshotDocument;
 import io.vicinal.protocol.SnapshotList;
 import io.vicinal.protocol.SparseDocument;
+import io.vicinal.protocol.TransactionDocument;
 import io.vicinal.protocol.UnreadableBackup;
 import io.vicinal.protocol.UpsertDocument;
 import io.vicinal.protocol.WriteDocument;
@@ -105,6 +106,7 @@ class OpenApiTest {
             Map.entry("Ids", IdsDocument.class),
             Map.entry("Delete", DeleteDocument.class),
             Map.entry("Write", WriteDocument.class),
+            Map.entry("Transaction", TransactionDocument.class),
             Map.entry("Change", ChangeDocument.class),
             Map.entry("Node", NodeDocument.class),
             Map.entry("Cluster", ClusterDocument.class),

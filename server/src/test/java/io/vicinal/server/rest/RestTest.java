@@ -98,6 +98,21 @@ class RestTest {
   }
 
   @Test
+  void commitsATransactionOnce() {
+    String write = books("once") + "/write";
+    String last = "/v1/collections/once/last-committed";
+    String body = "{'transaction': {'writer': 'job#0/2', 'number': 7}, 'changes': [{'delete': 2}]}";
+
+    assertThat(node.post(write, body).body()).endsWith("\"deleted\":1,\"replayed\":false}");
+    assertThat(node.post(write, body).body()).endsWith("\"deleted\":0,\"replayed\":true}");
+    assertThat(node.get(last + "?writer=job%230/2").body())
+        .isEqualTo("{\"writer\":\"job#0/2\",\"number\":7}");
+    assertThat(node.get(last).body()).contains("0 query parameters 'writer'");
+    assertThat(node.post(write, "{'transaction': {'writer': 'w'}, 'changes': []}").body())
+        .contains("'number' is missing");
+  }
+
+  @Test
   void keepsReadsRestoresAndDeletesSnapshots() {
     String records = books("kept");
     String snapshots = "/v1/collections/kept/snapshots";
@@ -297,7 +312,7 @@ class RestTest {
                 + "]}");
     assertThat(written.body())
         .startsWith("{\"sequenceNumber\":")
-        .endsWith("\"upserted\":3,\"deleted\":0}");
+        .endsWith("\"upserted\":3,\"deleted\":0,\"replayed\":false}");
     return records;
   }
 
