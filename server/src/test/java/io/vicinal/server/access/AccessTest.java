@@ -10,10 +10,12 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
+import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VectorField;
@@ -117,6 +119,27 @@ class AccessTest {
           () -> database.restoreCollection("books-2@s", "films", Existing.REPLACED),
           "'films'");
       assertThat(get(owner, "/v1/keys").status()).isEqualTo(403);
+    }
+  }
+
+  @Test
+  void letsOnlyWritersCommitAndReadersAskHowFarTheyAre() {
+    TransactionId first = new TransactionId("loader", 1);
+    List<Mutation> changes = List.of(new Mutation.Upsert(RECORD));
+    String key = create(admin, "reader", "read", "*");
+    try (VectorDatabase writer = connect(admin);
+        VectorDatabase reader = connect(key)) {
+      VectorCollection written = writer.createCollection(spec("once"));
+      VectorCollection read = reader.collection("once");
+      String body = "{'transaction': {'writer': 'loader', 'number': 1}, 'changes': []}";
+
+      assertRefused(ErrorCode.FORBIDDEN, () -> read.commit(first, changes));
+      assertThat(send(key, "POST", "/v1/collections/once/records/write", body).status())
+          .isEqualTo(403);
+      assertThat(written.commit(first, changes).upserted()).isEqualTo(1);
+      assertThat(written.commit(first, changes).replayed()).isTrue();
+      assertThat(written.commit(new TransactionId("loader", 2), List.of()).replayed()).isFalse();
+      assertThat(read.lastCommitted("loader")).isEqualTo(2);
     }
   }
 
