@@ -75,7 +75,7 @@ final class PeerAnswers implements PeerHandler {
   public CompletableFuture<ByteBuffer> answer(ByteBuffer bytes) {
     PeerRequest request = PeerRequest.decode(bytes);
     return switch (request.kind()) {
-      case SUBMIT, WRITE, WRITE_CONDITIONALLY, READ ->
+      case SUBMIT, WRITE, WRITE_CONDITIONALLY, COMMIT, READ ->
           opened().lead(request).thenApply(Applied::encode);
       case OFFER_STATE ->
           done(opened().offers().offer(opened().shard(request.group()), request.body()).encode());
@@ -87,6 +87,10 @@ final class PeerAnswers implements PeerHandler {
       case READ_SHARD -> done(opened().read(request));
       case PREPARE_SHARD -> {
         opened().prepare(request);
+        yield done(NOTHING);
+      }
+      case DISCARD_PREPARED -> {
+        opened().prepared().delete(request.group());
         yield done(NOTHING);
       }
       case HAS_LOG -> {

@@ -20,16 +20,15 @@ import io.vicinal.core.engine.BatchOutcome;
 import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.CollectionReader;
 import io.vicinal.core.engine.Ending;
+import io.vicinal.core.engine.EntryBatch;
 import io.vicinal.core.io.StorageDirectory;
 import java.nio.ByteBuffer;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.apache.arrow.vector.VectorSchemaRoot;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -245,7 +244,7 @@ final class Shard implements ShardAccess {
   }
 
   @Override
-  public CompletableFuture<WriteResult> write(VectorSchemaRoot batch) {
+  public CompletableFuture<WriteResult> write(EntryBatch batch) {
     writes.requireOpen();
     return changes.write(batch);
   }
@@ -323,7 +322,7 @@ final class Shard implements ShardAccess {
         engine.checkpoint();
         yield log.submit(request.body());
       }
-      case WRITE, WRITE_CONDITIONALLY ->
+      case WRITE, WRITE_CONDITIONALLY, COMMIT ->
           writes
               .write(request.body(), request.kind() == Kind.WRITE_CONDITIONALLY)
               .thenApply(Shard::applied);
@@ -335,6 +334,7 @@ final class Shard implements ShardAccess {
           DATA_KEYS,
           READ_SHARD,
           PREPARE_SHARD,
+          DISCARD_PREPARED,
           HAS_LOG ->
           throw new IllegalArgumentException(request.kind() + " is not for a log");
     };
@@ -364,10 +364,7 @@ final class Shard implements ShardAccess {
     try {
       engine.forgetExpiredSnapshots();
       if (!membership.isAlone() && isLeader()) {
-        Instant now = engine.now();
-        engine.keptSnapshots().stream()
-            .filter(each -> each.isExpired(now))
-            .forEach(changes::deleteSnapshot);
+        engine.expiredSnapshots().forEach(changes::deleteSnapshot);
       }
     } catch (RuntimeException e) {
       if (!engine.hasEnded()) {

@@ -332,10 +332,12 @@ final class SimulatedNode {
       case SUBMIT,
           WRITE,
           WRITE_CONDITIONALLY,
+          COMMIT,
           INTRODUCE,
           DATA_KEYS,
           READ_SHARD,
           PREPARE_SHARD,
+          DISCARD_PREPARED,
           HAS_LOG ->
           throw unavailable();
     };

@@ -14,6 +14,7 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
@@ -24,6 +25,7 @@ import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.CollectionReader;
 import io.vicinal.core.engine.DatabaseMemory;
 import io.vicinal.core.engine.Ending;
+import io.vicinal.core.engine.EntryBatch;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -42,13 +44,18 @@ public final class EmbeddedCollection implements VectorCollection {
   private final CollectionEngine engine;
   private final CollectionReader reader;
   private final LoggedWrites writes;
+  private final CollectionUpkeep upkeep;
   private final WriteBatches batches;
   private final DatabaseMemory memory;
   private final ReentrantLock snapshotChanges = new ReentrantLock();
 
   EmbeddedCollection(
-      CollectionSpec spec, CollectionEngine engine, LoggedWrites writes, DatabaseMemory memory) {
-    this(spec, Optional.empty(), engine, engine.reader(), writes, memory);
+      CollectionSpec spec,
+      CollectionEngine engine,
+      LoggedWrites writes,
+      CollectionUpkeep upkeep,
+      DatabaseMemory memory) {
+    this(spec, Optional.empty(), engine, engine.reader(), writes, upkeep, memory);
   }
 
   private EmbeddedCollection(
@@ -57,12 +64,14 @@ public final class EmbeddedCollection implements VectorCollection {
       CollectionEngine engine,
       CollectionReader reader,
       LoggedWrites writes,
+      CollectionUpkeep upkeep,
       DatabaseMemory memory) {
     this.spec = spec;
     this.snapshot = snapshot;
     this.engine = engine;
     this.reader = reader;
     this.writes = writes;
+    this.upkeep = upkeep;
     this.batches = WriteBatches.of(spec.schema());
     this.memory = memory;
   }
@@ -79,16 +88,31 @@ public final class EmbeddedCollection implements VectorCollection {
 
   @Override
   public WriteResult write(List<Mutation> mutations) {
+    return change(mutations, Optional.empty());
+  }
+
+  @Override
+  public WriteResult commit(TransactionId transaction, List<Mutation> mutations) {
+    return change(mutations, Optional.of(transaction));
+  }
+
+  @Override
+  public long lastCommitted(String writer) {
+    TransactionId.checkWriter(writer);
+    return reader.lastCommitted(writer);
+  }
+
+  private WriteResult change(List<Mutation> mutations, Optional<TransactionId> transaction) {
     requireChangeable();
     mutations.forEach(mutation -> mutation.check(spec.schema()));
-    if (mutations.isEmpty()) {
+    if (mutations.isEmpty() && transaction.isEmpty()) {
       return new WriteResult(engine.appliedSequence(), 0, 0);
     }
     if (!memory.tryRetain()) {
       throw new VicinalException(ErrorCode.UNAVAILABLE, "collection '" + name() + "' is closed");
     }
     try (VectorSchemaRoot batch = batches.encode(mutations, memory.allocator())) {
-      return writes.write(batch);
+      return writes.write(new EntryBatch(batch, transaction));
     } finally {
       memory.release();
     }
@@ -105,7 +129,7 @@ public final class EmbeddedCollection implements VectorCollection {
     if (batch.getRowCount() == 0) {
       return new WriteResult(engine.appliedSequence(), 0, 0);
     }
-    return writes.write(batch);
+    return writes.write(EntryBatch.of(batch));
   }
 
   @Override
@@ -201,6 +225,7 @@ public final class EmbeddedCollection implements VectorCollection {
         engine,
         engine.snapshotReader(chosen),
         writes,
+        upkeep,
         memory);
   }
 
@@ -221,6 +246,10 @@ public final class EmbeddedCollection implements VectorCollection {
   public int compact() {
     requireChangeable();
     return engine.compact();
+  }
+
+  CollectionUpkeep upkeep() {
+    return upkeep;
   }
 
   CollectionEngine engine() {

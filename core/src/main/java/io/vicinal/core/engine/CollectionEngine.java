@@ -53,6 +53,7 @@ public final class CollectionEngine implements AutoCloseable {
   private final Checkpoints checkpoints;
   private final Compactor compactor;
   private final Lifetime lifetime;
+  private final FilterMemory.RowSets rowSets;
   private final CollectionReader reader;
   private final SnapshotReader snapshots;
   private final SnapshotViews snapshotViews;
@@ -76,7 +77,8 @@ public final class CollectionEngine implements AutoCloseable {
     this.checkpoints = checkpoints;
     this.compactor = compactor;
     this.lifetime = lifetime;
-    this.reader = new CollectionReader(schema, state::acquire, this::tryLater);
+    this.rowSets = options.filterMemory().open();
+    this.reader = new CollectionReader(schema, state::acquire, this::tryLater, rowSets);
     this.snapshots = snapshots;
     this.snapshotViews = new SnapshotViews(options.snapshotMemory(), snapshots::open, state::has);
   }
@@ -119,7 +121,7 @@ public final class CollectionEngine implements AutoCloseable {
       Lifetime lifetime = new Lifetime();
       SegmentWriter writer = new SegmentWriter(directory, schema, memory, lifetime::requireOpen);
       Checkpoints checkpoints =
-          new Checkpoints(directory, state, manifests, writer, options.expiryClock(), saved);
+          new Checkpoints(directory, state, manifests, writer, options.deletionClock(), saved);
       SnapshotReader snapshots = new SnapshotReader(directory, manifests, state, schema, memory);
       // Writers wait for a segment that is sealed, and nobody for one that is merged.
       StorageDirectory paced = options.mergePace().limit(directory, lifetime::requireOpen);
@@ -177,7 +179,7 @@ public final class CollectionEngine implements AutoCloseable {
    *     segment is far over its limits and cannot be sealed: the entry was not applied, and may be
    *     applied again; {@link io.vicinal.api.ErrorCode#READ_ONLY} when an earlier entry failed
    */
-  public List<BatchOutcome> apply(LogPosition position, List<VectorSchemaRoot> batches) {
+  public List<BatchOutcome> apply(LogPosition position, List<EntryBatch> batches) {
     if (isFull(BACK_PRESSURE)) {
       checkpoints.checkpoint();
     }
@@ -188,9 +190,11 @@ public final class CollectionEngine implements AutoCloseable {
     return outcomes;
   }
 
-  /** As {@link #apply(LogPosition, List)}, for the entries of a log without terms. */
+  /**
+   * As {@link #apply(LogPosition, List)}, for the entries of a log without terms and transactions.
+   */
   public List<BatchOutcome> apply(long sequenceNumber, List<VectorSchemaRoot> batches) {
-    return apply(LogPosition.of(sequenceNumber), batches);
+    return apply(LogPosition.of(sequenceNumber), batches.stream().map(EntryBatch::of).toList());
   }
 
   /** The last entry that reads see. */
@@ -271,8 +275,14 @@ public final class CollectionEngine implements AutoCloseable {
 
   /** The snapshots that are not gone and can be read, in no order. */
   public List<Snapshot> snapshots() {
-    Instant now = options.storage().clock().instant();
+    Instant now = options.expiryClock().instant();
     return snapshots.list().stream().filter(each -> !each.isExpired(now)).toList();
+  }
+
+  /** The snapshots whose time is over and that nobody has deleted yet. */
+  public List<Snapshot> expiredSnapshots() {
+    Instant now = options.expiryClock().instant();
+    return snapshots.list().stream().filter(each -> each.isExpired(now)).toList();
   }
 
   /** As {@link #snapshots}, with those whose time is over and that nobody has deleted yet. */
@@ -327,7 +337,8 @@ public final class CollectionEngine implements AutoCloseable {
 
   /** Reads of a snapshot: of this one, not of a later one that has its name. */
   public CollectionReader snapshotReader(Snapshot snapshot) {
-    return new CollectionReader(schema, () -> snapshotViews.acquire(snapshot), search -> {});
+    return new CollectionReader(
+        schema, () -> snapshotViews.acquire(snapshot), search -> {}, rowSets);
   }
 
   /**
@@ -352,7 +363,8 @@ public final class CollectionEngine implements AutoCloseable {
 
   /** Memory that the records take, for metrics: it waits for nobody. */
   public MemoryUse memoryUse() {
-    return new MemoryUse(state.growingBytes(), state.sealedMemory(), snapshotViews.bytes());
+    return new MemoryUse(
+        state.growingBytes(), state.sealedMemory(), snapshotViews.bytes(), rowSets.bytes());
   }
 
   /** Has the segments tried that cannot say how wide to search; later searches are faster. */
@@ -394,6 +406,7 @@ public final class CollectionEngine implements AutoCloseable {
     lifetime.end(how);
     compactor.await();
     snapshotViews.close();
+    rowSets.close();
     checkpoints.close(how);
   }
 

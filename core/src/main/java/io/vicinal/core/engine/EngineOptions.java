@@ -9,7 +9,7 @@ import java.util.concurrent.Executor;
 
 /**
  * How collection engines use memory, threads and disk. Engines that are given the same object share
- * the pace of merges and the memory for snapshots.
+ * the pace of merges and the memory for snapshots and filters.
  *
  * @param storage limits of each engine
  * @param buildThreads threads that insert the vectors of a large batch, 1..256
@@ -19,6 +19,8 @@ import java.util.concurrent.Executor;
  *     nothing else may wait for its threads
  * @param mergePace how fast merged segments are written
  * @param snapshotMemory opened snapshots
+ * @param filterMemory rows that passed recent filters
+ * @param expiryClock by which the time of snapshots is over; it follows no brief jump ahead
  * @param keepsExpired whether somebody else deletes snapshots whose time is over
  */
 public record EngineOptions(
@@ -29,6 +31,8 @@ public record EngineOptions(
     Executor mergeExecutor,
     WritePace mergePace,
     SnapshotMemory snapshotMemory,
+    FilterMemory filterMemory,
+    InstantSource expiryClock,
     boolean keepsExpired) {
   /** Refuses another number of threads. */
   public EngineOptions {
@@ -60,6 +64,8 @@ public record EngineOptions(
         mergeExecutor,
         WritePace.of(storage.mergeBytesPerSecond()),
         SnapshotMemory.of(storage.snapshotBytes()),
+        new FilterMemory(storage.filterBytes()),
+        new ExpiryClock(storage.clock()),
         false);
   }
 
@@ -85,8 +91,18 @@ public record EngineOptions(
   }
 
   /** These options with another clock. */
-  public EngineOptions withClock(InstantSource other) {
-    return with(storage.withClock(other), mergePace, snapshotMemory);
+  public EngineOptions withClock(TimeSource other) {
+    return new EngineOptions(
+        storage.withClock(other),
+        buildThreads,
+        buildExecutor,
+        sealExecutor,
+        mergeExecutor,
+        mergePace,
+        snapshotMemory,
+        filterMemory,
+        new ExpiryClock(other),
+        keepsExpired);
   }
 
   /**
@@ -102,12 +118,14 @@ public record EngineOptions(
         mergeExecutor,
         mergePace,
         snapshotMemory,
+        filterMemory,
+        expiryClock,
         true);
   }
 
   /** By which snapshots are deleted whose time is over. */
-  InstantSource expiryClock() {
-    return keepsExpired ? InstantSource.fixed(Instant.MIN) : storage.clock();
+  InstantSource deletionClock() {
+    return keepsExpired ? InstantSource.fixed(Instant.MIN) : expiryClock;
   }
 
   private EngineOptions with(StorageOptions limits, WritePace pace, SnapshotMemory snapshots) {
@@ -119,6 +137,8 @@ public record EngineOptions(
         mergeExecutor,
         pace,
         snapshots,
+        filterMemory,
+        expiryClock,
         keepsExpired);
   }
 }

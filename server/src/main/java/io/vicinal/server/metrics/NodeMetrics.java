@@ -21,7 +21,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -113,6 +115,16 @@ public final class NodeMetrics {
     return metrics;
   }
 
+  /**
+   * Adds how old snapshots and backups are.
+   *
+   * @param newestBackups of when the newest backup of each collection is
+   */
+  public void observeCopies(
+      Supplier<Optional<VectorDatabase>> database, Supplier<Map<String, Instant>> newestBackups) {
+    registry.register(new CopyMetrics(database, newestBackups));
+  }
+
   /** Adds what replicated logs need of the disk. */
   public void observeLogStorage(Supplier<List<LogStorage>> storage) {
     registry.register(new LogStorageMetrics(storage));
@@ -122,9 +134,10 @@ public final class NodeMetrics {
    * Adds what records take of the memory.
    *
    * @param snapshotLimit bytes that opened snapshots may take
+   * @param filterLimit bytes that the rows which passed recent filters may take
    */
-  public void observeMemory(Supplier<MemoryUse> memory, long snapshotLimit) {
-    registry.register(new MemoryMetrics(memory, snapshotLimit));
+  public void observeMemory(Supplier<MemoryUse> memory, long snapshotLimit, long filterLimit) {
+    registry.register(new MemoryMetrics(memory, snapshotLimit, filterLimit));
   }
 
   /**
