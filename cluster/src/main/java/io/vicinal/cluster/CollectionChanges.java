@@ -30,6 +30,7 @@ final class CollectionChanges {
   private final OpenCollections collections;
   private final ReplicatedLogs logs;
   private final Membership membership;
+  private final ClusterNodes nodes;
   private final AtomicBoolean followed = new AtomicBoolean(true);
   private volatile boolean closed;
 
@@ -43,12 +44,13 @@ final class CollectionChanges {
       MetadataLog metadata,
       OpenCollections collections,
       ReplicatedLogs logs,
-      Membership membership) {
+      ShardContext context) {
     this.location = location;
     this.metadata = metadata;
     this.collections = collections;
     this.logs = logs;
-    this.membership = membership;
+    this.membership = context.membership();
+    this.nodes = context.nodes();
   }
 
   /** From now on opens and drops here what other members create and drop. */
@@ -77,10 +79,10 @@ final class CollectionChanges {
     logs.requireRoom(spec.shards());
     UUID uuid = UUID.randomUUID();
     Creation creation = new Creation(uuid, spec, ShardNodes.ofAll(place(uuid, spec.shards())));
-    if (metadata.find(spec.name()).isPresent()
-        || change(() -> metadata.create(creation)) != MetadataResult.DONE) {
+    if (metadata.find(spec.name()).isPresent()) {
       throw exists(spec.name());
     }
+    requireCreated(spec, change(() -> metadata.create(creation)));
     try {
       return find(spec.name());
     } catch (RuntimeException e) {
@@ -109,12 +111,17 @@ final class CollectionChanges {
         present.map(entry -> OptionalLong.of(entry.id())).orElse(OptionalLong.empty());
     Optional<String> origin =
         membership.isAlone() ? Optional.empty() : Optional.of(membership.node());
-    if (changeOf(
-            present,
-            () ->
-                metadata.create(
-                    new Creation(files, spec, replaced, origin, ShardNodes.ofAll(replicas))))
-        != MetadataResult.DONE) {
+    Creation creation = new Creation(files, spec, replaced, origin, ShardNodes.ofAll(replicas));
+    requireCreated(spec, changeOf(present, () -> metadata.create(creation)));
+  }
+
+  private static void requireCreated(CollectionSpec spec, MetadataResult result) {
+    if (result == MetadataResult.CHANGED_MEANWHILE) {
+      throw new VicinalException(
+          ErrorCode.UNAVAILABLE,
+          "a node came or went while collection '" + spec.name() + "' was created; try again");
+    }
+    if (result != MetadataResult.DONE) {
       throw exists(spec.name());
     }
   }
@@ -122,9 +129,17 @@ final class CollectionChanges {
   /** Chooses the nodes that are to have each shard of a new collection; none for all. */
   List<List<String>> place(UUID collection, int shards) {
     int replicas = membership.replicas();
-    return replicas == 0 || replicas >= membership.members().size()
+    List<String> available = nodes.available();
+    List<String> started = available.stream().filter(metadata.members()::contains).toList();
+    // Not one that was added and has never run, where there are enough without it.
+    if (started.size() >= Math.max(ShardMoves.FEWEST, replicas)) {
+      available = started;
+    }
+    boolean isOnAll = replicas == 0 || replicas >= available.size();
+    // As long as they are those that the cluster began with, nobody has to name them.
+    return isOnAll && metadata.nodes().isEmpty()
         ? List.of()
-        : new ReplicaPlacement(membership.names(), replicas, metadata.entries())
+        : new ReplicaPlacement(available, isOnAll ? available.size() : replicas, metadata.entries())
             .place(collection, shards);
   }
 
@@ -157,14 +172,25 @@ final class CollectionChanges {
     return opened(name).collection();
   }
 
-  /** As above, with what is known of its shards. */
-  OpenCollection opened(String name) {
+  /** Returns when nodes and shards are known here as any member has acknowledged them. */
+  void catchUp() {
+    requireOpen();
+    metadata.awaitLatest();
+    followLatest();
+  }
+
+  /** What the catalog has under a name now, with the names of its nodes; it need not be open. */
+  CatalogEntry latest(String name) {
+    catchUp();
+    return metadata.find(name).orElseThrow(() -> unknown(name)).naming(membership.names());
+  }
+
+  private OpenCollection opened(String name) {
     requireOpen();
     Optional<OpenCollection> found = collections.find(name);
     if (found.isEmpty() && !membership.isAlone()) {
       // Another member may have created it a moment ago.
-      metadata.awaitLatest();
-      followLatest();
+      catchUp();
       found = collections.find(name);
     }
     return found.orElseThrow(() -> unknown(name));
@@ -175,7 +201,7 @@ final class CollectionChanges {
    * the logs of others, so that one can come back that has lost its own.
    */
   void welcomeBack() {
-    metadata.awaitLatest();
+    catchUp();
     collections.awaitLatest();
     // A leader remembers what a member had, and does not send it again.
     metadata.resign();
@@ -194,8 +220,7 @@ final class CollectionChanges {
     Optional<Shard> found = collections.shard(group);
     if (found.isEmpty()) {
       // The other node may know more of the catalog than this one.
-      metadata.awaitLatest();
-      followLatest();
+      catchUp();
       found = collections.shard(group);
     }
     return found.orElseThrow(
@@ -275,7 +300,8 @@ final class CollectionChanges {
     return result;
   }
 
-  private synchronized void followLatest() {
+  /** Returns when nodes and shards are as the catalog of this node has them. */
+  synchronized void followLatest() {
     followed.set(true);
     if (!closed) {
       follow();
@@ -283,12 +309,15 @@ final class CollectionChanges {
   }
 
   private void follow() {
-    collections.follow(metadata.entries(), logs);
+    List<CatalogEntry> entries = metadata.entries();
+    nodes.follow(metadata.nodes(), logs::connect);
+    collections.follow(entries, logs);
   }
 
   private void awaitLatest() {
     requireOpen();
     metadata.awaitLatest();
+    nodes.follow(metadata.nodes(), logs::connect);
   }
 
   /** Takes back a collection that is in the catalog and could not be opened. */

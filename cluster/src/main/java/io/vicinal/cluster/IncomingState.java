@@ -58,6 +58,11 @@ record IncomingState(StorageDirectory collection, int shard) {
     }
   }
 
+  /** Deletes what has come. */
+  void delete() {
+    collection.deleteSubdirectory(PREFIX + shard);
+  }
+
   private boolean isFurther() {
     Optional<LogPosition> present = position(ShardHome.PREFIX + shard);
     return position(PREFIX + shard)

@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
@@ -35,6 +36,9 @@ import org.slf4j.LoggerFactory;
  * it in only when it has everything itself that was ever acknowledged: whatever the newcomer has
  * forgotten is then everywhere else.
  *
+ * <p>So it must have been told of exactly the nodes that there are now. Only one that was just
+ * added has nothing to forget, and does not wait for those that are away: it may be to replace one.
+ *
  * <p>Thread safe.
  */
 final class Introductions {
@@ -44,18 +48,23 @@ final class Introductions {
   private static final int REPORTED_TRIES = 10;
 
   private final StorageDirectory directory;
-  private final NodeFile self;
+  private final Membership membership;
+  private final ClusterNodes nodes;
   private final Map<String, UUID> known;
-  private volatile Runnable upToDate = Introductions::refuse;
+  private volatile NodeFile self;
+  private volatile @Nullable CollectionChanges opened;
 
-  private Introductions(StorageDirectory directory, NodeFile self, Map<String, UUID> known) {
+  private Introductions(
+      StorageDirectory directory, NodeFile self, ShardContext context, Map<String, UUID> known) {
     this.directory = directory;
     this.self = self;
+    this.membership = context.membership();
+    this.nodes = context.nodes();
     this.known = known;
   }
 
   /** Reads the file, if there is one. */
-  static Introductions open(StorageDirectory directory, NodeFile self) {
+  static Introductions open(StorageDirectory directory, NodeFile self, ShardContext context) {
     Map<String, UUID> known = new TreeMap<>();
     if (directory.exists(FILE)) {
       String location = directory.location() + "/" + FILE;
@@ -67,44 +76,51 @@ final class Introductions {
           .fieldNames()
           .forEachRemaining(node -> known.put(node, directories.uuid(node)));
     }
-    return new Introductions(directory, self, known);
-  }
-
-  private static void refuse() {
-    throw new VicinalException(ErrorCode.UNAVAILABLE, "the node is starting");
+    Membership told = context.membership();
+    // A start that was refused may have been told of other members.
+    NodeFile present =
+        told.isAlone() || known.containsKey(self.node())
+            ? self
+            : self.among(told.id(), told.names(), directory);
+    return new Introductions(directory, present, context, known);
   }
 
   /**
    * Introduces this node to the others, if it is new, and waits for all of them.
    *
-   * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION} when one was told of other
-   *     members
+   * @return who it is, which it is told when it comes to a cluster that there was before
+   * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION} when one does not take it for
+   *     a node of its cluster
    */
-  void introduce(Membership membership, Peers peers) {
-    if (membership.isAlone() || knows(self.node())) {
-      return;
+  NodeFile introduce(Peers peers) {
+    if (membership.isAlone() || isIntroduced()) {
+      return self;
     }
-    ByteBuffer request =
-        new PeerRequest(
-                Kind.INTRODUCE,
-                self.cluster(),
-                new Introduction(self.node(), self.directory(), membership.names()).encode())
-            .encode();
+    Introduction own =
+        new Introduction(self.node(), self.directory(), membership.id(), membership.names(), false);
+    ByteBuffer request = new PeerRequest(Kind.INTRODUCE, membership.id(), own.encode()).encode();
     List<String> others = new ArrayList<>(membership.others());
     for (int tries = 0; !others.isEmpty(); tries++) {
-      boolean isReported = tries % REPORTED_TRIES == 0;
-      others.removeIf(node -> introduce(peers, node, request, isReported));
+      for (String node : List.copyOf(others)) {
+        introduce(peers, node, request, tries % REPORTED_TRIES == 0)
+            .ifPresent(answer -> others.removeIf(each -> each.equals(node) || answer.isAwaited()));
+      }
       pause(others);
     }
     remember(self.node(), self.directory());
+    return self;
   }
 
-  private boolean introduce(Peers peers, String node, ByteBuffer request, boolean isReported) {
+  private Optional<Introduction> introduce(
+      Peers peers, String node, ByteBuffer request, boolean isReported) {
     try {
       // It may itself lose its directory one day, and this node is to notice.
       Introduction other = Introduction.decode(FutureValue.of(peers.ask(node, request)));
       remember(other.node(), other.directory());
-      return true;
+      if (!other.cluster().equals(membership.id())) {
+        self = self.among(other.cluster(), other.members(), directory);
+      }
+      return Optional.of(other);
     } catch (VicinalException e) {
       if (e.code() == ErrorCode.INVALID_CONFIGURATION) {
         throw e;
@@ -112,7 +128,7 @@ final class Introductions {
       if (isReported) {
         logger.info("a new member needs all others: waiting for {} ({})", node, e.getMessage());
       }
-      return false;
+      return Optional.empty();
     }
   }
 
@@ -129,20 +145,37 @@ final class Introductions {
     }
   }
 
-  /**
-   * From now on lets nodes in that have lost their directory.
-   *
-   * @param check returns when this node has everything that was acknowledged by any, and remembers
-   *     nothing of the logs of others; throws otherwise
-   */
-  void welcomeBack(Runnable check) {
-    upToDate = check;
+  /** From now on lets nodes in that were added, or have lost their directory. */
+  void begin(CollectionChanges changes) {
+    opened = changes;
   }
 
   /** Another node introduces itself, and is told who this one is; throws what keeps it out. */
   Introduction answer(PeerRequest request) {
     Introduction newcomer = Introduction.decode(request.body());
-    if (!request.group().equals(self.cluster())) {
+    UUID before = known(newcomer.node());
+    boolean isOther = before != null && !before.equals(newcomer.directory());
+    boolean isFirstStart =
+        !isOther && request.group().equals(self.cluster()) && nodes.names().equals(self.members());
+    boolean isAwaited = false;
+    if (!isFirstStart) {
+      if (isIntroduced()) {
+        opened().catchUp();
+      }
+      requireSameNodes(request.group(), newcomer);
+      isAwaited = !opened().metadata().members().contains(newcomer.node());
+      if (!isAwaited && !newcomer.directory().equals(before)) {
+        opened().welcomeBack();
+        logger.warn("node '{}' comes back with an empty directory", newcomer.node());
+      }
+    }
+    remember(newcomer.node(), newcomer.directory());
+    NodeFile own = self;
+    return new Introduction(own.node(), own.directory(), own.cluster(), own.members(), isAwaited);
+  }
+
+  private void requireSameNodes(UUID told, Introduction newcomer) {
+    if (!told.equals(Membership.id(membership.cluster(), nodes.names()))) {
       throw new VicinalException(
           ErrorCode.INVALID_CONFIGURATION,
           "node '"
@@ -151,17 +184,34 @@ final class Introductions {
               + newcomer.members()
               + ", and node '"
               + self.node()
-              + "' of "
-              + self.members()
-              + ", or of another name of the cluster; expected the same on each");
+              + "' knows of "
+              + nodes.names()
+              + " in cluster '"
+              + membership.cluster()
+              + "'; expected the same names, and 'vicinal cluster add' before a new node starts");
     }
-    UUID before = known(newcomer.node());
-    if (before != null && !before.equals(newcomer.directory())) {
-      upToDate.run();
-      logger.warn("node '{}' comes back with an empty directory", newcomer.node());
+  }
+
+  private CollectionChanges opened() {
+    CollectionChanges present = opened;
+    if (present == null) {
+      throw new VicinalException(ErrorCode.UNAVAILABLE, "the node is starting");
     }
-    remember(newcomer.node(), newcomer.directory());
-    return new Introduction(self.node(), self.directory(), self.members());
+    return present;
+  }
+
+  private boolean isIntroduced() {
+    return knows(self.node());
+  }
+
+  /** Whether the others have let this node into that cluster. */
+  boolean isIn(UUID cluster) {
+    return isIntroduced() && self.cluster().equals(cluster);
+  }
+
+  /** Whether there has been a node of that name, as far as this one knows. */
+  boolean hasMet(String node) {
+    return knows(node) || self.members().contains(node);
   }
 
   private synchronized boolean knows(String node) {

@@ -7,21 +7,25 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
 
 /** A log of which this node has a replica. */
 final class MemberLog implements KnownLog {
   private final ReplicatedLog log;
   private final String self;
+  private final LongConsumer awaited;
   private final AtomicInteger guesses = new AtomicInteger();
 
   /**
    * A log.
    *
    * @param self the name of this node
+   * @param awaited is told of each entry that somebody waits for
    */
-  MemberLog(ReplicatedLog log, String self) {
+  MemberLog(ReplicatedLog log, String self, LongConsumer awaited) {
     this.log = log;
     this.self = self;
+    this.awaited = awaited;
   }
 
   /** A replica that has stopped does not hear who leads; one of the others does. */
@@ -49,6 +53,7 @@ final class MemberLog implements KnownLog {
 
   @Override
   public CompletableFuture<Void> applied(long entry) {
+    awaited.accept(entry);
     return log.applied(entry);
   }
 }

@@ -2,7 +2,6 @@ package io.vicinal.cluster;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.cluster.log.LogGroup;
 import io.vicinal.cluster.log.LogMember;
 import io.vicinal.cluster.tls.RenewedCredentials;
 import java.nio.charset.StandardCharsets;
@@ -66,7 +65,12 @@ public record Membership(
    * first members. Nodes that were told of different members never agree on anything.
    */
   UUID id() {
-    String text = "vicinal cluster " + cluster + " of " + names();
+    return id(cluster, names());
+  }
+
+  /** The identity of a cluster that began with these members, sorted. */
+  static UUID id(String cluster, List<String> members) {
+    String text = "vicinal cluster " + cluster + " of " + members;
     return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
   }
 
@@ -83,12 +87,6 @@ public record Membership(
   /** This node among the members. */
   LogMember self() {
     return members.stream().filter(each -> each.node().equals(node)).findAny().orElseThrow();
-  }
-
-  /** A log that some of the members keep. */
-  LogGroup log(UUID group, String name, List<String> nodes) {
-    return new LogGroup(
-        group, name, members.stream().filter(each -> nodes.contains(each.node())).toList());
   }
 
   private static List<String> names(List<LogMember> members) {

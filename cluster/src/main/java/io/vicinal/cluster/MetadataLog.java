@@ -6,6 +6,7 @@ import io.vicinal.cluster.entry.LogEntry;
 import io.vicinal.cluster.entry.MetadataEntries;
 import io.vicinal.cluster.entry.MetadataEntries.Creation;
 import io.vicinal.cluster.entry.MetadataResult;
+import io.vicinal.cluster.entry.NodesChange;
 import io.vicinal.cluster.entry.ShardMove;
 import io.vicinal.cluster.log.Applied;
 import io.vicinal.cluster.log.LogStatus;
@@ -18,14 +19,17 @@ import io.vicinal.cluster.peer.Peers;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.catalog.CatalogEntry;
+import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.engine.FutureValue;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The log that says which collections and API keys there are. Thread safe. */
 final class MetadataLog {
@@ -49,18 +53,49 @@ final class MetadataLog {
     this.log = log;
     this.membership = membership;
     this.leader =
-        new LeaderCalls(new MemberLog(log, membership.node()), peers, membership, this::answer);
+        new LeaderCalls(
+            new MemberLog(log, membership.node(), entry -> {}), peers, membership, this::answer);
     this.barrier = new ReadBarrier(() -> leader.latest(cluster));
   }
 
   /** Opens the log; when this returns, the catalog is what was agreed upon last. */
   static MetadataLog open(
-      UUID cluster, Catalog catalog, ReplicatedLogs logs, Membership membership) {
+      NodeFile node,
+      Catalog catalog,
+      ReplicatedLogs logs,
+      Membership membership,
+      ClusterNodes nodes) {
+    // One that came later may not have got as far in the log as to its own name.
+    if (node.members().contains(node.node()) && !nodes.names().contains(node.node())) {
+      throw removed(node, null);
+    }
     MetadataStateMachine machine = new MetadataStateMachine(catalog);
+    // Who has no log yet in a cluster that has changed waits until the others take it in.
+    boolean isFirst = node.members().equals(nodes.names());
+    List<String> members =
+        nodes.names().stream().filter(each -> isFirst || !each.equals(node.node())).toList();
     ReplicatedLog log =
-        logs.open(membership.log(cluster, "the cluster's metadata", membership.names()), machine);
-    Futures.await(log.ready(), NAME);
-    return new MetadataLog(cluster, machine, log, logs.peers(), membership);
+        logs.open(nodes.log(node.cluster(), "the cluster's metadata", members), machine);
+    try {
+      Futures.await(log.ready(), NAME);
+    } catch (VicinalException e) {
+      throw log.isShutOut() ? removed(node, e) : e;
+    }
+    if (machine.nodes().isEmpty()) {
+      node.requireFirstMembers(membership);
+    }
+
+    return new MetadataLog(node.cluster(), machine, log, logs.peers(), membership);
+  }
+
+  private static VicinalException removed(NodeFile node, @Nullable Throwable cause) {
+    return new VicinalException(
+        ErrorCode.INVALID_CONFIGURATION,
+        "node '"
+            + node.node()
+            + "' is no member of its cluster; one that was removed comes back under a new name,"
+            + " with an empty directory, after 'vicinal cluster add'",
+        cause);
   }
 
   /** The identity of the cluster, which is the group of the log. */
@@ -133,6 +168,30 @@ final class MetadataLog {
         managed && !membership.isAlone()
             ? MetadataEntries.revokeManagedKey(name)
             : MetadataEntries.revokeKey(name));
+  }
+
+  /** The nodes of the cluster, if they are others than those it began with. */
+  List<ClusterNode> nodes() {
+    return machine.nodes();
+  }
+
+  MetadataResult change(NodesChange change) {
+    return submit(change.entry());
+  }
+
+  /** Whether this node leads it. */
+  boolean isLeader() {
+    return log.status().leader().equals(Optional.of(membership.node()));
+  }
+
+  /** The nodes that keep it. */
+  Set<String> members() {
+    return log.members();
+  }
+
+  /** The log itself, for who changes the members. */
+  ReplicatedLog log() {
+    return log;
   }
 
   LogStatus status() {

@@ -4,11 +4,14 @@ import io.vicinal.cluster.entry.LogEntry;
 import io.vicinal.cluster.entry.MetadataEntries;
 import io.vicinal.cluster.entry.MetadataEntries.Creation;
 import io.vicinal.cluster.entry.MetadataResult;
+import io.vicinal.cluster.entry.NodesChange;
 import io.vicinal.cluster.entry.ShardMove;
 import io.vicinal.cluster.log.ReplicatedStateMachine;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.catalog.CatalogEntry;
+import io.vicinal.core.catalog.ClusterNode;
+import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.log.LogPosition;
 import java.nio.ByteBuffer;
@@ -32,6 +35,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
   private LogPosition applied;
   private volatile List<CatalogEntry> entries;
   private volatile List<ApiKey> keys;
+  private volatile List<ClusterNode> nodes;
   private volatile LogPosition durable;
   private volatile Runnable changed = () -> {};
 
@@ -41,6 +45,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     this.durable = catalog.position();
     this.entries = catalog.entries();
     this.keys = catalog.apiKeys();
+    this.nodes = catalog.nodes();
   }
 
   /** Has a task run after every change from now on, by the thread that applies the entries. */
@@ -56,6 +61,11 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
   /** The API keys, the oldest first. */
   List<ApiKey> apiKeys() {
     return keys;
+  }
+
+  /** The nodes of the cluster, if they are others than those it began with. */
+  List<ClusterNode> nodes() {
+    return nodes;
   }
 
   /** The collection of that name. */
@@ -78,6 +88,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
                   MetadataEntries.revokedKey(entry, location),
                   MetadataEntries.isManaged(entry, location));
           case MOVE_SHARD -> move(position, ShardMove.of(entry, location));
+          case CHANGE_NODES -> changeNodes(position, NodesChange.of(entry, location));
           case WRITE, SLICE, KEEP_SNAPSHOT, FORGET_SNAPSHOT ->
               throw new DamagedFileException(
                   location, 0, "a change of metadata", entry.type().name());
@@ -107,6 +118,11 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     if (present.isPresent() && !creation.replaced().equals(OptionalLong.of(present.get().id()))) {
       return MetadataResult.NAME_TAKEN;
     }
+    // "Every node" means those that the cluster began with.
+    if (!nodes.isEmpty()
+        && (creation.nodes().isEmpty() || !creation.nodes().stream().allMatch(this::exist))) {
+      return MetadataResult.CHANGED_MEANWHILE;
+    }
     catalog.add(
         catalog.prepare(
             position, creation.uuid(), creation.spec(), creation.origin(), creation.nodes()),
@@ -132,10 +148,26 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
       return MetadataResult.NO_COLLECTION;
     }
     Optional<CatalogEntry> moved = present.flatMap(move::apply);
-    if (moved.isEmpty()) {
-      return MetadataResult.MOVED_MEANWHILE;
+    if (moved.isEmpty() || !exist(move.after())) {
+      return MetadataResult.CHANGED_MEANWHILE;
     }
     catalog.replace(moved.get(), position);
+    publish();
+    return MetadataResult.DONE;
+  }
+
+  private boolean exist(ShardNodes named) {
+    return nodes.isEmpty() || ClusterNode.names(nodes).containsAll(named.members());
+  }
+
+  private MetadataResult changeNodes(LogPosition position, NodesChange change) {
+    if (!nodes.isEmpty() && !nodes.equals(change.before())) {
+      return MetadataResult.CHANGED_MEANWHILE;
+    }
+    if (change.breaks(entries)) {
+      return MetadataResult.NODE_IN_USE;
+    }
+    catalog.setNodes(change.after(), change.apply(entries), position);
     publish();
     return MetadataResult.DONE;
   }
@@ -164,6 +196,8 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
   }
 
   private void publish() {
+    // The nodes first: who reads them after the collections knows all that these name.
+    nodes = catalog.nodes();
     entries = catalog.entries();
     keys = catalog.apiKeys();
     durable = catalog.position();

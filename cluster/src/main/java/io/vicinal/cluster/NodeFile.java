@@ -19,12 +19,14 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Who a node is: the file {@value #FILE} of its data directory, which is written once.
+ * Who a node is: the file {@value #FILE} of its data directory, which stays as it is once the
+ * others have let it in.
  *
  * @param cluster the cluster it belongs to, and the group of the log of the cluster's metadata
  * @param node the name of the node, by which the members of a group know it
  * @param directory the identity of the data directory; see {@link Introductions}
- * @param members the names of the first members of the cluster, sorted; none for a node alone
+ * @param members the names of the first members of the cluster, sorted, also where this node came
+ *     later; none for a node alone
  */
 record NodeFile(UUID cluster, String node, UUID directory, List<String> members) {
   /** What can be done when the file is damaged or missing. */
@@ -106,10 +108,39 @@ record NodeFile(UUID cluster, String node, UUID directory, List<String> members)
     return json;
   }
 
+  /**
+   * Makes a node that has no logs yet one of a cluster, durably.
+   *
+   * @param first the names of those that the cluster began with, sorted
+   */
+  NodeFile among(UUID other, List<String> first, StorageDirectory home) {
+    NodeFile joined = new NodeFile(other, node, directory, first);
+    if (!joined.equals(this)) {
+      ChecksummedJson.write(home, FILE, joined.toJson());
+    }
+    return joined;
+  }
+
+  /** Refuses other members than the first ones, where none has come or gone. */
+  void requireFirstMembers(Membership membership) {
+    if (!members.equals(membership.names())) {
+      throw new VicinalException(
+          ErrorCode.INVALID_CONFIGURATION,
+          "node '"
+              + node
+              + "' was told of the members "
+              + membership.names()
+              + "; expected "
+              + members
+              + " until 'vicinal cluster add' or 'remove' has changed them");
+    }
+  }
+
   private void requireSame(Membership membership, String location) {
     if (members.isEmpty() != membership.isAlone()
         || (!membership.isAlone()
-            && !(cluster.equals(membership.id()) && node.equals(membership.node())))) {
+            && !(cluster.equals(Membership.id(membership.cluster(), members))
+                && node.equals(membership.node())))) {
       throw new VicinalException(
           ErrorCode.INVALID_CONFIGURATION,
           "directory "

@@ -5,12 +5,13 @@ import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.engine.Ending;
 import io.vicinal.core.io.StorageDirectory;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,7 @@ final class OpenCollection {
   /** Those that are here, also to join or to leave, by their numbers. */
   private final Map<Integer, Replica> here = new ConcurrentSkipListMap<>();
 
+  private final List<SeenEntries> seen;
   private volatile CatalogEntry entry;
   private boolean closed;
 
@@ -54,18 +56,26 @@ final class OpenCollection {
     this.context = context;
     this.options = options;
     this.peers = peers;
-    shards.forEach((number, shard) -> here.put(number, replica(shard)));
+    this.seen = Stream.generate(SeenEntries::new).limit(entry.spec().shards()).toList();
+    shards.forEach(this::put);
     homes().forEach(home -> accesses.add(access(home, null)));
     this.collection = new ShardedCollection(entry.spec(), accesses, context);
   }
 
-  private Replica replica(Shard shard) {
-    return new Replica(shard, shard.upkeep(options, System.nanoTime()));
+  private void put(int number, Shard shard) {
+    shard.share(seen.get(number));
+    shard.log().expectMembers(home(number).nodes().voters().size());
+    here.put(number, new Replica(shard, shard.upkeep(options, System.nanoTime())));
+  }
+
+  /** A shard, as the catalog has it now. */
+  ShardHome home(int number) {
+    return new ShardHome(entry, number, directory, context);
   }
 
   /** All its shards, wherever they are. */
   List<ShardHome> homes() {
-    return new ShardHome(entry, 0, directory, context).all();
+    return home(0).all();
   }
 
   /** The way to a shard, be it the present one. */
@@ -74,9 +84,12 @@ final class OpenCollection {
     if (home.isHere() && replica != null) {
       return replica.shard();
     }
+    if (present instanceof Shard former) {
+      seen.get(home.shard()).addElsewhere(former.appliedSequence());
+    }
     return present instanceof RemoteShard remote && remote.isOn(home.others())
         ? remote
-        : new RemoteShard(home, peers, present == null ? 0 : present.appliedSequence());
+        : new RemoteShard(home, peers, seen.get(home.shard()));
   }
 
   /** What the catalog says of it. */
@@ -104,54 +117,56 @@ final class OpenCollection {
     here.values().forEach(each -> each.upkeep().run(now));
   }
 
-  /** The shards that this node is to have, or to keep the log of, and has not. */
-  synchronized List<ShardHome> missing() {
-    String self = context.membership().node();
+  /** The shards of which this node is to keep the log, and has not opened it. */
+  List<ShardHome> missing() {
     return homes().stream()
-        .filter(home -> !closed && entry.keepsLog(self, home.shard()))
-        .filter(home -> !here.containsKey(home.shard()))
+        .filter(home -> home.isWanted() && !here.containsKey(home.shard()))
         .toList();
   }
 
-  /**
-   * Uses each shard where the catalog has it now.
-   *
-   * @return those that are here and should not be, which nobody uses any more
-   */
-  synchronized List<ShardHome> follow(CatalogEntry latest) {
+  /** Whether each shard that this node answers for is here, has caught up, and has a leader. */
+  boolean isCaughtUp() {
+    return homes().stream()
+        .filter(ShardHome::isHere)
+        .map(home -> shard(home.shard()))
+        .allMatch(
+            shard ->
+                shard.filter(each -> each.ready().isDone() && each.status().isReady()).isPresent());
+  }
+
+  /** Uses each shard where the catalog has it now. */
+  synchronized void follow(CatalogEntry latest) {
     entry = latest;
-    List<ShardHome> gone = new ArrayList<>();
-    for (ShardHome home : homes()) {
-      update(home);
-      if (here.containsKey(home.shard())
-          && !latest.keepsLog(context.membership().node(), home.shard())) {
-        gone.add(home);
-      }
-    }
-    return gone;
+    homes().forEach(this::update);
   }
 
   private void update(ShardHome home) {
+    shard(home.shard()).ifPresent(shard -> shard.log().expectMembers(home.nodes().voters().size()));
     accesses.set(home.shard(), access(home, accesses.get(home.shard())));
   }
 
-  /** Takes a shard that was missing; says whether it still was. */
-  synchronized boolean add(ShardHome home, Shard shard) {
-    boolean isWanted = missing().stream().anyMatch(each -> each.shard() == home.shard());
-    if (isWanted) {
-      here.put(home.shard(), replica(shard));
-      homes().stream().filter(each -> each.shard() == home.shard()).forEach(this::update);
+  /** Takes a shard that was missing, unless the collection has ended; says whether it did. */
+  synchronized boolean add(int number, Shard shard) {
+    if (!closed) {
+      put(number, shard);
+      update(home(number));
     }
-    return isWanted;
+    return !closed;
   }
 
-  /** Gives up a shard that is here, if it is; the caller closes it. */
-  synchronized Optional<Shard> remove(ShardHome home) {
-    Replica removed = here.remove(home.shard());
-    if (removed != null) {
-      update(home);
+  /**
+   * Gives up a shard, unless the collection has ended; the caller closes it, if it was here.
+   *
+   * @param reason holds while the catalog is not followed; nothing happens if it does not
+   * @return whether it was given up
+   */
+  synchronized boolean removeIf(int number, Predicate<ShardHome> reason) {
+    if (closed || !reason.test(home(number))) {
+      return false;
     }
-    return Optional.ofNullable(removed).map(Replica::shard);
+    here.remove(number);
+    update(home(number));
+    return true;
   }
 
   /** Takes no more shards, and ends calls of those elsewhere; the caller closes those here. */

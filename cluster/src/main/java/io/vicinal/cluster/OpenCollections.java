@@ -83,11 +83,11 @@ final class OpenCollections {
   }
 
   /**
-   * Whether this node has every shard that it is to have, with everything that was acknowledged
-   * before it was opened.
+   * Whether this node has every shard that it answers for, with a leader and everything that was
+   * acknowledged before it was opened. Those that come or go are not asked, and do not count.
    */
   boolean areReady() {
-    return missing().isEmpty() && shards().stream().allMatch(shard -> shard.ready().isDone());
+    return open.values().stream().allMatch(OpenCollection::isCaughtUp);
   }
 
   private List<ShardHome> missing() {
@@ -164,12 +164,7 @@ final class OpenCollections {
         open.values().stream().filter(each -> !isIn(catalog, each.entry())).toList();
     List<UnopenedCollection> droppedBroken =
         unopened.values().stream().filter(each -> !isIn(catalog, each.entry())).toList();
-    ShardOpening opening =
-        new ShardOpening(
-            directory,
-            context,
-            logs,
-            (home, leader) -> arrivals.lacksEntries(this::remove, home, leader));
+    ShardOpening opening = new ShardOpening(directory, context, logs, arrivals::lacksEntries);
     opening.open(
         catalog.stream()
             .filter(entry -> !next.containsKey(entry.spec().name()))
@@ -182,35 +177,24 @@ final class OpenCollections {
     opening.unopened().forEach(each -> broken.put(each.name(), each));
     open = Collections.unmodifiableSortedMap(next);
     unopened = Collections.unmodifiableSortedMap(broken);
-    catalog.forEach(entry -> followMoves(entry, logs));
+    catalog.forEach(this::followMoves);
     dropped.forEach(each -> drop(each, logs, howEnded(each.entry(), catalog)));
     droppedBroken.forEach(each -> delete(each.entry(), logs));
-    bringMissing(logs);
+    bringAndDiscard(logs);
   }
 
-  private void followMoves(CatalogEntry entry, ReplicatedLogs logs) {
+  private void followMoves(CatalogEntry entry) {
     OpenCollection present = open.get(entry.spec().name());
     if (present != null && !present.entry().equals(entry)) {
-      present
-          .follow(entry)
-          .forEach(
-              home -> {
-                present.remove(home).ifPresent(shard -> shard.drop(logs, Ending.MOVED));
-                home.delete();
-              });
+      present.follow(entry);
     }
   }
 
-  /** Has the shards come that this node is to have and has not. */
-  void bringMissing(ReplicatedLogs logs) {
-    open.values().forEach(each -> each.missing().forEach(home -> arrivals.bring(each, home, logs)));
-  }
-
-  private synchronized Optional<Shard> remove(ShardHome home) {
-    OpenCollection present = open.get(home.entry().spec().name());
-    return present != null && present.entry().id() == home.entry().id()
-        ? present.remove(home)
-        : Optional.empty();
+  /**
+   * Has the shards come that this node is to have and has not, and those go that others have now.
+   */
+  void bringAndDiscard(ReplicatedLogs logs) {
+    open.values().forEach(each -> arrivals.follow(each, logs));
   }
 
   /**

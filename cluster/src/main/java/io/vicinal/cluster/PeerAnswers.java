@@ -38,6 +38,14 @@ final class PeerAnswers implements PeerHandler {
       return changes.shard(group);
     }
 
+    /** By the latest catalog: a former one may yet have this node delete what it has. */
+    private void requireLog(UUID group) {
+      changes.catchUp();
+      if (shard(group).log().isShutOut()) {
+        throw new VicinalException(ErrorCode.UNAVAILABLE, "log " + group + " is opened anew");
+      }
+    }
+
     private ByteBuffer read(PeerRequest request) {
       return answers.answer(
           request.body(),
@@ -68,7 +76,7 @@ final class PeerAnswers implements PeerHandler {
   void begin(
       CollectionChanges changes, StateOffers offers, ShardAnswers answers, PreparedFiles prepared) {
     opened = new Opened(changes, offers, answers, prepared);
-    introductions.welcomeBack(changes::welcomeBack);
+    introductions.begin(changes);
   }
 
   @Override
@@ -90,7 +98,9 @@ final class PeerAnswers implements PeerHandler {
         yield done(NOTHING);
       }
       case HAS_LOG -> {
-        Shard unused = opened().shard(request.group());
+        if (!introductions.isIn(request.group())) {
+          opened().requireLog(request.group());
+        }
         yield done(NOTHING);
       }
       case INTRODUCE -> done(introductions.answer(request).encode());

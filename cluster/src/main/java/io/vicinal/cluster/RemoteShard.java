@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,9 +40,9 @@ final class RemoteShard implements ShardAccess {
   /**
    * A shard.
    *
-   * @param seen the last entry of its log whose effect this node has seen
+   * @param seen the entries of its log whose effect reads must have
    */
-  RemoteShard(ShardHome home, Peers peers, long seen) {
+  RemoteShard(ShardHome home, Peers peers, SeenEntries seen) {
     this.home = home;
     this.nodes = home.others();
     this.peers = peers;
@@ -67,7 +66,7 @@ final class RemoteShard implements ShardAccess {
             home.context().memory(),
             () -> {
               requireOpen();
-              return log.seen.get();
+              return log.seen.dueElsewhere();
             });
   }
 
@@ -76,12 +75,12 @@ final class RemoteShard implements ShardAccess {
     private final String shard;
     private final List<String> nodes;
     private final AtomicInteger guess = new AtomicInteger();
-    private final AtomicLong seen;
+    private final SeenEntries seen;
 
-    RemoteLog(String shard, List<String> nodes, long seen) {
+    RemoteLog(String shard, List<String> nodes, SeenEntries seen) {
       this.shard = shard;
       this.nodes = nodes;
-      this.seen = new AtomicLong(seen);
+      this.seen = seen;
     }
 
     @Override
@@ -108,7 +107,7 @@ final class RemoteShard implements ShardAccess {
     /** Whoever reads from now on asks for it. */
     @Override
     public CompletableFuture<Void> applied(long entry) {
-      seen.accumulateAndGet(entry, Math::max);
+      seen.addElsewhere(entry);
       return CompletableFuture.completedFuture(null);
     }
   }
@@ -185,7 +184,7 @@ final class RemoteShard implements ShardAccess {
 
   @Override
   public long appliedSequence() {
-    return log.seen.get();
+    return log.seen.dueElsewhere();
   }
 
   @Override

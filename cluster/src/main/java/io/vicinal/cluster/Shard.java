@@ -56,6 +56,7 @@ final class Shard implements ShardAccess {
   private final long state;
   private final CompletableFuture<Void> complete;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
+  private volatile SeenEntries seen = new SeenEntries();
   private boolean refused;
 
   private Shard(
@@ -74,8 +75,8 @@ final class Shard implements ShardAccess {
     this.membership = home.context().membership();
     this.begun = home.context().begun();
     this.writes = new WriteGathering(name, log, home.context().budget());
-    LeaderCalls leader =
-        new LeaderCalls(new MemberLog(log, membership.node()), peers, membership, this::answer);
+    MemberLog known = new MemberLog(log, membership.node(), entry -> seen.addHere(entry));
+    LeaderCalls leader = new LeaderCalls(known, peers, membership, this::answer);
     this.changes = new ShardChanges(name, group, leader, home.context().forwarded());
     this.barrier = new ReadBarrier(() -> leader.latest(group));
     this.state = membership.isAlone() || witness.hasBegun() ? 0 : engine.durableSequence();
@@ -209,6 +210,10 @@ final class Shard implements ShardAccess {
   /** Waits until reads have the effect of an entry. */
   void awaitApplied(long entry) {
     awaitReady();
+    awaitEntry(entry);
+  }
+
+  private void awaitEntry(long entry) {
     if (entry > engine.appliedSequence()) {
       Futures.require(log.applied(entry), "the log of " + name);
     }
@@ -219,14 +224,14 @@ final class Shard implements ShardAccess {
     return log.status().leader().equals(Optional.of(membership.node()));
   }
 
-  /** The nodes that keep its log, as far as this one knows; while that changes, both. */
-  Set<String> members() {
-    return log.members();
+  /** Its log, for who changes the members. */
+  ReplicatedLog log() {
+    return log;
   }
 
-  /** Has other nodes keep its log; see {@link ReplicatedLog#changeMembers}. */
-  CompletableFuture<Void> changeMembers(List<String> nodes) {
-    return log.changeMembers(membership.log(group, name, nodes).members());
+  /** Has reads go by what this node has seen of it on other ways, too; before it is used. */
+  void share(SeenEntries entries) {
+    seen = entries;
   }
 
   /** Leaves it to another member to lead, if this one does. */
@@ -272,11 +277,13 @@ final class Shard implements ShardAccess {
 
   @Override
   public CollectionReader reader() {
+    awaitEntry(seen.dueHere());
     return engine.reader();
   }
 
   @Override
   public CollectionReader reader(Snapshot snapshot) {
+    awaitEntry(seen.dueHere());
     return engine.snapshotReader(snapshot);
   }
 
@@ -292,6 +299,7 @@ final class Shard implements ShardAccess {
 
   @Override
   public List<Snapshot> snapshots() {
+    awaitEntry(seen.dueHere());
     return engine.keptSnapshots();
   }
 
@@ -404,7 +412,8 @@ final class Shard implements ShardAccess {
     return engine.applied().sequenceNumber();
   }
 
-  private void close(Ending how) {
+  /** Closes it, with a reason for those who come too late. */
+  void close(Ending how) {
     writes.close(how);
     try {
       log.close();

@@ -1,8 +1,10 @@
 package io.vicinal.cluster;
 
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.log.ReplicatedLogs;
 import io.vicinal.cluster.peer.Peers;
+import io.vicinal.core.engine.Ending;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -14,15 +16,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
-import java.util.function.Function;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Has the shards come that this node is to have and has not: those that move here, those of
  * collections that were restored elsewhere, and those whose log lacks entries that the other
- * members have trimmed. It does so in the background. What fails is tried again with the next call.
- * Thread safe.
+ * members have trimmed. It deletes those that have gone to others. It does so in the background,
+ * one thing at a time for each shard, so that no files are replaced under an open one. What fails
+ * is tried again with the next call. Thread safe.
  */
 final class ShardArrivals implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(ShardArrivals.class);
@@ -38,20 +42,58 @@ final class ShardArrivals implements AutoCloseable {
   /** The nodes that have what logs lack, by the groups of these. */
   private final Map<UUID, String> lacking = new ConcurrentHashMap<>();
 
-  /** Has a shard come, unless it is on its way. */
-  void bring(OpenCollection collection, ShardHome home, ReplicatedLogs logs) {
-    if (underWay.add(home.group())) {
-      threads.execute(
-          () -> {
-            try {
-              arrive(collection, home, logs);
-            } catch (RuntimeException | Error e) {
-              logger.warn("{} is not here yet", home.name(), e);
-            } finally {
-              underWay.remove(home.group());
-            }
-          });
+  /** The groups of shards that are not open, and of which there may be files. */
+  private final Set<UUID> unfinished = ConcurrentHashMap.newKeySet();
+
+  /** Begins what is to be done for the shards of a collection, and is not under way. */
+  void follow(OpenCollection collection, ReplicatedLogs logs) {
+    for (ShardHome home : collection.homes()) {
+      if (isDue(collection, home, logs) && underWay.add(home.group())) {
+        threads.execute(() -> follow(collection, collection.home(home.shard()), logs));
+      }
     }
+  }
+
+  private boolean isDue(OpenCollection collection, ShardHome home, ReplicatedLogs logs) {
+    Optional<Shard> shard = collection.shard(home.shard());
+    if (home.isGone()) {
+      return shard.isPresent() || unfinished.contains(home.group());
+    }
+    if (shard.isEmpty()) {
+      unfinished.add(home.group());
+      // The others may need the vote of one that leaves, to go on without it.
+      return home.isWanted() || logs.onDisk().contains(home.group());
+    }
+    return lacking.containsKey(home.group()) || (home.isWanted() && shard.get().log().isShutOut());
+  }
+
+  private void follow(OpenCollection collection, ShardHome home, ReplicatedLogs logs) {
+    try {
+      Optional<Shard> present = collection.shard(home.shard());
+      if (collection.removeIf(home.shard(), ShardHome::isGone)) {
+        discard(home, present, logs);
+      } else if (collection.removeIf(home.shard(), now -> isDue(collection, now, logs))) {
+        unfinished.add(home.group());
+        present.ifPresent(Shard::close);
+        arrive(collection, home, logs);
+      }
+    } catch (RuntimeException | Error e) {
+      logger.warn("{} could not come or go, and will be tried again", home.name(), e);
+    } finally {
+      underWay.remove(home.group());
+    }
+  }
+
+  /** The log first: files without one are never taken for the shard. */
+  private void discard(ShardHome home, Optional<Shard> present, ReplicatedLogs logs) {
+    unfinished.add(home.group());
+    present.ifPresent(shard -> shard.close(Ending.MOVED));
+    logs.delete(home.group());
+    home.context().begun().remove(home.group());
+    home.delete();
+    lacking.remove(home.group());
+    unfinished.remove(home.group());
+    logger.info("{} is on other nodes now, and was deleted here", home.name());
   }
 
   private void arrive(OpenCollection collection, ShardHome home, ReplicatedLogs logs) {
@@ -67,24 +109,19 @@ final class ShardArrivals implements AutoCloseable {
       lacking.remove(home.group());
     }
     home.incoming().settle();
-    Shard shard = Shard.open(home, logs, leader -> lacksEntries(collection::remove, home, leader));
-    if (!collection.add(home, shard)) {
+    Shard shard = Shard.open(home, logs, leader -> lacksEntries(home, leader));
+    if (!collection.add(home.shard(), shard)) {
       // What it leaves goes with the next start.
       shard.close();
-    } else if (lacking.containsKey(home.group())) {
-      collection.remove(home).ifPresent(Shard::close);
     }
+    unfinished.remove(home.group());
   }
 
   /**
-   * The log of a shard cannot go on: has it closed, and a newer state come with the next call of
-   * {@link #bring}. By another thread, since it is the log that calls.
-   *
-   * @param removal gives up the shard, if it is in use
+   * The log of a shard cannot go on: has a newer state come when its collection is followed next.
    */
-  void lacksEntries(Function<ShardHome, Optional<Shard>> removal, ShardHome home, String leader) {
+  void lacksEntries(ShardHome home, String leader) {
     lacking.put(home.group(), leader);
-    threads.execute(DatabaseThreads.guarded(() -> removal.apply(home).ifPresent(Shard::close)));
   }
 
   /** Whether the state came from one of the others. */
@@ -98,7 +135,9 @@ final class ShardArrivals implements AutoCloseable {
           return true;
         } catch (VicinalException e) {
           // Not yet, as a rule: it opens the shard at the same time.
-          logger.debug("the state of {} does not come from node {}", home.name(), node, e);
+          logger
+              .atLevel(e.code() == ErrorCode.UNAVAILABLE ? Level.DEBUG : Level.WARN)
+              .log("the state of {} does not come from node {}", home.name(), node, e);
         }
       }
       return false;
@@ -114,8 +153,14 @@ final class ShardArrivals implements AutoCloseable {
     return nodes;
   }
 
+  /** Returns when nothing is written any more; copies end since the logs were closed before. */
   @Override
   public void close() {
-    threads.shutdownNow();
+    threads.shutdown();
+    try {
+      threads.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

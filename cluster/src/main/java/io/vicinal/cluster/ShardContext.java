@@ -15,7 +15,8 @@ import java.util.concurrent.Executor;
  * @param forwarded of writes that wait for the leader of their log
  * @param searchers where all but one of the shards of a search are searched
  * @param openers where shards are opened and closed beside each other
- * @param membership who keeps their logs
+ * @param membership who this node is
+ * @param nodes who else there is
  * @param begun which of them have been complete
  * @param loads of other nodes
  */
@@ -27,6 +28,7 @@ record ShardContext(
     Executor searchers,
     Executor openers,
     Membership membership,
+    ClusterNodes nodes,
     BegunShards begun,
     PeerLoads loads) {
   /**
@@ -49,6 +51,7 @@ record ShardContext(
         threads.searchers(),
         threads.openers(),
         membership,
+        new ClusterNodes(membership),
         new BegunShards(node),
         new PeerLoads());
   }

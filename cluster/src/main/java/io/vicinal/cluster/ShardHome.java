@@ -51,7 +51,17 @@ record ShardHome(CatalogEntry entry, int shard, StorageDirectory collection, Sha
    * count itself: it must not vote before.
    */
   LogGroup log() {
-    return context.membership().log(group(), name(), isHere() ? nodes().members() : others());
+    return context.nodes().log(group(), name(), nodes().replicas());
+  }
+
+  /** Whether this node answers for it, or is about to. */
+  boolean isWanted() {
+    return isHere() || nodes().joining().contains(context.membership().node());
+  }
+
+  /** Whether the others have it, and count on this node no more. */
+  boolean isGone() {
+    return !entry.keepsLog(context.membership().node(), shard);
   }
 
   /** All shards of its collection. */
@@ -100,8 +110,9 @@ record ShardHome(CatalogEntry entry, int shard, StorageDirectory collection, Sha
     return location() + "/" + ManifestStore.name(1);
   }
 
-  /** Deletes its files. */
+  /** Deletes its files, also those that are on their way. */
   void delete() {
+    incoming().delete();
     collection.deleteSubdirectory(PREFIX + shard);
   }
 

@@ -4,19 +4,12 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.entry.MetadataResult;
 import io.vicinal.cluster.entry.ShardMove;
-import io.vicinal.cluster.peer.PeerRequest;
-import io.vicinal.cluster.peer.PeerRequest.Kind;
-import io.vicinal.cluster.peer.Peers;
+import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.ShardNodes;
-import io.vicinal.core.engine.FutureValue;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,79 +22,59 @@ final class ShardMoves {
   private static final Logger logger = LoggerFactory.getLogger(ShardMoves.class);
 
   /** A node that has lost its disk needs two others that know what it had acknowledged. */
-  private static final int FEWEST = 3;
+  static final int FEWEST = 3;
 
   private final CollectionChanges changes;
   private final OpenCollections collections;
-  private final Membership membership;
-  private final Peers peers;
-
-  /** The groups of logs of which others are about to be members. */
-  private final Set<UUID> changing = ConcurrentHashMap.newKeySet();
+  private final ShardContext context;
+  private final MemberChanges members;
 
   ShardMoves(
-      CollectionChanges changes, OpenCollections collections, Membership membership, Peers peers) {
+      CollectionChanges changes,
+      OpenCollections collections,
+      ShardContext context,
+      MemberChanges members) {
     this.changes = changes;
     this.collections = collections;
-    this.membership = membership;
-    this.peers = peers;
+    this.context = context;
+    this.members = members;
   }
 
-  /** Takes the next step of the shards whose log this node leads. For one thread. */
+  /** Begins the next step of the shards whose log this node leads. To be called repeatedly. */
   void advance() {
     for (OpenCollection collection : collections.all()) {
       for (ShardHome home : collection.homes()) {
-        if (!home.nodes().isSettled()) {
-          collection
-              .shard(home.shard())
-              .filter(Shard::isLeader)
-              .ifPresent(shard -> advance(home, shard));
-        }
+        collection
+            .shard(home.shard())
+            .filter(shard -> shard.isLeader() && isDue(home.nodes(), shard))
+            .ifPresent(
+                shard ->
+                    members.begin(
+                        home.group(), home.name(), () -> step(collection, home.shard(), shard)));
       }
     }
   }
 
-  private void advance(ShardHome home, Shard shard) {
-    ShardNodes nodes = home.nodes();
-    List<String> members = nodes.isSwitched() ? nodes.replicas() : nodes.members();
-    if (!members.contains(membership.node())) {
-      // Another leader has this one leave.
-      shard.resign();
-    } else if (!shard.members().equals(Set.copyOf(members))) {
-      changeMembers(home, shard, members);
-    } else {
-      ShardNodes next = nodes.isSwitched() ? nodes.settled() : nodes.switched();
-      MetadataResult result =
-          changes.metadata().move(new ShardMove(home.entry().id(), home.shard(), nodes, next));
-      logger.info("{} goes from {} to {}: {}", home.name(), nodes, next, result);
-    }
+  /** Also without a move: a leader that stood still may have taken a step of a former one. */
+  private static boolean isDue(ShardNodes nodes, Shard shard) {
+    return !nodes.isSettled() || !shard.log().members().equals(Set.copyOf(nodes.voters()));
   }
 
-  /** In the background: those that join may have a lot to catch up with. */
-  private void changeMembers(ShardHome home, Shard shard, List<String> members) {
-    if (!changing.add(home.group())) {
-      return;
+  /**
+   * The log first, then the catalog: nobody is asked before it is a member, and nobody deletes what
+   * it has while it is one.
+   */
+  private void step(OpenCollection collection, int number, Shard shard) {
+    changes.catchUp();
+    ShardHome home = collection.home(number);
+    ShardNodes nodes = home.nodes();
+    if (members.change(home.group(), shard.log(), nodes.voters()) && !nodes.isSettled()) {
+      ShardNodes next = nodes.isSwitched() ? nodes.settled() : nodes.switched();
+      ShardMove move = new ShardMove(home.entry().id(), number, nodes, next);
+      if (changes.metadata().move(move) == MetadataResult.DONE) {
+        logger.info("{} is on {}; {} keep its log", home.name(), next.replicas(), next.members());
+      }
     }
-    ByteBuffer question =
-        new PeerRequest(Kind.HAS_LOG, home.group(), ByteBuffer.allocate(0)).encode();
-    CompletableFuture<?>[] opened =
-        home.nodes().joining().stream()
-            .map(node -> peers.ask(node, question))
-            .toArray(CompletableFuture[]::new);
-    CompletableFuture<?> unused =
-        CompletableFuture.allOf(opened)
-            .thenCompose(all -> shard.changeMembers(members))
-            .whenComplete(
-                (nothing, failure) -> {
-                  changing.remove(home.group());
-                  if (failure != null) {
-                    logger.info(
-                        "the log of {} is not kept by {} yet: {}",
-                        home.name(),
-                        members,
-                        FutureValue.cause(failure).getMessage());
-                  }
-                });
   }
 
   /**
@@ -110,56 +83,60 @@ final class ShardMoves {
    * @param from a node that is to have it no longer
    * @param to a node that is to have it
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT}, {@link
-   *     ErrorCode#UNKNOWN_COLLECTION}, or {@link ErrorCode#UNAVAILABLE} while another move ends
+   *     ErrorCode#UNKNOWN_COLLECTION}, or {@link ErrorCode#UNAVAILABLE} without a majority
    */
   void begin(String collection, int shard, Optional<String> from, Optional<String> to) {
-    List<ShardHome> homes = changes.opened(collection).homes();
-    if (shard < 0 || shard >= homes.size()) {
-      throw invalid(
-          "shard "
-              + shard
-              + " of collection '"
-              + collection
-              + "'; expected 0.."
-              + (homes.size() - 1));
+    if (from.isEmpty() && to.isEmpty()) {
+      throw invalid("a move from no node and to none; expected 'from', 'to', or both");
     }
-    ShardHome home = homes.get(shard);
-    List<String> now = home.nodes().replicas();
-    List<String> wanted = new ArrayList<>(now);
-    from.ifPresent(
-        node -> {
-          if (!wanted.remove(node)) {
-            throw invalid(home.name() + " is not on node '" + node + "'; it is on " + now);
-          }
-        });
-    to.ifPresent(
-        node -> {
-          if (now.contains(node)) {
-            throw invalid(home.name() + " is on node '" + node + "' already; it is on " + now);
-          }
-          if (!membership.names().contains(node)) {
-            throw invalid("no node '" + node + "'; the nodes are " + membership.names());
-          }
-          wanted.add(node);
-        });
-    if (wanted.size() < Math.min(FEWEST, now.size())) {
-      throw invalid(
-          home.name() + " would be on " + wanted + "; expected " + FEWEST + " nodes or more");
-    }
-    begin(home, wanted);
+    // A former move of the shard may take a step between the look at the catalog and the entry.
+    MetadataResult result;
+    do {
+      result = changes.metadata().move(move(changes.latest(collection), shard, from, to));
+    } while (result != MetadataResult.DONE);
   }
 
-  private void begin(ShardHome home, List<String> wanted) {
-    ShardNodes present = home.nodes();
-    if (!present.isSettled() && present.isSwitched()) {
-      throw new VicinalException(
-          ErrorCode.UNAVAILABLE, home.name() + " is about to end a move; try again in a moment");
+  private ShardMove move(
+      CatalogEntry entry, int shard, Optional<String> from, Optional<String> to) {
+    String name = "shard " + shard + " of collection '" + entry.spec().name() + "'";
+    if (shard < 0 || shard >= entry.spec().shards()) {
+      throw invalid(name + "; expected 0.." + (entry.spec().shards() - 1));
     }
-    ShardMove move =
-        new ShardMove(home.entry().id(), home.shard(), present, present.movingTo(wanted));
-    if (changes.metadata().move(move) != MetadataResult.DONE) {
-      throw new VicinalException(
-          ErrorCode.UNAVAILABLE, home.name() + " was moved or dropped meanwhile; try again");
+    ShardNodes present = entry.nodes().get(shard);
+    // Where it goes to at present, if it does.
+    List<String> now = present.switched().replicas();
+    List<String> wanted = new ArrayList<>(now);
+    if (from.isPresent() && !wanted.remove(from.get())) {
+      throw invalid(name + " is not on node '" + from.get() + "'; it is on " + now);
+    }
+    if (to.isPresent()) {
+      if (now.contains(to.get())) {
+        throw invalid(name + " is on node '" + to.get() + "' already; it is on " + now);
+      }
+      requireAvailable(to.get());
+      wanted.add(to.get());
+    }
+    if (wanted.size() < Math.min(FEWEST, now.size())) {
+      throw invalid(name + " would be on " + wanted + "; expected " + FEWEST + " nodes or more");
+    }
+    ShardNodes next = present.movingTo(wanted);
+    if (next.joining().size() >= next.replicas().size()) {
+      // Ratis refuses that: those that are members could elect no leader without the new ones.
+      throw invalid(
+          name
+              + " would go to "
+              + next.joining()
+              + " at once; expected fewer nodes than have it: wait for the moves under way");
+    }
+    return new ShardMove(entry.id(), shard, present, next);
+  }
+
+  private void requireAvailable(String node) {
+    if (!context.nodes().names().contains(node)) {
+      throw invalid("no node '" + node + "'; the nodes are " + context.nodes().names());
+    }
+    if (!context.nodes().available().contains(node)) {
+      throw invalid("node '" + node + "' is drained; undrain it before");
     }
   }
 

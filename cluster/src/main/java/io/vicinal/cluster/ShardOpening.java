@@ -89,8 +89,10 @@ final class ShardOpening {
     try {
       new PreparedFiles(directory).adopt(entry);
       StorageDirectory home = directory.subdirectory(entry.directory());
-      List<ShardHome> homes =
-          new ShardHome(entry, 0, home, context).all().stream().filter(ShardHome::isHere).toList();
+      List<ShardHome> all = new ShardHome(entry, 0, home, context).all();
+      // They went while this node was away, or it crashed before it had deleted them.
+      all.stream().filter(ShardHome::isGone).forEach(ShardHome::delete);
+      List<ShardHome> homes = all.stream().filter(ShardHome::isHere).toList();
       if (!context.membership().isAlone()) {
         homes.forEach(each -> each.incoming().settle());
       }

@@ -17,6 +17,7 @@ import io.vicinal.core.backup.Backup;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.catalog.CatalogEntry;
+import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.catalog.DataDirectory;
 import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.core.catalog.UnopenedCollection;
@@ -32,7 +33,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -43,7 +43,7 @@ import org.apache.arrow.memory.RootAllocator;
 /**
  * The database of a node: collections in shards, each behind a replicated log of its own, and one
  * more log that says which collections there are. Where several nodes are a cluster, each has a
- * replica of every log.
+ * replica of the latter, and of some or all of the others.
  *
  * <p>An acknowledged write survives a crash of the process and of the machine. A directory is open
  * in one process at a time; it holds
@@ -68,7 +68,7 @@ public final class ShardedDatabase implements VectorDatabase {
   private final BufferAllocator allocator;
   private final OpenCollections collections;
   private final CollectionChanges changes;
-  private final ShardMoves moves;
+  private final ClusterChanges clusterChanges;
   private final Restoration restoration;
   private final Teardown teardown;
 
@@ -77,14 +77,14 @@ public final class ShardedDatabase implements VectorDatabase {
       BufferAllocator allocator,
       OpenCollections collections,
       CollectionChanges changes,
-      ShardMoves moves,
+      ClusterChanges clusterChanges,
       Restoration restoration,
       Teardown teardown) {
     this.keys = keys;
     this.allocator = allocator;
     this.collections = collections;
     this.changes = changes;
-    this.moves = moves;
+    this.clusterChanges = clusterChanges;
     this.restoration = restoration;
     this.teardown = teardown;
   }
@@ -148,42 +148,44 @@ public final class ShardedDatabase implements VectorDatabase {
       teardown.add(home.lock()::close);
       KeyRing keys = options.encryption().open(home);
       StorageDirectory directory = keys.files();
-      NodeFile node = NodeFile.open(directory, membership);
+      NodeFile first = NodeFile.open(directory, membership);
       Catalog catalog = Catalog.open(directory);
       directory.subdirectory(LOGS);
       ShardContext context = ShardContext.of(directory, options, membership, memory, threads);
       PreparedFiles preparedFiles = new PreparedFiles(directory);
       OpenCollections collections = new OpenCollections(directory, context, options);
       teardown.add(collections::close);
-      ReplicatedLogs logs = EncryptedLogs.over(starting.apply(node), keys);
+      ReplicatedLogs logs = EncryptedLogs.over(starting.apply(first), keys);
       teardown.add(logs::close);
-      Introductions introductions = Introductions.open(directory, node);
+      context.nodes().follow(catalog.nodes(), logs::connect);
+      Introductions introductions = Introductions.open(directory, first, context);
       PeerAnswers answers = new PeerAnswers(introductions, keys);
       logs.answer(answers);
-      introductions.introduce(membership, logs.peers());
-      MetadataLog metadata = MetadataLog.open(node.cluster(), catalog, logs, membership);
+      NodeFile node = introductions.introduce(logs.peers());
+      MetadataLog metadata = MetadataLog.open(node, catalog, logs, membership, context.nodes());
       catalog.deleteOrphans();
       deleteOrphans(node, metadata.entries(), logs, context);
       preparedFiles.deleteOrphans(metadata.entries());
       teardown.add(collections::closeWrites);
-      collections.follow(metadata.entries(), logs);
-      threads.repeat(() -> collections.upkeep(System.nanoTime()));
-      threads.repeat(collections::forgetExpiredSnapshots);
-      threads.repeat(collections::bearWitness);
+      CollectionChanges changes =
+          new CollectionChanges(directory.location(), metadata, collections, logs, context);
+      changes.followLatest();
+      MemberChanges members = new MemberChanges(context, logs.peers());
+      teardown.add(members::close);
+      keepUp(collections, threads);
       teardown.add(threads::stopRepeating);
+      ShardMoves moves = new ShardMoves(changes, collections, context, members);
+      NodeChanges nodes = new NodeChanges(changes, context, members, introductions);
       if (!membership.isAlone()) {
         // First of all: the others need not find out that this node is gone.
         teardown.add(metadata::resign);
         teardown.add(collections::resign);
-      }
-      CollectionChanges changes =
-          new CollectionChanges(directory.location(), metadata, collections, logs, membership);
-      ShardMoves moves = new ShardMoves(changes, collections, membership, logs.peers());
-      if (!membership.isAlone()) {
         changes.followOthers(threads.openers());
-        threads.repeat(() -> collections.bringMissing(logs));
+        threads.repeat(() -> collections.bringAndDiscard(logs));
         threads.repeat(moves::advance);
+        threads.repeat(nodes::advance);
       }
+      ClusterChanges clusterChanges = new ClusterChanges(moves, nodes, metadata, context.nodes());
       Restoration restoration =
           new Restoration(changes, collections, preparedFiles, membership.node(), logs.peers());
       StateOffers offers = StateOffers.open(directory);
@@ -193,11 +195,17 @@ public final class ShardedDatabase implements VectorDatabase {
       threads.repeat(shardAnswers::endAbandoned);
       answers.begin(changes, offers, shardAnswers, preparedFiles);
       return new ShardedDatabase(
-          keys, allocator, collections, changes, moves, restoration, teardown);
+          keys, allocator, collections, changes, clusterChanges, restoration, teardown);
     } catch (RuntimeException | Error e) {
       teardown.runAfter(e);
       throw e;
     }
+  }
+
+  private static void keepUp(OpenCollections collections, DatabaseThreads threads) {
+    threads.repeat(() -> collections.upkeep(System.nanoTime()));
+    threads.repeat(collections::forgetExpiredSnapshots);
+    threads.repeat(collections::bearWitness);
   }
 
   @Override
@@ -256,9 +264,12 @@ public final class ShardedDatabase implements VectorDatabase {
     changes.drop(name);
   }
 
-  /** Whether every log has a leader, and all that was acknowledged before the start is here. */
+  /**
+   * Whether every log that this node answers by has a leader, and all that was acknowledged before
+   * the start is here.
+   */
   public boolean isCaughtUp() {
-    return collections.areReady() && logs().stream().allMatch(LogStatus::isReady);
+    return collections.areReady() && changes.metadata().status().isReady();
   }
 
   /** Whether every collection is open, and every log has a leader and takes entries. */
@@ -303,19 +314,14 @@ public final class ShardedDatabase implements VectorDatabase {
     return spread;
   }
 
-  /**
-   * Begins to have a shard on one more node, on one less, or on another instead. Those who use it
-   * notice nothing; it goes on by itself, and {@link #shardNodes} shows it.
-   *
-   * @param shard its number
-   * @param from a node that is to have it no longer
-   * @param to a node that is to have it
-   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} when that cannot be, {@link
-   *     ErrorCode#UNKNOWN_COLLECTION}, or {@link ErrorCode#UNAVAILABLE} when another move is about
-   *     to end
-   */
-  public void moveShard(String collection, int shard, Optional<String> from, Optional<String> to) {
-    moves.begin(collection, shard, from, to);
+  /** The nodes of the cluster; none for a node alone. */
+  public List<ClusterNode> nodes() {
+    return clusterChanges.nodes();
+  }
+
+  /** Changes these, and which of them have which shards. */
+  public ClusterChanges clusterChanges() {
+    return clusterChanges;
   }
 
   /** What the same logs need of the disk, in the same order. */

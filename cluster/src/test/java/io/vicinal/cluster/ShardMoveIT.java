@@ -40,18 +40,50 @@ class ShardMoveIT {
     return cluster.node(node).collection("points");
   }
 
-  private ShardNodes nodes(int shard) {
-    return Objects.requireNonNull(cluster.node("a").shardNodes().get("points")).get(shard);
+  private ShardNodes nodes(String asked) {
+    return Objects.requireNonNull(cluster.node(asked).shardNodes().get("points")).get(0);
   }
 
-  private void awaitOn(int shard, List<String> wanted) {
-    await()
+  private static String spare(List<String> replicas) {
+    return NODES.stream().filter(node -> !replicas.contains(node)).findAny().orElseThrow();
+  }
+
+  private void move(String asked, String from, String to) {
+    cluster.node(asked).clusterChanges().moveShard("points", 0, Optional.of(from), Optional.of(to));
+  }
+
+  private List<String> settled(String asked) {
+    return await()
         .atMost(TestCluster.PATIENCE)
-        .until(
-            () ->
-                nodes(shard).isSettled()
-                    && List.copyOf(nodes(shard).replicas()).containsAll(wanted)
-                    && nodes(shard).replicas().size() == wanted.size());
+        .until(() -> nodes(asked), ShardNodes::isSettled)
+        .replicas();
+  }
+
+  @Test
+  void aMoveToANodeThatIsAwayIsTakenBackAndOneFromSuchANodeEnds() {
+    cluster.node("a").createCollection(Points.spec(1)).upsert(Points.points(0, 100));
+    List<String> before = nodes("a").replicas();
+    String asked = before.get(0);
+    String from = before.get(1);
+    String to = spare(before);
+    cluster.stop(to);
+    move(asked, from, to);
+    points(from).upsert(Points.points(100, 110));
+    move(asked, to, from);
+    assertThat(settled(asked)).isEqualTo(before);
+
+    move(asked, from, to);
+    cluster.stop(from);
+    cluster.start(to);
+    assertThat(settled(asked)).containsExactly(asked, before.get(2), to);
+    assertThat(cluster.hasShardFiles(from)).isTrue();
+    cluster.start(from);
+    assertThat(cluster.hasShardFiles(from)).isFalse();
+
+    // The new one is one of three.
+    cluster.stop(asked);
+    points(to).upsert(Points.points(110, 120));
+    assertThat(Points.all(points(to))).hasSize(120);
   }
 
   /** The one that leads its log goes, too, when every node has had its turn. */
@@ -75,14 +107,20 @@ class ShardMoveIT {
               }
               return count;
             });
-    for (int round = 0; round < 4; round++) {
-      List<String> before = nodes(0).replicas();
-      String to = NODES.stream().filter(node -> !before.contains(node)).findAny().orElseThrow();
-      String from = before.get(0);
-      cluster.node(NODES.get(round)).moveShard("points", 0, Optional.of(from), Optional.of(to));
-      awaitOn(0, before.stream().map(node -> node.equals(from) ? to : node).toList());
+    try {
+      List<String> replicas = nodes("a").replicas();
+      for (String asked : NODES.subList(0, 3)) {
+        String from = replicas.get(0);
+        String to = spare(replicas);
+        move(asked, from, to);
+        replicas = settled(asked);
+        assertThat(replicas).hasSize(3).contains(to).doesNotContain(from);
+      }
+      String last = spare(replicas);
+      await().atMost(TestCluster.PATIENCE).until(() -> !cluster.hasShardFiles(last));
+    } finally {
+      done.set(true);
     }
-    done.set(true);
     int count = written.join();
     for (String node : NODES) {
       points(node).awaitLatest();

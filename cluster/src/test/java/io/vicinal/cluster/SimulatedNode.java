@@ -67,6 +67,7 @@ final class SimulatedNode {
                 Runnable::run,
                 Runnable::run,
                 membership,
+                new ClusterNodes(membership),
                 new BegunShards(home),
                 new PeerLoads());
   }

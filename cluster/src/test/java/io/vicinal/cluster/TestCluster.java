@@ -3,6 +3,9 @@ package io.vicinal.cluster;
 import static org.awaitility.Awaitility.await;
 
 import io.vicinal.cluster.log.LogMember;
+import io.vicinal.core.catalog.Catalog;
+import io.vicinal.core.io.FileSystemDirectory;
+import io.vicinal.core.io.StorageDirectory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -12,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,6 +34,7 @@ final class TestCluster implements AutoCloseable {
   private final ShardedOptions options;
   private final int replicas;
   private final List<LogMember> members = new ArrayList<>();
+  private final Map<String, List<String>> told = new ConcurrentHashMap<>();
   private final Map<String, ShardedDatabase> running = new ConcurrentHashMap<>();
 
   /** Starts three nodes, a, b and c, which keep their files in subfolders. */
@@ -51,12 +56,19 @@ final class TestCluster implements AutoCloseable {
     this.folder = folder;
     this.options = options;
     this.replicas = replicas;
+    members.addAll(free(nodes));
+    nodes.forEach(node -> told.put(node, nodes));
+    start(nodes.toArray(String[]::new));
+  }
+
+  private static List<LogMember> free(List<String> nodes) {
+    List<LogMember> free = new ArrayList<>();
     List<ServerSocket> ports = new ArrayList<>();
     try {
       for (String node : nodes) {
-        ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        ports.add(free);
-        members.add(new LogMember(node, "127.0.0.1", free.getLocalPort()));
+        ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        ports.add(port);
+        free.add(new LogMember(node, "127.0.0.1", port.getLocalPort()));
       }
       for (ServerSocket port : ports) {
         port.close();
@@ -64,7 +76,28 @@ final class TestCluster implements AutoCloseable {
     } catch (IOException e) {
       throw new IllegalStateException(e);
     }
-    start(nodes.toArray(String[]::new));
+    return free;
+  }
+
+  /** A node that comes later, which alone is told of itself and the others. */
+  LogMember later(String node) {
+    LogMember member = free(List.of(node)).get(0);
+    members.add(member);
+    told.put(node, members.stream().map(LogMember::node).toList());
+    return member;
+  }
+
+  /** Gives a node other members for its next start. */
+  void tell(String node, String... names) {
+    told.put(node, List.of(names));
+  }
+
+  /** Whether a node has files of any shard. */
+  boolean hasShardFiles(String node) {
+    StorageDirectory home = FileSystemDirectory.open(folder.resolve(node));
+    return home.subdirectories().stream()
+        .filter(name -> name.startsWith(Catalog.DIRECTORY_PREFIX))
+        .anyMatch(name -> !home.subdirectory(name).subdirectories().isEmpty());
   }
 
   /** Starts nodes beside each other, since one waits for another. */
@@ -96,10 +129,12 @@ final class TestCluster implements AutoCloseable {
   }
 
   private ShardedDatabase open(String node) {
+    List<String> names = Objects.requireNonNull(told.get(node));
+    List<LogMember> known = members.stream().filter(each -> names.contains(each.node())).toList();
     return ShardedDatabase.open(
         folder.resolve(node),
         options,
-        new Membership("test", node, members, replicas, Optional.empty()),
+        new Membership("test", node, known, replicas, Optional.empty()),
         new RootAllocator());
   }
 
@@ -133,6 +168,7 @@ final class TestCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    List.copyOf(running.keySet()).forEach(this::stop);
+    // One after the other, the last ones would wait to hand their logs over to nobody.
+    Futures.forEach(List.copyOf(running.keySet()), this::stop, THREADS);
   }
 }

@@ -72,7 +72,8 @@ class WriteGatheringTest {
             REVOKE_KEY,
             KEEP_SNAPSHOT,
             FORGET_SNAPSHOT,
-            MOVE_SHARD ->
+            MOVE_SHARD,
+            CHANGE_NODES ->
             throw new AssertionError(entry);
       };
     }

@@ -24,7 +24,9 @@ public enum EntryType {
   /** Deletes a snapshot: one part, a JSON object with its name. */
   FORGET_SNAPSHOT(8),
   /** Changes which nodes have a shard: one part, a JSON object that says from which to which. */
-  MOVE_SHARD(9);
+  MOVE_SHARD(9),
+  /** Changes which nodes there are: one part, a JSON object with those before and after. */
+  CHANGE_NODES(10);
 
   private final int code;
 

@@ -17,8 +17,10 @@ public enum MetadataResult {
   NO_KEY(3),
   /** Nothing: nobody could manage the keys that would be left. */
   LAST_ADMIN(4),
-  /** Nothing: the shard is on other nodes than whoever wanted the change knew. */
-  MOVED_MEANWHILE(5);
+  /** Nothing: it was changed since, by somebody who wanted something else. */
+  CHANGED_MEANWHILE(5),
+  /** Nothing: a node that would go has shards. */
+  NODE_IN_USE(6);
 
   private final int code;
 

@@ -59,8 +59,7 @@ public record ShardMove(long collection, int shard, ShardNodes before, ShardNode
   /** The collection after it; empty if it has no effect. */
   public Optional<CatalogEntry> apply(CatalogEntry present) {
     // Where every node has every shard, they are not named before the first move.
-    CatalogEntry named =
-        present.nodes().isEmpty() && before.isSettled() ? present.onAll(before) : present;
+    CatalogEntry named = present.naming(before.replicas());
     return shard < named.nodes().size() && named.nodes().get(shard).equals(before)
         ? Optional.of(named.with(shard, after))
         : Optional.empty();

@@ -17,6 +17,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +30,10 @@ public final class EncryptedLogs implements ReplicatedLogs {
 
   private final ReplicatedLogs logs;
   private final KeyRing keys;
+
+  /** Those that were ever known here: who kept a log when it was opened may be gone. */
+  private final Set<String> nodes = ConcurrentHashMap.newKeySet();
+
   private volatile boolean closed;
 
   private EncryptedLogs(ReplicatedLogs logs, KeyRing keys) {
@@ -52,12 +57,12 @@ public final class EncryptedLogs implements ReplicatedLogs {
   private void askForKeys(LogGroup group) {
     ByteBuffer request =
         new PeerRequest(Kind.DATA_KEYS, group.id(), ByteBuffer.allocate(0)).encode();
-    for (LogMember member : group.members()) {
+    for (String node : nodes) {
       try {
-        ByteBuffer answer = FutureValue.of(logs.peers().ask(member.node(), request));
+        ByteBuffer answer = FutureValue.of(logs.peers().ask(node, request));
         keys.adopt(StandardCharsets.UTF_8.decode(answer).toString());
       } catch (VicinalException e) {
-        logger.debug("node {} gives no keys", member.node(), e);
+        logger.debug("node {} gives no keys", node, e);
       }
     }
   }
@@ -69,6 +74,7 @@ public final class EncryptedLogs implements ReplicatedLogs {
 
   @Override
   public ReplicatedLog open(LogGroup group, ReplicatedStateMachine machine) {
+    group.members().forEach(member -> nodes.add(member.node()));
     LogCipher cipher = cipher(group);
     return new EncryptedLog(
         logs.open(group, new DecryptingMachine(machine, cipher, group.name())), cipher);
@@ -82,6 +88,12 @@ public final class EncryptedLogs implements ReplicatedLogs {
   @Override
   public Peers peers() {
     return logs.peers();
+  }
+
+  @Override
+  public void connect(LogMember node) {
+    logs.connect(node);
+    nodes.add(node.node());
   }
 
   @Override
@@ -139,6 +151,16 @@ public final class EncryptedLogs implements ReplicatedLogs {
     @Override
     public CompletableFuture<Void> changeMembers(List<LogMember> members) {
       return log.changeMembers(members);
+    }
+
+    @Override
+    public void expectMembers(int count) {
+      log.expectMembers(count);
+    }
+
+    @Override
+    public boolean isShutOut() {
+      return log.isShutOut();
     }
 
     @Override

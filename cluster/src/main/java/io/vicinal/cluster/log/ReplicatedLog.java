@@ -63,6 +63,7 @@ public interface ReplicatedLog extends AutoCloseable {
 
   /**
    * Has other nodes keep the log, if this one leads. Those that are new have to have opened it.
+   * Where they keep it already, it makes sure that no other change is under way.
    *
    * @return completes when they do, which takes as long as it takes them to have every entry; with
    *     a {@link io.vicinal.api.VicinalException} of {@link ErrorCode#UNAVAILABLE} if that does not
@@ -70,6 +71,21 @@ public interface ReplicatedLog extends AutoCloseable {
    */
   default CompletableFuture<Void> changeMembers(List<LogMember> members) {
     throw new IllegalStateException("a node that keeps a log alone keeps it");
+  }
+
+  /**
+   * Says how many members it is about to have, so that entries stay for those that copy a state.
+   */
+  default void expectMembers(int count) {
+    // A node that keeps a log alone keeps it for nobody else.
+  }
+
+  /**
+   * Whether this node has found that it is no member, and hears nothing any more. It has to open
+   * the log anew before it can be taken in.
+   */
+  default boolean isShutOut() {
+    return false;
   }
 
   /** How the log is doing. */

@@ -38,6 +38,11 @@ public interface ReplicatedLogs extends AutoCloseable {
     return Peers.NONE;
   }
 
+  /** Adds another node to that, or gives it another address. */
+  default void connect(LogMember node) {
+    // A node that keeps its logs alone asks nobody.
+  }
+
   /** Has what they ask of this node answered from now on. */
   default void answer(PeerHandler handler) {
     // Nobody asks a node that keeps its logs alone.

@@ -9,9 +9,13 @@ import java.util.UUID;
  *
  * @param node its name
  * @param directory the identity of its data directory
- * @param members the names of the members that it was told of, sorted
+ * @param cluster the identity of its cluster
+ * @param members the names of those that the cluster began with, sorted; in a question, of those
+ *     that the node was told of
+ * @param isAwaited in an answer, whether the node that asked was added and has never been a member
  */
-public record Introduction(String node, UUID directory, List<String> members) {
+public record Introduction(
+    String node, UUID directory, UUID cluster, List<String> members, boolean isAwaited) {
   /** The body of a request of kind {@link PeerRequest.Kind#INTRODUCE}. */
   public ByteBuffer encode() {
     return PeerJson.encode(this);

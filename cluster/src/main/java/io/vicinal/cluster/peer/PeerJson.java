@@ -1,14 +1,19 @@
 package io.vicinal.cluster.peer;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** What nodes tell each other in JSON: records, by the names of their components. */
+/**
+ * What nodes tell each other in JSON: records, by the names of their components. What a newer
+ * release adds is passed over.
+ */
 final class PeerJson {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON =
+      new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
   private PeerJson() {}
 

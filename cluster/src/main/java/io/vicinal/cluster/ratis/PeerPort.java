@@ -7,11 +7,11 @@ import io.vicinal.cluster.peer.PeerHandler;
 import io.vicinal.cluster.peer.Peers;
 import java.net.ConnectException;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
@@ -37,7 +37,8 @@ final class PeerPort implements Peers, AutoCloseable {
   /** How long a node may be silent that is asked something, and then not even answer a ping. */
   private static final long SILENCE_SECONDS = 10;
 
-  private final Map<String, ManagedChannel> channels = new HashMap<>();
+  private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+  private final Optional<SslContext> tls;
   private final Executor workers;
   private volatile PeerHandler handler = PeerHandler.NONE;
 
@@ -48,15 +49,23 @@ final class PeerPort implements Peers, AutoCloseable {
    * @param workers answer what this node is asked, which may take its time
    */
   PeerPort(List<LogMember> members, Optional<SslContext> tls, Executor workers) {
+    this.tls = tls;
     this.workers = workers;
-    for (LogMember member : members) {
-      NettyChannelBuilder builder =
-          NettyChannelBuilder.forAddress(member.host(), member.port())
-              .maxInboundMessageSize(Integer.MAX_VALUE)
-              .keepAliveTime(SILENCE_SECONDS, TimeUnit.SECONDS)
-              .keepAliveTimeout(SILENCE_SECONDS, TimeUnit.SECONDS);
-      tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
-      channels.put(member.node(), builder.build());
+    members.forEach(this::connect);
+  }
+
+  /** Adds the way to a member, in the place of a former one. */
+  void connect(LogMember member) {
+    NettyChannelBuilder builder =
+        NettyChannelBuilder.forAddress(member.host(), member.port())
+            .maxInboundMessageSize(Integer.MAX_VALUE)
+            .keepAliveTime(SILENCE_SECONDS, TimeUnit.SECONDS)
+            .keepAliveTimeout(SILENCE_SECONDS, TimeUnit.SECONDS);
+    tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
+    ManagedChannel former = channels.put(member.node(), builder.build());
+    if (former != null) {
+      // What is under way on it is answered.
+      former.shutdown();
     }
   }
 

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,10 +36,10 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
-import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.AlreadyClosedException;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
+import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
@@ -57,7 +56,6 @@ import org.slf4j.LoggerFactory;
  */
 final class RatisReplicatedLog implements ReplicatedLog {
   private static final Logger logger = LoggerFactory.getLogger(RatisReplicatedLog.class);
-  private static final long RESIGN_MILLIS = 2000;
 
   private final RaftServer server;
   private final RaftServer.Division division;
@@ -69,6 +67,7 @@ final class RatisReplicatedLog implements ReplicatedLog {
   private final RatisStateMachine machine;
   private final RatisOptions options;
   private final Leadership leadership;
+  private final Resignation resignation;
   private final Runnable closing;
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
@@ -89,12 +88,12 @@ final class RatisReplicatedLog implements ReplicatedLog {
     this.group = division.getMemberId().getGroupId();
     this.owner = LogOwner.of(group.id());
     this.isAlone = group.members().isEmpty();
-    this.wanted = group.members().size();
     this.name = group.name();
     this.files = files;
     this.machine = machine;
     this.options = options;
     this.leadership = leadership;
+    this.resignation = new Resignation(division, name);
     this.closing = closing;
   }
 
@@ -129,6 +128,10 @@ final class RatisReplicatedLog implements ReplicatedLog {
             RaftClientRequest.writeRequestType());
     CompletableFuture<Applied> result = new CompletableFuture<>();
     underway.put(call, result);
+    if (resignation.isUnderWay()) {
+      complete(call, null, new LeaderSteppingDownException("another node is about to lead"));
+      return result;
+    }
     if (machine.failure() != null) {
       // It may have failed after it was asked above, and before it knew of this entry.
       failUnderway();
@@ -176,7 +179,7 @@ final class RatisReplicatedLog implements ReplicatedLog {
     DivisionInfo info = division.getInfo();
     RaftPeerId leader = info.getLeaderId();
     boolean ready = leader != null && (!info.isLeader() || info.isLeaderReady());
-    return closed || !ready ? Optional.empty() : Optional.of(leader.toString());
+    return closed || !ready || isShutOut() ? Optional.empty() : Optional.of(leader.toString());
   }
 
   @Override
@@ -266,36 +269,20 @@ final class RatisReplicatedLog implements ReplicatedLog {
 
   @Override
   public void resign() {
-    if (isAlone || closed || !division.getInfo().isLeader()) {
-      return;
-    }
-    // One that is chosen leads at once. Without one, or if it is gone, they wait until they miss a
-    // leader.
-    RaftPeerId next = mostAdvanced();
-    if ((next == null || !resign(next)) && !resign(null)) {
-      logger.info("this node may still lead the log of {}", name);
+    if (!isAlone && !closed && division.getInfo().isLeader()) {
+      resignation.run(underway.values());
     }
   }
 
-  /** Another member that has as much as any other, if one was heard of. */
-  private @Nullable RaftPeerId mostAdvanced() {
-    return division.getCommitInfos().stream()
-        .filter(each -> !RaftPeerId.valueOf(each.getServer().getId()).equals(server.getId()))
-        .max(Comparator.comparingLong(CommitInfoProto::getCommitIndex))
-        .map(each -> RaftPeerId.valueOf(each.getServer().getId()))
-        .orElse(null);
+  @Override
+  public void expectMembers(int count) {
+    wanted = count;
   }
 
-  private boolean resign(@Nullable RaftPeerId next) {
-    TransferLeadershipRequest request =
-        new TransferLeadershipRequest(
-            client, server.getId(), group, calls.incrementAndGet(), next, RESIGN_MILLIS);
-    try {
-      return server.transferLeadership(request).isSuccess();
-    } catch (IOException e) {
-      logger.debug("the log of {} was not handed over to {}", name, next, e);
-      return false;
-    }
+  /** Ratis closes a member that stands for election and is none. */
+  @Override
+  public boolean isShutOut() {
+    return !isAlone && !closed && machine.failure() == null && !division.getInfo().isAlive();
   }
 
   @Override
@@ -307,8 +294,7 @@ final class RatisReplicatedLog implements ReplicatedLog {
 
   @Override
   public CompletableFuture<Void> changeMembers(List<LogMember> members) {
-    // From now on the log is kept for those who are to have it.
-    wanted = members.size();
+
     List<RaftPeer> peers = members.stream().map(RatisReplicatedLogs::peer).toList();
     SetConfigurationRequest request =
         new SetConfigurationRequest(client, server.getId(), group, calls.incrementAndGet(), peers);
@@ -444,6 +430,7 @@ final class RatisReplicatedLog implements ReplicatedLog {
   private VicinalException error(Throwable cause) {
     Throwable reason = FutureValue.cause(cause);
     if (reason instanceof LeaderNotReadyException
+        || reason instanceof LeaderSteppingDownException
         || reason instanceof ServerNotReadyException
         || reason instanceof AlreadyClosedException) {
       return new VicinalException(

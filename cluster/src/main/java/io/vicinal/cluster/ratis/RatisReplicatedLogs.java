@@ -226,6 +226,11 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
   }
 
   @Override
+  public void connect(LogMember node) {
+    port.connect(node);
+  }
+
+  @Override
   public void answer(PeerHandler handler) {
     port.answer(handler);
   }

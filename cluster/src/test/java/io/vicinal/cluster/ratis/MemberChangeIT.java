@@ -61,6 +61,7 @@ class MemberChangeIT {
     assertThat(joining.machine.texts()).containsExactly("a", "b", "c");
     Replica leaving = replicas.get(0) == leader ? replicas.get(1) : replicas.get(0);
     keptBy(replicas.stream().filter(each -> each != leaving).toArray(Replica[]::new));
+    await().atMost(Replica.PATIENCE).until(leaving.log()::isShutOut);
     leaving.stop();
     Replica gone = Replica.leader(replicas);
     gone.submit("d");

@@ -55,8 +55,15 @@ public record CatalogEntry(
     return new CatalogEntry(id, uuid, spec, origin, next);
   }
 
-  /** The same collection when those nodes have every shard. */
-  public CatalogEntry onAll(ShardNodes every) {
-    return new CatalogEntry(id, uuid, spec, origin, Collections.nCopies(spec.shards(), every));
+  /**
+   * The same collection with the names of its nodes.
+   *
+   * @param every node of the cluster, which have every shard where none is named
+   */
+  public CatalogEntry naming(List<String> every) {
+    return nodes.isEmpty()
+        ? new CatalogEntry(
+            id, uuid, spec, origin, Collections.nCopies(spec.shards(), ShardNodes.of(every)))
+        : this;
   }
 }

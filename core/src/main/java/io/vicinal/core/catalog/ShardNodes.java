@@ -48,6 +48,11 @@ public record ShardNodes(List<String> replicas, List<String> joining, List<Strin
     return Stream.of(replicas, joining, leaving).flatMap(List::stream).distinct().toList();
   }
 
+  /** Those that are to be members of its log now: not one that leaves and is asked by nobody. */
+  public List<String> voters() {
+    return Stream.concat(replicas.stream(), joining.stream()).toList();
+  }
+
   /** The same when others are to have it. */
   public ShardNodes movingTo(List<String> nodes) {
     return new ShardNodes(replicas, without(nodes, replicas), without(members(), nodes));

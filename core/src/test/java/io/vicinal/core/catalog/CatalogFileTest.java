@@ -146,7 +146,7 @@ class CatalogFileTest {
   void refusesTheCatalogOfANewerRelease() {
     Catalog.open(directory);
     ObjectNode json = ChecksummedJson.create();
-    json.put("formatVersion", Catalog.VERSIONS.newest() + 1);
+    json.put("formatVersion", CatalogContent.VERSIONS.newest() + 1);
     ChecksummedJson.write(directory, FILE, json);
     directory.subdirectory("collection-1");
     assertRefused(directory.bytes(FILE), ErrorCode.FORMAT_TOO_NEW);

@@ -75,6 +75,10 @@ class CatalogFormatTest {
   private static final List<ShardNodes> MOVING =
       List.of(new ShardNodes(List.of("b", "c"), List.of("d"), List.of("c")));
 
+  private static final List<ClusterNode> NODES =
+      List.of(
+          new ClusterNode("a", "db1", 8742, false), new ClusterNode("d", "10.0.0.4", 8742, true));
+
   private static final LogPosition POSITION = new LogPosition(2, 9);
 
   private final FaultyDirectory directory = FaultyDirectory.create();
@@ -84,6 +88,7 @@ class CatalogFormatTest {
     Catalog catalog = Catalog.open(directory);
     catalog.add(catalog.prepare(POSITION, OWNER, NEWEST, Optional.of("a"), MOVING));
     catalog.setApiKeys(List.of(KEY), POSITION);
+    catalog.setNodes(NODES, catalog.entries(), POSITION);
     JsonNode json = ChecksummedJson.read(directory, "catalog.json");
     assertThat(PAGE.rowsUnder("field"))
         .extracting(row -> row.get(0).replace("`", ""))
@@ -163,10 +168,12 @@ class CatalogFormatTest {
     CatalogEntry spread = catalog.prepare(POSITION, OWNER, SPEC, Optional.empty(), REPLICAS);
     catalog.add(spread, POSITION);
     CatalogEntry moving = spread.with(0, MOVING.get(0));
-    catalog.replace(moving, POSITION);
+    catalog.setNodes(NODES, List.of(moving), POSITION);
     assertThat(directory.bytes("catalog.json"))
         .isEqualTo(GoldenFile.read("catalog/v7/catalog.json"));
-    assertThat(Catalog.open(directory).entries()).containsExactly(moving);
+    Catalog read = Catalog.open(directory);
+    assertThat(read.entries()).containsExactly(moving);
+    assertThat(read.nodes()).isEqualTo(NODES);
   }
 
   @Test

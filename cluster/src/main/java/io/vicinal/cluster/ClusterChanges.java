@@ -1,0 +1,91 @@
+package io.vicinal.cluster;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.MovePlan.Move;
+import io.vicinal.cluster.log.LogMember;
+import io.vicinal.core.catalog.ClusterNode;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Changes which nodes a cluster has, and which of them have which shards. It can be used meanwhile.
+ * Each call returns when the change is agreed upon; what comes of it takes its time, goes on
+ * whichever node is lost, and is shown by {@link ShardedDatabase#shardNodes}. Thread safe.
+ *
+ * <p>Every call may throw a {@link VicinalException}: {@link ErrorCode#INVALID_ARGUMENT} when that
+ * cannot be, {@link ErrorCode#UNAVAILABLE} when somebody else changed the same just now, or too few
+ * nodes run.
+ */
+public final class ClusterChanges {
+  private final ShardMoves moves;
+  private final NodeChanges nodes;
+  private final MetadataLog metadata;
+  private final ClusterNodes present;
+
+  ClusterChanges(ShardMoves moves, NodeChanges nodes, MetadataLog metadata, ClusterNodes present) {
+    this.moves = moves;
+    this.nodes = nodes;
+    this.metadata = metadata;
+    this.present = present;
+  }
+
+  /**
+   * Has a shard on one more node, on one less, or on another instead.
+   *
+   * @param shard its number
+   * @param from a node that is to have it no longer
+   * @param to a node that is to have it
+   */
+  public void moveShard(String collection, int shard, Optional<String> from, Optional<String> to) {
+    nodes.catchUp();
+    moves.begin(collection, shard, from, to);
+  }
+
+  /** Has shards go from nodes with many to nodes with few; says how many. */
+  public int balance() {
+    return begin(plan().balance());
+  }
+
+  /**
+   * Has all shards of a node go to others, and gives it no new ones; says how many go. One that all
+   * others have is on one node less. After a failure another call begins the rest.
+   */
+  public int drain(String node) {
+    nodes.setDrained(node, true);
+    return begin(plan().empty(node));
+  }
+
+  private MovePlan plan() {
+    nodes.catchUp();
+    // Collections without names of nodes are on all alike, and there are none after a drain.
+    return new MovePlan(present.available(), metadata.entries());
+  }
+
+  private int begin(List<Move> plan) {
+    for (Move move : plan) {
+      moves.begin(move.entry().spec().name(), move.shard(), Optional.of(move.from()), move.to());
+    }
+    return plan.size();
+  }
+
+  /** The nodes as they are known here. */
+  List<ClusterNode> nodes() {
+    return present.all();
+  }
+
+  /** Lets a drained node have shards again. */
+  public void undrain(String node) {
+    nodes.setDrained(node, false);
+  }
+
+  /** Lets a new node come, which can be started then. */
+  public void addNode(LogMember node) {
+    nodes.add(node);
+  }
+
+  /** Takes away another node that has no shards, which can be stopped then. */
+  public void removeNode(String node) {
+    nodes.remove(node);
+  }
+}

@@ -1,0 +1,197 @@
+package io.vicinal.cluster;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.entry.MetadataResult;
+import io.vicinal.cluster.entry.NodesChange;
+import io.vicinal.cluster.log.LogMember;
+import io.vicinal.core.catalog.ClusterNode;
+import io.vicinal.core.engine.FutureValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Adds nodes to a cluster and takes them away: first in the catalog, then the log of the metadata
+ * follows, which every node keeps. Thread safe.
+ */
+final class NodeChanges {
+  private static final Logger logger = LoggerFactory.getLogger(NodeChanges.class);
+  private static final int REMOVAL_SECONDS = 20;
+
+  private final CollectionChanges changes;
+  private final MetadataLog metadata;
+  private final Membership membership;
+  private final ClusterNodes nodes;
+  private final MemberChanges members;
+  private final Introductions introductions;
+
+  /** Each completes when the node of that name keeps the log no more. */
+  private final Map<String, CompletableFuture<Boolean>> removals = new ConcurrentHashMap<>();
+
+  NodeChanges(
+      CollectionChanges changes,
+      ShardContext context,
+      MemberChanges members,
+      Introductions introductions) {
+    this.changes = changes;
+    this.metadata = changes.metadata();
+    this.membership = context.membership();
+    this.nodes = context.nodes();
+    this.members = members;
+    this.introductions = introductions;
+  }
+
+  /** Lets a node come that has not started yet. */
+  void add(LogMember node) {
+    List<ClusterNode> before = latest();
+    for (ClusterNode other : nodes.all()) {
+      if (other.name().equals(node.node())
+          || (other.host().equals(node.host()) && other.port() == node.port())) {
+        throw invalid(
+            "node '"
+                + other.name()
+                + "' is at "
+                + other.host()
+                + ":"
+                + other.port()
+                + " already; expected a new name and a new address");
+      }
+    }
+    if (introductions.hasMet(node.node())) {
+      // Configurations and logs may have its former address.
+      throw invalid("there was a node '" + node.node() + "' before; expected a new name");
+    }
+    requireStarted(before);
+    List<ClusterNode> after = new ArrayList<>(before);
+    after.add(new ClusterNode(node.node(), node.host(), node.port(), false));
+    change(node.node(), before, after);
+  }
+
+  /** Takes away a node that has no shards; returns when no majority counts on it any more. */
+  void remove(String name) {
+    List<ClusterNode> before = latest();
+    require(name, before);
+    if (name.equals(membership.node())) {
+      // It would not hear that it is done.
+      throw invalid("node '" + name + "' cannot remove itself; ask another one (--node)");
+    }
+    List<ClusterNode> after = before.stream().filter(node -> !node.name().equals(name)).toList();
+    requireEnough(before, after);
+    requireStarted(after);
+    change(name, before, after);
+    CompletableFuture<Boolean> gone =
+        removals.computeIfAbsent(name, each -> new CompletableFuture<>());
+    try {
+      if (!FutureValue.of(gone.completeOnTimeout(false, REMOVAL_SECONDS, TimeUnit.SECONDS))) {
+        throw new VicinalException(
+            ErrorCode.UNKNOWN_OUTCOME,
+            "node '"
+                + name
+                + "' is removed, but still counts for a majority; stop it when all others are ready");
+      }
+    } finally {
+      removals.remove(name);
+    }
+    metadata.awaitLatest();
+  }
+
+  /** Says whether a node is to have no shards, be it that it has some. */
+  void setDrained(String name, boolean drained) {
+    List<ClusterNode> before = latest();
+    require(name, before);
+    List<ClusterNode> after =
+        before.stream()
+            .map(node -> node.name().equals(name) ? node.drained(drained) : node)
+            .toList();
+    requireEnough(before, after);
+    change(name, before, after);
+  }
+
+  /** Returns when this node knows what any has acknowledged; refuses one that is alone. */
+  void catchUp() {
+    if (membership.isAlone()) {
+      throw invalid("this node is alone; expected one of a cluster");
+    }
+    changes.catchUp();
+  }
+
+  private List<ClusterNode> latest() {
+    catchUp();
+    return metadata.nodes().isEmpty() ? nodes.all() : metadata.nodes();
+  }
+
+  private static void require(String name, List<ClusterNode> present) {
+    if (!ClusterNode.names(present).contains(name)) {
+      throw invalid("no node '" + name + "'; the nodes are " + ClusterNode.names(present));
+    }
+  }
+
+  private static void requireEnough(List<ClusterNode> before, List<ClusterNode> after) {
+    List<String> left = ClusterNodes.available(after);
+    if (left.size() < Math.min(ShardMoves.FEWEST, ClusterNodes.available(before).size())) {
+      throw invalid(
+          "only the nodes "
+              + left
+              + " would be left for shards; expected "
+              + ShardMoves.FEWEST
+              + " or more: add or undrain one before");
+    }
+  }
+
+  /** One change at a time: the log cannot follow the next one while it waits for a node. */
+  private void requireStarted(List<ClusterNode> some) {
+    for (String node : ClusterNode.names(some)) {
+      if (!metadata.members().contains(node)) {
+        throw invalid(
+            "node '" + node + "' was added and has not started; start or remove it before");
+      }
+    }
+  }
+
+  private void change(String name, List<ClusterNode> before, List<ClusterNode> after) {
+    MetadataResult result = metadata.change(new NodesChange(before, after));
+    if (result == MetadataResult.NODE_IN_USE) {
+      throw invalid(
+          "node '" + name + "' has shards; drain it before, and wait until they have gone");
+    }
+    if (result != MetadataResult.DONE) {
+      throw new VicinalException(
+          ErrorCode.UNAVAILABLE, "the nodes were changed by somebody else meanwhile; try again");
+    }
+    changes.followLatest();
+  }
+
+  private static VicinalException invalid(String message) {
+    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
+  }
+
+  /**
+   * Has the nodes of the catalog keep its log, if this node leads that. To be called repeatedly.
+   */
+  void advance() {
+    Set<String> present = metadata.members();
+    removals.forEach(
+        (node, gone) -> {
+          if (!present.contains(node)) {
+            gone.complete(true);
+          }
+        });
+    if (metadata.isLeader() && !present.equals(Set.copyOf(nodes.names()))) {
+      members.begin(metadata.cluster(), "the cluster's metadata", this::step);
+    }
+  }
+
+  private void step() {
+    changes.catchUp();
+    if (members.change(metadata.cluster(), metadata.log(), nodes.names())) {
+      logger.info("the nodes of the cluster are {}", nodes.names());
+    }
+  }
+}

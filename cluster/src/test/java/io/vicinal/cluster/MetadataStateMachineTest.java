@@ -1,0 +1,75 @@
+package io.vicinal.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vicinal.cluster.entry.LogEntry;
+import io.vicinal.cluster.entry.MetadataEntries;
+import io.vicinal.cluster.entry.MetadataEntries.Creation;
+import io.vicinal.cluster.entry.MetadataResult;
+import io.vicinal.cluster.entry.NodesChange;
+import io.vicinal.cluster.entry.ShardMove;
+import io.vicinal.core.catalog.Catalog;
+import io.vicinal.core.catalog.ClusterNode;
+import io.vicinal.core.catalog.ShardNodes;
+import io.vicinal.core.io.FileSystemDirectory;
+import io.vicinal.core.log.LogPosition;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Entries that were made before a change of the nodes, and come into the log after it. */
+class MetadataStateMachineTest {
+  private static final List<String> FIRST = List.of("a", "b", "c", "d");
+  private static final List<String> LEFT = List.of("a", "b", "c");
+  private static final List<String> OTHERS = List.of("b", "c", "d");
+
+  private final MetadataStateMachine machine;
+  private long entries;
+
+  MetadataStateMachineTest(@TempDir Path folder) {
+    machine = new MetadataStateMachine(Catalog.open(FileSystemDirectory.open(folder)));
+  }
+
+  private MetadataResult apply(LogEntry entry) {
+    return MetadataResult.decode(machine.apply(new LogPosition(1, ++entries), entry.encode()));
+  }
+
+  private MetadataResult create(ShardNodes... shards) {
+    return apply(
+        MetadataEntries.create(new Creation(new UUID(1, 2), Points.spec(1), List.of(shards))));
+  }
+
+  private MetadataResult moveToD() {
+    ShardNodes before = ShardNodes.of(LEFT);
+    return apply(
+        new ShardMove(machine.entries().get(0).id(), 0, before, before.movingTo(OTHERS)).entry());
+  }
+
+  private MetadataResult removeD() {
+    return apply(new NodesChange(nodes(FIRST), nodes(LEFT)).entry());
+  }
+
+  private static List<ClusterNode> nodes(List<String> names) {
+    return names.stream().map(name -> new ClusterNode(name, name, 1, false)).toList();
+  }
+
+  @Test
+  void nothingComesToANodeThatIsGone() {
+    assertThat(removeD()).isEqualTo(MetadataResult.DONE);
+    assertThat(removeD()).isEqualTo(MetadataResult.CHANGED_MEANWHILE);
+    assertThat(create()).isEqualTo(MetadataResult.CHANGED_MEANWHILE);
+    assertThat(create(ShardNodes.of(OTHERS))).isEqualTo(MetadataResult.CHANGED_MEANWHILE);
+    assertThat(create(ShardNodes.of(LEFT))).isEqualTo(MetadataResult.DONE);
+    assertThat(moveToD()).isEqualTo(MetadataResult.CHANGED_MEANWHILE);
+  }
+
+  @Test
+  void aNodeStaysToWhichAShardIsOnItsWay() {
+    assertThat(create(ShardNodes.of(LEFT))).isEqualTo(MetadataResult.DONE);
+    assertThat(moveToD()).isEqualTo(MetadataResult.DONE);
+    assertThat(moveToD()).isEqualTo(MetadataResult.CHANGED_MEANWHILE);
+    assertThat(removeD()).isEqualTo(MetadataResult.NODE_IN_USE);
+  }
+}

@@ -1,0 +1,164 @@
+package io.vicinal.core.catalog;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.VicinalException;
+import io.vicinal.core.access.ApiKey;
+import io.vicinal.core.access.ApiKeyJson;
+import io.vicinal.core.io.DamagedFileException;
+import io.vicinal.core.io.FormatVersions;
+import io.vicinal.core.io.StoredJson;
+import io.vicinal.core.log.LogPosition;
+import io.vicinal.core.manifest.ChecksummedJson;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What is in a {@link Catalog}; {@code docs/format/catalog.md} says how.
+ *
+ * @param entries the collections, the oldest first
+ * @param keys of those who may use them
+ * @param nodes of the cluster, if they are others than at first
+ * @param nextId larger than the number of every collection there ever was
+ * @param position of the last log entry whose effect is in here
+ */
+record CatalogContent(
+    List<CatalogEntry> entries,
+    List<ApiKey> keys,
+    List<ClusterNode> nodes,
+    long nextId,
+    LogPosition position) {
+  static final CatalogContent EMPTY =
+      new CatalogContent(List.of(), List.of(), List.of(), 1, LogPosition.START);
+
+  /** The first version with API keys; those before are of {@link SpecJson}. */
+  private static final int WITH_KEYS = 4;
+
+  /** The first version with the nodes that had the first records of collections. */
+  private static final int WITH_ORIGINS = 5;
+
+  /** The first version with the nodes that have each shard. */
+  private static final int WITH_REPLICAS = 6;
+
+  /** The first version with nodes that come and go, and shards that move. */
+  private static final int WITH_NODES = 7;
+
+  static final FormatVersions VERSIONS = new FormatVersions(1, WITH_NODES);
+  private static final String ORIGIN = "origin";
+  private static final String KEYS = "apiKeys";
+  private static final String NODES = "nodes";
+
+  /** Copies the lists. */
+  CatalogContent {
+    entries = List.copyOf(entries);
+    keys = List.copyOf(keys);
+    nodes = List.copyOf(nodes);
+  }
+
+  CatalogContent withEntries(List<CatalogEntry> others, LogPosition logEntry) {
+    return new CatalogContent(others, keys, nodes, nextId, logEntry);
+  }
+
+  CatalogContent withKeys(List<ApiKey> others, LogPosition logEntry) {
+    return new CatalogContent(entries, others, nodes, nextId, logEntry);
+  }
+
+  CatalogContent withNodes(List<ClusterNode> others, LogPosition logEntry) {
+    return new CatalogContent(entries, keys, others, nextId, logEntry);
+  }
+
+  /** The same where numbers up to one are used up. */
+  CatalogContent behind(long id) {
+    return new CatalogContent(entries, keys, nodes, Math.max(nextId, id + 1), position);
+  }
+
+  ObjectNode toJson() {
+    ObjectNode json = ChecksummedJson.create();
+    json.put("formatVersion", version());
+    json.put("nextCollectionId", nextId);
+    json.put("sequenceNumber", position.sequenceNumber());
+    json.put("term", position.term());
+    ArrayNode list = json.putArray("collections");
+    for (CatalogEntry entry : entries) {
+      ObjectNode node = list.addObject();
+      node.put("id", entry.id());
+      node.put("uuid", entry.uuid().toString());
+      SpecJson.write(entry.spec(), node);
+      entry.origin().ifPresent(origin -> node.put(ORIGIN, origin));
+      ReplicasJson.write(entry.nodes(), node);
+    }
+    if (!keys.isEmpty()) {
+      ArrayNode array = json.putArray(KEYS);
+      keys.forEach(key -> ApiKeyJson.write(key, array.addObject()));
+    }
+    if (!nodes.isEmpty()) {
+      ClusterNode.write(nodes, json.putArray(NODES));
+    }
+    return json;
+  }
+
+  /** The oldest that all of it can be written in: what needs no newer release goes without. */
+  private int version() {
+    boolean moves =
+        entries.stream()
+            .flatMap(entry -> entry.nodes().stream())
+            .anyMatch(each -> !each.isSettled());
+    if (moves || !nodes.isEmpty()) {
+      return WITH_NODES;
+    }
+    if (entries.stream().anyMatch(entry -> !entry.nodes().isEmpty())) {
+      return WITH_REPLICAS;
+    }
+    if (entries.stream().anyMatch(entry -> entry.origin().isPresent())) {
+      return WITH_ORIGINS;
+    }
+    if (!keys.isEmpty()) {
+      return WITH_KEYS;
+    }
+    return entries.stream()
+        .mapToInt(entry -> SpecJson.version(entry.spec()))
+        .max()
+        .orElse(VERSIONS.oldest());
+  }
+
+  /**
+   * The inverse of {@link #toJson}.
+   *
+   * @param location of the file, for messages
+   */
+  static CatalogContent read(StoredJson json, String location) {
+    json.requireVersion(VERSIONS);
+    List<CatalogEntry> entries = new ArrayList<>();
+    for (StoredJson entry : json.list("collections")) {
+      entries.add(readEntry(entry, location));
+    }
+    List<ApiKey> keys =
+        json.node().has(KEYS) ? json.list(KEYS).stream().map(ApiKeyJson::read).toList() : List.of();
+    // A catalog without a log, or from before it was kept, has no position.
+    LogPosition position =
+        new LogPosition(json.numberOr("term", 0), json.numberOr("sequenceNumber", 0));
+    return new CatalogContent(
+        entries,
+        keys,
+        ClusterNode.read(json.node().path(NODES)),
+        json.number("nextCollectionId"),
+        position);
+  }
+
+  private static CatalogEntry readEntry(StoredJson entry, String location) {
+    try {
+      CollectionSpec spec = SpecJson.read(entry.node());
+      return new CatalogEntry(
+          entry.number("id"),
+          entry.uuid("uuid"),
+          spec,
+          entry.node().has(ORIGIN) ? Optional.of(entry.text(ORIGIN)) : Optional.empty(),
+          ReplicasJson.read(entry.node(), spec.shards()));
+    } catch (IllegalArgumentException | VicinalException e) {
+      throw new DamagedFileException(
+          location, 0, "the specification of a collection", "" + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package io.vicinal.core.catalog;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A node of a cluster.
+ *
+ * @param name which it keeps for ever
+ * @param host by which the others reach it
+ * @param port of its logs
+ * @param drained whether it is to have no shards
+ */
+public record ClusterNode(String name, String host, int port, boolean drained) {
+  private static final String NAME = "name";
+  private static final String HOST = "host";
+  private static final String PORT = "port";
+  private static final String DRAINED = "drained";
+
+  /** The same node when it is to have shards, or none. */
+  public ClusterNode drained(boolean other) {
+    return new ClusterNode(name, host, port, other);
+  }
+
+  /** The names of some nodes. */
+  public static List<String> names(List<ClusterNode> nodes) {
+    return nodes.stream().map(ClusterNode::name).toList();
+  }
+
+  /** Adds nodes to a JSON array. */
+  public static void write(List<ClusterNode> nodes, ArrayNode json) {
+    for (ClusterNode node : nodes) {
+      ObjectNode object = json.addObject();
+      object.put(NAME, node.name()).put(HOST, node.host()).put(PORT, node.port());
+      if (node.drained()) {
+        object.put(DRAINED, true);
+      }
+    }
+  }
+
+  /** The inverse of {@link #write}. */
+  public static List<ClusterNode> read(JsonNode json) {
+    List<ClusterNode> nodes = new ArrayList<>();
+    for (JsonNode node : json) {
+      nodes.add(
+          new ClusterNode(
+              node.path(NAME).asText(),
+              node.path(HOST).asText(),
+              node.path(PORT).asInt(),
+              node.path(DRAINED).asBoolean()));
+    }
+    return List.copyOf(nodes);
+  }
+}
