@@ -37,8 +37,16 @@ public record ClusterDocument(
    * @param collection whose shard it is
    * @param shard its number, from 0
    * @param nodes their names
+   * @param joining the names of those that are to have it, and have not yet; absent if there is
+   *     none
+   * @param leaving the names of those that are to have it no longer; absent if there is none
    */
-  public record ShardDocument(String collection, int shard, List<String> nodes) {
+  public record ShardDocument(
+      String collection,
+      int shard,
+      List<String> nodes,
+      @Nullable List<String> joining,
+      @Nullable List<String> leaving) {
     /** Refuses a document that lacks something. */
     public ShardDocument {
       collection = Required.present(collection, "collection");
@@ -50,13 +58,18 @@ public record ClusterDocument(
    * A node of the cluster.
    *
    * @param name by which the others know it
-   * @param address host and port of its Arrow Flight
+   * @param address host and port at which the others reach it
    * @param self whether it is the one that was asked
    * @param heardSecondsAgo how long ago the node that was asked heard from it, in whole seconds; 0
    *     while all is well, absent where it cannot tell
+   * @param drained whether it is to have no shards; absent if it may
    */
   public record MemberDocument(
-      String name, String address, boolean self, @Nullable Long heardSecondsAgo) {
+      String name,
+      String address,
+      boolean self,
+      @Nullable Long heardSecondsAgo,
+      @Nullable Boolean drained) {
     /** Refuses a document that lacks something. */
     public MemberDocument {
       name = Required.present(name, "name");

@@ -1,8 +1,8 @@
 package io.vicinal.server;
 
 import io.vicinal.cluster.ShardedDatabase;
-import io.vicinal.cluster.log.LogMember;
 import io.vicinal.cluster.log.LogStatus;
+import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.protocol.ClusterDocument;
 import io.vicinal.protocol.ClusterDocument.LogDocument;
@@ -24,9 +24,7 @@ final class ClusterStatus {
     Map<String, Duration> silences = database.silences();
     return new ClusterDocument(
         cluster.members().isEmpty() ? null : cluster.name(),
-        cluster.members().stream()
-            .map(member -> document(member, cluster.node(), silences))
-            .toList(),
+        database.nodes().stream().map(node -> document(node, cluster.node(), silences)).toList(),
         database.logs().stream().map(ClusterStatus::document).toList(),
         shards(database.shardNodes()));
   }
@@ -36,19 +34,27 @@ final class ClusterStatus {
     spread.forEach(
         (collection, nodes) -> {
           for (int shard = 0; shard < nodes.size(); shard++) {
-            shards.add(new ShardDocument(collection, shard, nodes.get(shard).replicas()));
+            ShardNodes each = nodes.get(shard);
+            shards.add(
+                new ShardDocument(
+                    collection,
+                    shard,
+                    each.replicas(),
+                    each.joining().isEmpty() ? null : each.joining(),
+                    each.leaving().isEmpty() ? null : each.leaving()));
           }
         });
     return shards.isEmpty() ? null : shards;
   }
 
   private static MemberDocument document(
-      LogMember member, String self, Map<String, Duration> silences) {
+      ClusterNode node, String self, Map<String, Duration> silences) {
     return new MemberDocument(
-        member.node(),
-        member.address(),
-        member.node().equals(self),
-        Optional.ofNullable(silences.get(member.node())).map(Duration::toSeconds).orElse(null));
+        node.name(),
+        node.host() + ":" + node.port(),
+        node.name().equals(self),
+        Optional.ofNullable(silences.get(node.name())).map(Duration::toSeconds).orElse(null),
+        node.drained() ? true : null);
   }
 
   private static LogDocument document(LogStatus log) {

@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.ApiKeys;
+import io.vicinal.cluster.ClusterChanges;
 import io.vicinal.cluster.Membership;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.ShardedOptions;
@@ -184,6 +185,7 @@ public final class Node implements AutoCloseable {
                 this::servedBackups,
                 this::apiKeys,
                 this::clusterStatus,
+                this::clusterChanges,
                 this::flightPort),
             readiness,
             metrics);
@@ -378,6 +380,11 @@ public final class Node implements AutoCloseable {
   private ClusterDocument clusterStatus() {
     readiness.requireRecovered();
     return ClusterStatus.of(configuration.cluster(), started(database));
+  }
+
+  private ClusterChanges clusterChanges() {
+    readiness.requireRecovered();
+    return started(database).clusterChanges();
   }
 
   private int flightPort() {

@@ -5,33 +5,57 @@ import io.vicinal.protocol.ClusterDocument.LogDocument;
 import io.vicinal.protocol.ClusterDocument.MemberDocument;
 import io.vicinal.protocol.ClusterDocument.ShardDocument;
 import io.vicinal.protocol.Json;
+import io.vicinal.protocol.MoveDocument;
+import io.vicinal.protocol.MovesDocument;
+import io.vicinal.protocol.NewNode;
+import io.vicinal.protocol.NodeReference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Looks at the nodes that work together. */
+/** The nodes that work together. */
 @Command(
     name = "cluster",
-    description = "Says how a cluster is doing, as one of its nodes sees it.",
+    description = "Looks at a cluster, and changes which nodes have what.",
     mixinStandardHelpOptions = true,
     versionProvider = Vicinal.Version.class,
     synopsisSubcommandLabel = "COMMAND",
-    footerHeading = "%nExample:%n",
-    footer = "  vicinal cluster status --node http://127.0.0.1:8740",
-    subcommands = ClusterCommand.Status.class)
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  vicinal cluster status --node http://127.0.0.1:8740",
+      "  vicinal cluster move books 2 --from a --to d",
+      "  vicinal cluster drain a --wait"
+    },
+    subcommands = {
+      ClusterCommand.Status.class,
+      ClusterCommand.Move.class,
+      ClusterCommand.Balance.class,
+      ClusterCommand.Drain.class,
+      ClusterCommand.Undrain.class,
+      ClusterCommand.Add.class,
+      ClusterCommand.Remove.class
+    })
 final class ClusterCommand implements Runnable {
+  static final String CLUSTER = "/v1/cluster";
+  private static final String NODES = CLUSTER + "/nodes";
+
   @Spec
   @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private CommandSpec spec;
 
   @Override
   public void run() {
-    throw new ParameterException(spec.commandLine(), "no command; expected status");
+    throw new ParameterException(
+        spec.commandLine(),
+        "no command; expected status, move, balance, drain, undrain, add or remove");
   }
 
   /** Shows nodes and logs. */
@@ -60,10 +84,191 @@ final class ClusterCommand implements Runnable {
 
     @Override
     public void run() {
-      ClusterDocument cluster = target.client().get("/v1/cluster", ClusterDocument.class);
+      ClusterDocument cluster = target.client().get(CLUSTER, ClusterDocument.class);
       target.print(
           json ? List.of(Json.writeTree(cluster).toPrettyString()) : ClusterCommand.lines(cluster));
     }
+  }
+
+  /** Has other nodes have a shard. */
+  @Command(
+      name = "move",
+      description = {
+        "Has a shard on one more node, on one less, or on another instead. It can be used",
+        "meanwhile. A node that comes copies the shard first."
+      },
+      mixinStandardHelpOptions = true,
+      versionProvider = Vicinal.Version.class,
+      footerHeading = "%nExamples:%n",
+      footer = {
+        "  vicinal cluster move books 2 --from a --to d",
+        "  vicinal cluster move books 2 --to e --wait"
+      })
+  static final class Move implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final MoveWait wait = new MoveWait();
+
+    @Parameters(index = "0", paramLabel = "COLLECTION", description = "Whose shard it is.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    private String collection;
+
+    @Parameters(index = "1", paramLabel = "SHARD", description = "Its number, from 0.")
+    private int shard;
+
+    @Option(
+        names = "--from",
+        paramLabel = "NODE",
+        description = "A node that is to have it no longer.")
+    private @Nullable String from;
+
+    @Option(names = "--to", paramLabel = "NODE", description = "A node that is to have it.")
+    private @Nullable String to;
+
+    @Override
+    public void run() {
+      target
+          .client()
+          .post(
+              CLUSTER + "/moves",
+              new MoveDocument(collection, shard, from, to),
+              MoveDocument.class);
+      wait.run(target);
+    }
+  }
+
+  /** Spreads the shards. */
+  @Command(
+      name = "balance",
+      description = {
+        "Has shards go from nodes with many to nodes with few, as after a new node has come.",
+        "It says how many go."
+      },
+      mixinStandardHelpOptions = true,
+      versionProvider = Vicinal.Version.class,
+      footerHeading = "%nExample:%n",
+      footer = {"  vicinal cluster balance --wait"})
+  static final class Balance implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final MoveWait wait = new MoveWait();
+
+    @Override
+    public void run() {
+      begin(target, CLUSTER + "/balance");
+      wait.run(target);
+    }
+  }
+
+  /** Has a node give up its shards. */
+  @Command(
+      name = "drain",
+      description = {
+        "Has all shards of a node go to others, and gives it no new ones, so that it can be away",
+        "for long or be removed. It says how many go."
+      },
+      mixinStandardHelpOptions = true,
+      versionProvider = Vicinal.Version.class,
+      footerHeading = "%nExample:%n",
+      footer = {"  vicinal cluster drain a --wait"})
+  static final class Drain implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final MoveWait wait = new MoveWait();
+
+    @Parameters(paramLabel = "NODE", description = "The name of the node.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    private String node;
+
+    @Override
+    public void run() {
+      begin(target, path(node) + "/drain");
+      wait.run(target);
+    }
+  }
+
+  /** Takes back a drain. */
+  @Command(
+      name = "undrain",
+      description = {
+        "Lets a drained node have shards again: new ones, and its part with the next 'balance'."
+      },
+      mixinStandardHelpOptions = true,
+      versionProvider = Vicinal.Version.class,
+      footerHeading = "%nExample:%n",
+      footer = {"  vicinal cluster undrain a"})
+  static final class Undrain implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+
+    @Parameters(paramLabel = "NODE", description = "The name of the node.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    private String node;
+
+    @Override
+    public void run() {
+      target.client().post(path(node) + "/undrain", Map.of(), NodeReference.class);
+    }
+  }
+
+  /** Lets a node come. */
+  @Command(
+      name = "add",
+      description = {
+        "Lets a new node come. Start it then, with all nodes in its 'cluster.members', itself among",
+        "them; the others need no new configuration. It gets shards with 'balance'."
+      },
+      mixinStandardHelpOptions = true,
+      versionProvider = Vicinal.Version.class,
+      footerHeading = "%nExample:%n",
+      footer = {"  vicinal cluster add d=db4:8742"})
+  static final class Add implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+
+    @Parameters(
+        paramLabel = "NAME=HOST:PORT",
+        description = "Its name, and how the others reach it, at a port that no client uses.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    private String member;
+
+    @Override
+    public void run() {
+      String[] parts = member.split("=", 2);
+      if (parts.length < 2) {
+        throw new ParameterException(
+            target.commandLine(), "node '" + member + "'; expected NAME=HOST:PORT");
+      }
+      target.client().post(NODES, new NewNode(parts[0], parts[1]), NodeReference.class);
+    }
+  }
+
+  /** Takes a node away. */
+  @Command(
+      name = "remove",
+      description = {
+        "Takes away a node that has no shards, as after 'drain'; ask another one.",
+        "Stop it then."
+      },
+      mixinStandardHelpOptions = true,
+      versionProvider = Vicinal.Version.class,
+      footerHeading = "%nExample:%n",
+      footer = {"  vicinal cluster remove a --node http://127.0.0.1:8750"})
+  static final class Remove implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+
+    @Parameters(paramLabel = "NODE", description = "The name of the node.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    private String node;
+
+    @Override
+    public void run() {
+      target.client().delete(path(node), NodeReference.class);
+    }
+  }
+
+  private static String path(String node) {
+    return NODES + "/" + NodeTarget.encode(node);
+  }
+
+  private static void begin(NodeTarget target, String path) {
+    int shards = target.client().patient().post(path, Map.of(), MovesDocument.class).shards();
+    target.print(List.of("shards that go to other nodes: " + shards));
   }
 
   static List<String> lines(ClusterDocument cluster) {
@@ -78,7 +283,8 @@ final class ClusterCommand implements Runnable {
   }
 
   private static String line(MemberDocument node) {
-    String line = "node " + node.name() + "  " + node.address();
+    String line =
+        "node " + node.name() + "  " + node.address() + (node.drained() == null ? "" : "  drained");
     if (node.self()) {
       return line + "  the one that answers";
     }
@@ -88,8 +294,17 @@ final class ClusterCommand implements Runnable {
   }
 
   private static String line(ShardDocument shard) {
-    return "collection '%s', shard %d  on %s"
-        .formatted(shard.collection(), shard.shard(), String.join(", ", shard.nodes()));
+    return "collection '%s', shard %d  on %s%s%s"
+        .formatted(
+            shard.collection(),
+            shard.shard(),
+            String.join(", ", shard.nodes()),
+            going("to", shard.joining()),
+            going("from", shard.leaving()));
+  }
+
+  private static String going(String where, @Nullable List<String> nodes) {
+    return nodes == null ? "" : "  goes " + where + " " + String.join(", ", nodes);
   }
 
   private static String line(LogDocument log) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -51,6 +52,10 @@ final class NodeTarget {
           "The key to show to the node, if it asks for one. Default: that in the environment"
               + " variable VICINAL_API_KEY, which other users of the machine do not see.")
   private @Nullable String apiKey;
+
+  CommandLine commandLine() {
+    return spec.commandLine();
+  }
 
   NodeClient client() {
     return usage(() -> NodeClient.of(node, apiKey()));

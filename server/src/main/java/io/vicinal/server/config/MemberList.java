@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The members of a cluster as text: {@code a=10.0.0.1:8742, b=10.0.0.2:8742}. */
-final class MemberList {
+public final class MemberList {
   static final String EXPECTED = "NAME=HOST:PORT for each node, separated by commas";
 
   private static final Pattern MEMBER =
@@ -16,7 +16,7 @@ final class MemberList {
   private MemberList() {}
 
   /** The members in a text, which may have none; empty when something is no member. */
-  static Optional<List<LogMember>> parse(String text) {
+  public static Optional<List<LogMember>> parse(String text) {
     List<String> texts = text.isBlank() ? List.of() : List.of(text.split(",", -1));
     List<LogMember> members = texts.stream().flatMap(each -> member(each).stream()).toList();
     return Optional.of(members).filter(all -> all.size() == texts.size());

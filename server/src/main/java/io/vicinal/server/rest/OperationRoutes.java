@@ -2,7 +2,6 @@ package io.vicinal.server.rest;
 
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.Role;
-import io.vicinal.protocol.ClusterDocument;
 import io.vicinal.protocol.NodeDocument;
 import io.vicinal.server.config.NodeVersion;
 import io.vicinal.server.health.Readiness;
@@ -10,7 +9,6 @@ import io.vicinal.server.metrics.NodeMetrics;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** What operators ask: is it alive, is it ready, how is it doing, what can it do. */
@@ -19,24 +17,17 @@ final class OperationRoutes {
 
   private final Readiness readiness;
   private final NodeMetrics metrics;
-  private final Supplier<ClusterDocument> cluster;
   private final IntSupplier flightPort;
 
-  OperationRoutes(
-      Readiness readiness,
-      NodeMetrics metrics,
-      Supplier<ClusterDocument> cluster,
-      IntSupplier flightPort) {
+  OperationRoutes(Readiness readiness, NodeMetrics metrics, IntSupplier flightPort) {
     this.readiness = readiness;
     this.metrics = metrics;
-    this.cluster = cluster;
     this.flightPort = flightPort;
   }
 
   List<Route> routes() {
     return List.of(
         Route.get("/v1/node", this::introduce),
-        Route.get("/v1/cluster", this::showCluster),
         Route.open("/livez", this::live),
         Route.open("/readyz", this::ready),
         Route.get("/metrics", this::expose),
@@ -71,13 +62,6 @@ final class OperationRoutes {
   private void introduce(Exchange exchange) {
     exchange.allowParameters();
     exchange.answer(200, new NodeDocument(NodeVersion.current(), flightPort.getAsInt()));
-  }
-
-  /** It names all collections, as the metrics do. */
-  private void showCluster(Exchange exchange) {
-    exchange.allowParameters();
-    exchange.caller().require(Role.READ, ApiKey.ALL);
-    exchange.answer(200, cluster.get());
   }
 
   /** It names all collections. */

@@ -88,7 +88,8 @@ public final class RestService implements AutoCloseable {
             new SnapshotRoutes(served.database()).routes(),
             new BackupRoutes(served.database(), served.backups()).routes(),
             new KeyRoutes(served.keys()).routes(),
-            new OperationRoutes(readiness, metrics, served.cluster(), served.flightPort()).routes())
+            new ClusterRoutes(served.cluster(), served.clusterChanges()).routes(),
+            new OperationRoutes(readiness, metrics, served.flightPort()).routes())
         .flatMap(List::stream)
         .toList();
   }

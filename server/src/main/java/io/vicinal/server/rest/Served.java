@@ -2,6 +2,7 @@ package io.vicinal.server.rest;
 
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.cluster.ApiKeys;
+import io.vicinal.cluster.ClusterChanges;
 import io.vicinal.protocol.ClusterDocument;
 import io.vicinal.server.access.Caller;
 import io.vicinal.server.access.Gate;
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
  * @param backups copies of their snapshots; throws as well when the node has none
  * @param keys the API keys
  * @param cluster how the nodes and their logs are doing
+ * @param clusterChanges changes which nodes there are, and which have which shards
  * @param flightPort where Arrow Flight listens
  */
 public record Served(
@@ -26,4 +28,5 @@ public record Served(
     Supplier<BackupService> backups,
     Supplier<ApiKeys> keys,
     Supplier<ClusterDocument> cluster,
+    Supplier<ClusterChanges> clusterChanges,
     IntSupplier flightPort) {}

@@ -27,6 +27,7 @@ import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -94,6 +95,34 @@ class AccessTest {
         assertThat(get(reader, path).status()).as(path).isEqualTo(403);
       }
     }
+  }
+
+  @Test
+  void letsOnlyAdminsOfEverythingChangeTheCluster() {
+    String owner = create(admin, "owner", "admin", "books");
+    String writer = create(admin, "writer", "write", "*");
+    Map.of(
+            "moves",
+            "{'collection': 'books', 'shard': 0, 'to': 'd'}",
+            "balance",
+            "",
+            "nodes",
+            "{'name': 'd', 'address': 'db4:8742'}",
+            "nodes/d/drain",
+            "",
+            "nodes/d/undrain",
+            "",
+            "nodes/d",
+            "")
+        .forEach(
+            (route, body) -> {
+              String method = route.equals("nodes/d") ? "DELETE" : "POST";
+              String path = "/v1/cluster/" + route;
+              assertThat(send("", method, path, body).status()).as(path).isEqualTo(401);
+              assertThat(send(owner, method, path, body).status()).as(path).isEqualTo(403);
+              assertThat(send(writer, method, path, body).status()).as(path).isEqualTo(403);
+              assertThat(send(admin, method, path, body).body()).contains("this node is alone");
+            });
   }
 
   @Test

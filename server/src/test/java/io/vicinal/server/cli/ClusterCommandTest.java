@@ -37,20 +37,20 @@ class ClusterCommandTest {
         new ClusterDocument(
             "test",
             List.of(
-                new MemberDocument("a", "127.0.0.1:1", true, null),
-                new MemberDocument("b", "127.0.0.1:2", false, 12L),
-                new MemberDocument("c", "127.0.0.1:3", false, null)),
+                new MemberDocument("a", "127.0.0.1:1", true, null, null),
+                new MemberDocument("b", "127.0.0.1:2", false, 12L, null),
+                new MemberDocument("c", "127.0.0.1:3", false, null, true)),
             List.of(new LogDocument("x", "a", 7, 6, null), new LogDocument("y", null, 7, 5, "no")),
-            List.of(new ShardDocument("books", 1, List.of("b", "c"))));
+            List.of(new ShardDocument("books", 1, List.of("b", "c"), List.of("a"), null)));
 
     assertThat(ClusterCommand.lines(cluster))
         .containsExactly(
             "cluster test",
             "node a  127.0.0.1:1  the one that answers",
             "node b  127.0.0.1:2  heard from 12 s ago",
-            "node c  127.0.0.1:3",
+            "node c  127.0.0.1:3  drained",
             "log of x  leader a  committed 7  applied 6",
             "log of y  no leader  committed 7  applied 5  failed: no",
-            "collection 'books', shard 1  on b, c");
+            "collection 'books', shard 1  on b, c  goes to a");
   }
 }

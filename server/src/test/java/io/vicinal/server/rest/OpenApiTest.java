@@ -7,6 +7,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.ApiKeys;
+import io.vicinal.cluster.ClusterChanges;
 import io.vicinal.protocol.BackupDocument;
 import io.vicinal.protocol.BackupList;
 import io.vicinal.protocol.BackupReference;
@@ -25,9 +26,13 @@ import io.vicinal.protocol.KeyDocument;
 import io.vicinal.protocol.KeyList;
 import io.vicinal.protocol.KeyReference;
 import io.vicinal.protocol.MmrDocument;
+import io.vicinal.protocol.MoveDocument;
+import io.vicinal.protocol.MovesDocument;
 import io.vicinal.protocol.NewKey;
+import io.vicinal.protocol.NewNode;
 import io.vicinal.protocol.NewSnapshot;
 import io.vicinal.protocol.NodeDocument;
+import io.vicinal.protocol.NodeReference;
 import io.vicinal.protocol.Problem;
 import io.vicinal.protocol.RecordList;
 import io.vicinal.protocol.RestoreDocument;
@@ -83,6 +88,7 @@ class OpenApiTest {
                     OpenApiTest::noBackups,
                     OpenApiTest::noKeys,
                     () -> new ClusterDocument(null, List.of(), List.of()),
+                    OpenApiTest::noCluster,
                     () -> 1),
                 new Readiness(),
                 NodeMetrics.create("0", Optional::empty, List::of))
@@ -108,6 +114,10 @@ class OpenApiTest {
             Map.entry("Change", ChangeDocument.class),
             Map.entry("Node", NodeDocument.class),
             Map.entry("Cluster", ClusterDocument.class),
+            Map.entry("Move", MoveDocument.class),
+            Map.entry("Moves", MovesDocument.class),
+            Map.entry("NewNode", NewNode.class),
+            Map.entry("NodeReference", NodeReference.class),
             Map.entry("ClusterMember", ClusterDocument.MemberDocument.class),
             Map.entry("ClusterLog", ClusterDocument.LogDocument.class),
             Map.entry("ClusterShard", ClusterDocument.ShardDocument.class),
@@ -169,6 +179,10 @@ class OpenApiTest {
     List<String> keys = new ArrayList<>();
     description.at(pointer).fieldNames().forEachRemaining(keys::add);
     return keys;
+  }
+
+  private static ClusterChanges noCluster() {
+    throw new IllegalStateException("no cluster");
   }
 
   private static ApiKeys noKeys() {

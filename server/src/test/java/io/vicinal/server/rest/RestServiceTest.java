@@ -6,6 +6,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.ApiKeys;
+import io.vicinal.cluster.ClusterChanges;
 import io.vicinal.protocol.ClusterDocument;
 import io.vicinal.server.access.Caller;
 import io.vicinal.server.config.NodeConfiguration;
@@ -43,6 +44,7 @@ class RestServiceTest {
               RestServiceTest::noBackups,
               RestServiceTest::noKeys,
               () -> new ClusterDocument(null, List.of(), List.of()),
+              RestServiceTest::noCluster,
               () -> 1),
           readiness,
           NodeMetrics.create("0", Optional::empty, List::of));
@@ -93,6 +95,10 @@ class RestServiceTest {
     assertThat(running.join().body())
         .contains("internal error; the node's log has it as")
         .doesNotContain("on purpose");
+  }
+
+  private static ClusterChanges noCluster() {
+    throw new IllegalStateException("no cluster");
   }
 
   private static ApiKeys noKeys() {

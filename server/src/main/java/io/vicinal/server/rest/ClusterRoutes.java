@@ -1,0 +1,114 @@
+package io.vicinal.server.rest;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.ClusterChanges;
+import io.vicinal.cluster.log.LogMember;
+import io.vicinal.core.access.ApiKey;
+import io.vicinal.core.access.Role;
+import io.vicinal.protocol.ClusterDocument;
+import io.vicinal.protocol.MoveDocument;
+import io.vicinal.protocol.MovesDocument;
+import io.vicinal.protocol.NewNode;
+import io.vicinal.protocol.NodeReference;
+import io.vicinal.server.config.MemberList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** The nodes that work together, and which of them have which shards. */
+final class ClusterRoutes {
+  private static final String CLUSTER = "/v1/cluster";
+  private static final String NODES = CLUSTER + "/nodes";
+  private static final String PARAMETER = "node";
+  private static final String NODE = NODES + "/{" + PARAMETER + "}";
+
+  private final Supplier<ClusterDocument> status;
+  private final Supplier<ClusterChanges> changes;
+
+  ClusterRoutes(Supplier<ClusterDocument> status, Supplier<ClusterChanges> changes) {
+    this.status = status;
+    this.changes = changes;
+  }
+
+  List<Route> routes() {
+    return List.of(
+        Route.get(CLUSTER, this::show),
+        Route.post(CLUSTER + "/moves", this::move),
+        Route.post(CLUSTER + "/balance", this::balance),
+        Route.post(NODES, this::add),
+        Route.delete(NODE, this::remove),
+        Route.post(NODE + "/drain", this::drain),
+        Route.post(NODE + "/undrain", this::undrain));
+  }
+
+  /** It names all collections, as the metrics do. */
+  private void show(Exchange exchange) {
+    exchange.allowParameters();
+    exchange.caller().require(Role.READ, ApiKey.ALL);
+    exchange.answer(200, status.get());
+  }
+
+  private void move(Exchange exchange) {
+    exchange.allowParameters();
+    exchange.caller().requireEverything();
+    MoveDocument wanted = exchange.body(MoveDocument.class);
+    changes(exchange)
+        .moveShard(
+            wanted.collection(),
+            wanted.shard(),
+            Optional.ofNullable(wanted.from()),
+            Optional.ofNullable(wanted.to()));
+    exchange.answer(202, wanted);
+  }
+
+  private void balance(Exchange exchange) {
+    exchange.allowParameters();
+    exchange.answer(202, new MovesDocument(changes(exchange).balance()));
+  }
+
+  private void add(Exchange exchange) {
+    exchange.allowParameters();
+    exchange.caller().requireEverything();
+    NewNode wanted = exchange.body(NewNode.class);
+    List<LogMember> members =
+        MemberList.parse(wanted.name() + "=" + wanted.address())
+            .filter(all -> all.size() == 1)
+            .orElseThrow(
+                () ->
+                    new VicinalException(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "node '"
+                            + wanted.name()
+                            + "' at '"
+                            + wanted.address()
+                            + "'; expected a name, and an address as in db4:8742"));
+    changes(exchange).addNode(members.get(0));
+    exchange.answer(201, new NodeReference(wanted.name()));
+  }
+
+  private void remove(Exchange exchange) {
+    exchange.allowParameters();
+    String node = exchange.pathParameter(PARAMETER);
+    changes(exchange).removeNode(node);
+    exchange.answer(200, new NodeReference(node));
+  }
+
+  private void drain(Exchange exchange) {
+    exchange.allowParameters();
+    exchange.answer(
+        202, new MovesDocument(changes(exchange).drain(exchange.pathParameter(PARAMETER))));
+  }
+
+  private void undrain(Exchange exchange) {
+    exchange.allowParameters();
+    String node = exchange.pathParameter(PARAMETER);
+    changes(exchange).undrain(node);
+    exchange.answer(200, new NodeReference(node));
+  }
+
+  private ClusterChanges changes(Exchange exchange) {
+    exchange.caller().requireEverything();
+    return changes.get();
+  }
+}

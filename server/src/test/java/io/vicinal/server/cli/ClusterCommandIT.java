@@ -1,0 +1,143 @@
+package io.vicinal.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.vicinal.server.TestNode;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands that change a cluster, and with them their routes, on nodes in this process. */
+class ClusterCommandIT {
+  private final Path folder;
+  private final List<String> members = new ArrayList<>();
+  private final Map<String, TestNode> nodes = new ConcurrentHashMap<>();
+
+  ClusterCommandIT(@TempDir Path folder) {
+    this.folder = folder;
+  }
+
+  @AfterEach
+  void stop() {
+    together(List.copyOf(nodes.keySet()), name -> node(name).close());
+  }
+
+  @Test
+  void aNodeThatComesTakesItsPartAndOneThatGoesGivesUpItsOwn() throws IOException {
+    choosePorts("a", "b", "c");
+    together(List.of("a", "b", "c"), this::start);
+    done("collections create books --vector=v:1:dot --shards=2");
+    assertThat(
+            node("a")
+                .post(
+                    "/v1/collections/books/records",
+                    "{'records': [{'id': 7, 'vectors': {'v': [1]}}]}")
+                .status())
+        .isEqualTo(200);
+    refusesWhatCannotBe();
+
+    // A wrong address is taken back.
+    done("cluster add d=127.0.0.1:1");
+    refused("cluster add e=127.0.0.1:2", "node 'd' was added and has not started");
+    done("cluster remove d");
+    choosePorts("d");
+    done("cluster add " + members.get(3));
+    start("d");
+    assertThat(done("cluster balance --wait")).contains("shards that go to other nodes: 1");
+    assertThat(done("cluster balance")).contains("shards that go to other nodes: 0");
+
+    refused("cluster remove a", "node 'a' has shards; drain it before");
+    done("cluster move books 1 --to d");
+    assertThat(done("cluster drain a --wait")).contains("shards that go to other nodes: 2");
+    assertThat(done("cluster status")).containsPattern("node a .* drained").doesNotContain("goes");
+    refused("cluster move books 0 --to a", "node 'a' is drained");
+    done("cluster undrain a");
+    assertThat(done("cluster status")).doesNotContain("drained");
+    done("cluster remove a");
+    assertThat(done("cluster status")).doesNotContain("node a");
+    refused("cluster add " + members.get(0), "there was a node 'a' before");
+    await().atMost(Duration.ofMinutes(1)).until(() -> node("a").get("/readyz").status() == 503);
+    assertThat(node("d").get("/v1/collections/books/records?id=7").json().path("records"))
+        .hasSize(1);
+  }
+
+  private void refusesWhatCannotBe() {
+    refused("cluster move books 0", "expected 'from', 'to', or both");
+    refused("cluster move films 0 --to a", "no collection 'films'");
+    refused("cluster move books 2 --to a", "expected 0..1");
+    refused("cluster move books 0 --to a", "is on node 'a' already");
+    refused("cluster move books 0 --to x", "no node 'x'; the nodes are [a, b, c]");
+    refused("cluster move books 0 --from x", "is not on node 'x'");
+    refused("cluster move books 0 --from a", "expected 3 nodes or more");
+    refused("cluster drain a", "only the nodes [b, c] would be left");
+    refused("cluster drain x", "no node 'x'");
+    refused("cluster remove b", "cannot remove itself");
+    refused("cluster add d", "expected NAME=HOST:PORT");
+    refused("cluster add d=db4", "an address as in db4:8742");
+    refused("cluster add d" + members.get(0), "expected a new name and a new address");
+  }
+
+  private void choosePorts(String... names) throws IOException {
+    List<ServerSocket> ports = new ArrayList<>();
+    for (String name : names) {
+      ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+      ports.add(port);
+      members.add(name + "=127.0.0.1:" + port.getLocalPort());
+    }
+    for (ServerSocket port : ports) {
+      port.close();
+    }
+  }
+
+  private void start(String name) {
+    nodes.put(
+        name,
+        TestNode.start(
+            folder.resolve(name),
+            "cluster.node=" + name,
+            "cluster.members=" + String.join(",", members)));
+  }
+
+  /** A thread for each: they wait for each other. */
+  private static void together(List<String> names, Consumer<String> task) {
+    names.stream()
+        .map(
+            name ->
+                CompletableFuture.runAsync(() -> task.accept(name), run -> new Thread(run).start()))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+
+  private TestNode node(String name) {
+    return Objects.requireNonNull(nodes.get(name));
+  }
+
+  private Outcome run(String command) {
+    return Outcome.of((command + " --node=" + node("b").node().restUri()).split(" ", -1));
+  }
+
+  private String done(String command) {
+    Outcome outcome = run(command);
+    assertThat(outcome.code()).as(command + ": " + outcome.err()).isZero();
+    return outcome.out();
+  }
+
+  private void refused(String command, String reason) {
+    Outcome outcome = run(command);
+    assertThat(outcome.err()).as(command).contains(reason);
+    assertThat(outcome.code()).as(command).isNotZero();
+  }
+}
