@@ -38,6 +38,7 @@ final class ChaosTrial {
   private final Progress progress;
   private final Queue<String> problems = new ConcurrentLinkedQueue<>();
   private final Map<Fault.Kind, Integer> met = new EnumMap<>(Fault.Kind.class);
+  private String moves = "";
 
   /** A trial with so many nodes that says in lines what it does. */
   ChaosTrial(int nodes, long seed, PrintStream output) {
@@ -71,6 +72,8 @@ final class ChaosTrial {
       cluster.begin(last);
       cluster.end(last);
       cluster.awaitReady();
+      moves = clients.moves().map(client -> ", " + client.awaitSettled()).orElse("");
+      cluster.awaitReady();
       new Remains(clients).check(cluster.members());
     }
     if (!problems.isEmpty()) {
@@ -89,12 +92,14 @@ final class ChaosTrial {
     met.merge(fault.kind(), 1, Integer::sum);
     cluster.begin(fault);
     List<Integer> others = fault.others(nodes);
-    if (fault.patient() && !others.isEmpty()) {
+    // Two of five nodes may be two of the three that have a shard.
+    boolean isBorne = fault.nodes().size() <= Member.REPLICAS / 2;
+    if (fault.patient() && isBorne) {
       requireWrites(others, "during " + name, cluster);
     }
     cluster.last(fault, random);
     cluster.end(fault);
-    if (!others.isEmpty()) {
+    if (isBorne) {
       requireWrites(others, "while nodes are back from " + name, cluster);
     }
     cluster.awaitReady();
@@ -134,6 +139,15 @@ final class ChaosTrial {
   /** What was done, for people. */
   String summary() {
     int faults = met.values().stream().mapToInt(Integer::intValue).sum();
-    return nodes + " nodes, " + faults + " faults " + met + ", " + progress + ", seed " + seed;
+    return nodes
+        + " nodes, "
+        + faults
+        + " faults "
+        + met
+        + ", "
+        + progress
+        + moves
+        + ", seed "
+        + seed;
   }
 }

@@ -7,6 +7,7 @@ import io.vicinal.testkit.history.HistoryClient;
 import io.vicinal.testkit.history.HistoryRun;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.SplittableRandom;
@@ -41,6 +42,7 @@ final class Clients implements AutoCloseable {
   private final List<RemoteDatabase> connections = new ArrayList<>();
   private final List<HistoryClient> histories = new ArrayList<>();
   private final SnapshotClient snapshots;
+  private final Optional<MoveClient> moves;
   private final CountDownLatch over = new CountDownLatch(1);
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final AtomicInteger rounds = new AtomicInteger(1);
@@ -74,6 +76,11 @@ final class Clients implements AutoCloseable {
     live(snapshots::call, RARE_PAUSE_MILLIS);
     SearchClient searches = new SearchClient(collections, new Random(random.nextLong()));
     live(searches::call, PAUSE_MILLIS);
+    moves =
+        members.size() > Member.REPLICAS
+            ? Optional.of(new MoveClient(members, new Random(random.nextLong())))
+            : Optional.empty();
+    moves.ifPresent(client -> live(client::call, RARE_PAUSE_MILLIS));
   }
 
   private void call(int node, HistoryClient client, SplittableRandom random) {
@@ -123,6 +130,11 @@ final class Clients implements AutoCloseable {
   /** What each was answered, after {@link #stop}. */
   List<HistoryClient> histories() {
     return histories;
+  }
+
+  /** The one that moves shards, where there are nodes to move them to. */
+  Optional<MoveClient> moves() {
+    return moves;
   }
 
   SnapshotClient snapshots() {

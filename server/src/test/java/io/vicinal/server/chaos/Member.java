@@ -16,9 +16,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node of a cluster, in a process of its own that is started again and again. For one thread, but
- * for {@link #connect}.
+ * for {@link #connect} and {@link #rest}.
  */
 final class Member implements AutoCloseable {
+  /** How many nodes have each shard. */
+  static final int REPLICAS = 3;
+
   /** How long a node may take that was told to stop. */
   private static final long EXIT_SECONDS = 60;
 
@@ -73,7 +76,7 @@ final class Member implements AutoCloseable {
         "--set=flight.host=" + name,
         "--set=cluster.node=" + name,
         "--set=cluster.members=" + network.members(),
-        "--set=cluster.replicas=3",
+        "--set=cluster.replicas=" + REPLICAS,
         "--set=log.level=warn");
   }
 
@@ -84,7 +87,7 @@ final class Member implements AutoCloseable {
   /** Whether it says that it is ready. */
   boolean isReady() {
     requireAlive();
-    URI health = URI.create("http://" + address() + ":" + network.ports(number).rest() + "/readyz");
+    URI health = rest("/readyz");
     try {
       HttpURLConnection connection = (HttpURLConnection) health.toURL().openConnection();
       connection.setConnectTimeout(HEALTH_MILLIS);
@@ -93,6 +96,11 @@ final class Member implements AutoCloseable {
     } catch (IOException e) {
       return false;
     }
+  }
+
+  /** Where a path of its REST is. */
+  URI rest(String path) {
+    return URI.create("http://" + address() + ":" + network.ports(number).rest() + path);
   }
 
   private void requireAlive() {

@@ -1,0 +1,130 @@
+package io.vicinal.server.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.protocol.ClusterDocument;
+import io.vicinal.protocol.ClusterDocument.ShardDocument;
+import io.vicinal.protocol.ErrorHeader;
+import io.vicinal.protocol.Json;
+import io.vicinal.protocol.MoveDocument;
+import io.vicinal.protocol.Problem;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+
+/**
+ * A client that has shards go to other nodes, each time by way of another node, and now and then
+ * sends one that is on its way back, or elsewhere. For one thread; others may ask when it has
+ * ended.
+ */
+final class MoveClient {
+  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration SETTLING = Duration.ofMinutes(2);
+
+  /** A shard that is on its way is sent elsewhere with one call of so many. */
+  private static final int REDIRECTED = 12;
+
+  /** Without a majority, or from what a node knew that was behind. */
+  private static final Set<ErrorCode> EXPECTED =
+      Set.of(ErrorCode.UNAVAILABLE, ErrorCode.UNKNOWN_OUTCOME, ErrorCode.INVALID_ARGUMENT);
+
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final List<Member> members;
+  private final Random random;
+  private int begun;
+  private int redirected;
+
+  MoveClient(List<Member> members, Random random) {
+    this.members = members;
+    this.random = random;
+  }
+
+  void call() {
+    Member asked = any(members);
+    shards(asked)
+        .map(this::any)
+        .filter(shard -> isSettled(shard) || random.nextInt(REDIRECTED) == 0)
+        .ifPresent(shard -> move(asked, shard));
+  }
+
+  private void move(Member asked, ShardDocument shard) {
+    List<String> joining = Objects.requireNonNullElse(shard.joining(), List.of());
+    List<String> wanted = new ArrayList<>(shard.nodes());
+    wanted.addAll(joining);
+    wanted.removeAll(Objects.requireNonNullElse(shard.leaving(), List.of()));
+    String from = any(joining.isEmpty() ? wanted : joining);
+    String to =
+        any(members.stream().map(Member::toString).filter(node -> !wanted.contains(node)).toList());
+    byte[] body = Json.write(new MoveDocument(shard.collection(), shard.shard(), from, to));
+    if (send(HttpRequest.newBuilder(asked.rest("/v1/cluster/moves"))
+            .POST(BodyPublishers.ofByteArray(body)))
+        .isPresent()) {
+      begun++;
+      redirected += isSettled(shard) ? 0 : 1;
+    }
+  }
+
+  /** Requires that every move ends, with as many replicas as before; says what was done. */
+  String awaitSettled() {
+    for (Member member : members) {
+      await("the end of all moves")
+          .atMost(SETTLING)
+          .untilAsserted(
+              () ->
+                  assertThat(shards(member).orElse(List.of()))
+                      .isNotEmpty()
+                      .allMatch(
+                          shard -> isSettled(shard) && shard.nodes().size() == Member.REPLICAS));
+    }
+    assertThat(begun).as("moves of shards").isPositive();
+    return begun + " moves of shards (" + redirected + " during another)";
+  }
+
+  private static boolean isSettled(ShardDocument shard) {
+    return shard.joining() == null && shard.leaving() == null;
+  }
+
+  private Optional<List<ShardDocument>> shards(Member asked) {
+    return send(HttpRequest.newBuilder(asked.rest("/v1/cluster")))
+        .map(body -> Json.read(body, ClusterDocument.class, "answer").shards());
+  }
+
+  /** The answer; empty where a fault explains that there is none. */
+  private Optional<byte[]> send(HttpRequest.Builder request) {
+    try {
+      HttpResponse<byte[]> response =
+          http.send(request.timeout(PATIENCE).build(), BodyHandlers.ofByteArray());
+      if (response.statusCode() < 300) {
+        return Optional.of(response.body());
+      }
+      Problem problem = Json.read(response.body(), Problem.class, "problem");
+      assertThat(ErrorHeader.parse(problem.code()).orElseThrow())
+          .as(problem.detail())
+          .isIn(EXPECTED);
+      return Optional.empty();
+    } catch (IOException e) {
+      // The node is killed, or stands still.
+      return Optional.empty();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Optional.empty();
+    }
+  }
+
+  private <T> T any(List<T> some) {
+    return some.get(random.nextInt(some.size()));
+  }
+}
