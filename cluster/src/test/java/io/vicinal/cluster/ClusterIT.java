@@ -162,7 +162,9 @@ class ClusterIT {
       points(node).flush();
     }
     cluster.start("c");
-    await().atMost(TestCluster.PATIENCE).until(() -> hasPoints("c", 4000));
+    // Until then the others answer for it.
+    cluster.awaitCaughtUp("c");
+    assertThat(Points.all(points("c"))).hasSize(4000);
     assertThat(points("c").snapshots()).isEqualTo(points("a").snapshots()).hasSize(1);
     assertThat(Points.all(cluster.node("c").collection("points@first"))).hasSize(10);
     points("c").upsert(Points.points(4000, 4010));
