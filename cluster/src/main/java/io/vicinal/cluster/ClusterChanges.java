@@ -52,7 +52,7 @@ public final class ClusterChanges {
    * others have is on one node less. After a failure another call begins the rest.
    */
   public int drain(String node) {
-    nodes.setDrained(node, true);
+    nodes.mark(node, ClusterNode::drain);
     return begin(plan().empty(node));
   }
 
@@ -76,7 +76,7 @@ public final class ClusterChanges {
 
   /** Lets a drained node have shards again. */
   public void undrain(String node) {
-    nodes.setDrained(node, false);
+    nodes.mark(node, ClusterNode::undrain);
   }
 
   /** Lets a new node come, which can be started then. */

@@ -81,7 +81,7 @@ final class ClusterNodes {
     return first.stream()
         .filter(each -> each.name().equals(node.name()))
         .findAny()
-        .map(each -> each.drained(node.drained()))
+        .map(each -> node.drained() ? each.drain() : each)
         .orElse(node);
   }
 

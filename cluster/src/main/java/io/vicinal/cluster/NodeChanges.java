@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,7 +95,8 @@ final class NodeChanges {
             ErrorCode.UNKNOWN_OUTCOME,
             "node '"
                 + name
-                + "' is removed, but still counts for a majority; stop it when all others are ready");
+                + "' is removed, but still counts for a majority;"
+                + " stop it when all others are ready");
       }
     } finally {
       removals.remove(name);
@@ -103,13 +105,11 @@ final class NodeChanges {
   }
 
   /** Says whether a node is to have no shards, be it that it has some. */
-  void setDrained(String name, boolean drained) {
+  void mark(String name, UnaryOperator<ClusterNode> how) {
     List<ClusterNode> before = latest();
     require(name, before);
     List<ClusterNode> after =
-        before.stream()
-            .map(node -> node.name().equals(name) ? node.drained(drained) : node)
-            .toList();
+        before.stream().map(node -> node.name().equals(name) ? how.apply(node) : node).toList();
     requireEnough(before, after);
     change(name, before, after);
   }

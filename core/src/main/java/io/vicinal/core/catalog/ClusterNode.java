@@ -20,9 +20,14 @@ public record ClusterNode(String name, String host, int port, boolean drained) {
   private static final String PORT = "port";
   private static final String DRAINED = "drained";
 
-  /** The same node when it is to have shards, or none. */
-  public ClusterNode drained(boolean other) {
-    return new ClusterNode(name, host, port, other);
+  /** The same node when it is to have no shards. */
+  public ClusterNode drain() {
+    return new ClusterNode(name, host, port, true);
+  }
+
+  /** The same node when it may have shards. */
+  public ClusterNode undrain() {
+    return new ClusterNode(name, host, port, false);
   }
 
   /** The names of some nodes. */

@@ -211,8 +211,8 @@ final class ClusterCommand implements Runnable {
   @Command(
       name = "add",
       description = {
-        "Lets a new node come. Start it then, with all nodes in its 'cluster.members', itself among",
-        "them; the others need no new configuration. It gets shards with 'balance'."
+        "Lets a new node come. Start it then, with all nodes in its 'cluster.members', itself",
+        "among them; the others need no new configuration. It gets shards with 'balance'."
       },
       mixinStandardHelpOptions = true,
       versionProvider = Vicinal.Version.class,
