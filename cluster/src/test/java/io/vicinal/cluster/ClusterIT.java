@@ -166,7 +166,9 @@ class ClusterIT {
       points(node).flush();
     }
     cluster.start("c");
-    await().atMost(TestCluster.PATIENCE).until(() -> hasPoints("c", 4000));
+    // Until then the others answer for it.
+    cluster.awaitCaughtUp("c");
+    assertThat(Points.all(points("c"))).hasSize(4000);
     assertThat(points("c").lastCommitted("loader")).isEqualTo(7);
     assertThat(points("c").commit(missed, List.of(new Mutation.Delete(RecordId.of(1)))).replayed())
         .isTrue();
