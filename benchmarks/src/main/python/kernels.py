@@ -1,5 +1,6 @@
 """The command bin/bench kernels: runs JMH and writes its figures as a table."""
 
+import itertools
 import json
 import os
 import pathlib
@@ -12,7 +13,7 @@ from ann.errors import Refused
 ROOT = pathlib.Path(__file__).resolve().parents[4]
 WORK = ROOT / "target" / "benchmarks"
 PROG = "bin/bench kernels"
-BENCHMARKS = r"io\.vicinal\.benchmarks\.(KernelBenchmark|CodeBenchmark)\."
+BENCHMARKS = r"io\.vicinal\.benchmarks\.(Kernel|Code|ProductCode)Benchmark\."
 HOT = 0
 
 # As bin/vicinal builds the server.
@@ -29,6 +30,8 @@ fi
 """
 ROWS = ["cosine", "dot", "euclidean", "manhattan", "codes of 8 bits", "codes of 4 bits", "codes of 1 bit"]
 KERNELS = ["scalar", "simd"]
+# Sums of a table's entries, for which there are no other kernels.
+PRODUCT = ("product codes", "scalar")
 DIMENSIONS = [100, 128, 384, 784, 1536]
 
 
@@ -81,7 +84,8 @@ def figures(lines):
     found = {}
     for line in lines:
         params = line["params"]
-        key = (compared(params), params["kernels"].lower(), int(params["dimension"]), int(params["mebibytes"]))
+        row = (compared(params), params["kernels"].lower()) if "kernels" in params else PRODUCT
+        key = (*row, int(params["dimension"]), int(params["mebibytes"]))
         found[key] = line["primaryMetric"]["score"]
     return found
 
@@ -99,11 +103,10 @@ def table(found):
     cold = max(key[3] for key in found)
     rows = [["compared", "kernels"] + [f"d = {dimension}" for dimension in dimensions],
             ["---", "---"] + ["--:"] * len(dimensions)]
-    for row in ROWS:
-        for kernels in KERNELS:
-            cells = [" / ".join(_nanoseconds(found.get((row, kernels, dimension, mebibytes)))
-                                for mebibytes in (HOT, cold)) for dimension in dimensions]
-            rows.append([row, kernels, *cells])
+    for row in [*itertools.product(ROWS, KERNELS), PRODUCT]:
+        cells = [" / ".join(_nanoseconds(found.get((*row, dimension, mebibytes)))
+                            for mebibytes in (HOT, cold)) for dimension in dimensions]
+        rows.append([*row, *cells])
     return ["| " + " | ".join(row) + " |" for row in rows]
 
 

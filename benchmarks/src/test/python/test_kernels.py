@@ -17,7 +17,7 @@ def test_the_table_has_a_row_for_each_metric_and_kernel():
     rows = kernels.table(found)
     assert rows[0] == "| compared | kernels | d = 128 | d = 784 |"
     assert "| euclidean | simd | 12.3 / 123 | 45.6 / – |" in rows
-    assert len(rows) == 2 + 7 * 2
+    assert len(rows) == 2 + 7 * 2 + 1
     assert len({row.count("|") for row in rows}) == 1
 
 

@@ -4,52 +4,21 @@ import io.vicinal.core.distance.DistanceKernels;
 import io.vicinal.core.distance.Kernels;
 import io.vicinal.core.quantization.LinearCoder;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
-import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * The time of the inner product of a query's code with that of a row, where many are computed at
  * once as in a search, by the kernels in plain Java and by those on the Vector API.
- *
- * <p>Each combination runs in a virtual machine of its own: on Java 17, kernels that were compiled
- * beside others are slower than alone.
  */
-@State(Scope.Thread)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.NANOSECONDS)
-@Warmup(iterations = 3, time = 300, timeUnit = TimeUnit.MILLISECONDS)
-@Measurement(iterations = 5, time = 200, timeUnit = TimeUnit.MILLISECONDS)
-@Fork(
-    value = 1,
-    jvmArgsAppend = {
-      "--add-modules=jdk.incubator.vector",
-      "-XX:+UseTransparentHugePages",
-      "-Xms1g",
-      "-Xmx1g"
-    })
-public class CodeBenchmark {
+public class CodeBenchmark extends RowBenchmark {
   /** About as many as a node of a graph has neighbours. */
   private static final int ROWS = 32;
 
   /** A cache line of 64 bytes. */
   private static final int LINE_INTS = 16;
-
-  private static final long SEED = 42;
-
-  /** Components of a vector. */
-  @Param({"100", "128", "384", "784", "1536"})
-  public int dimension;
 
   /** Bits of a component. */
   @Param({"8", "4", "1"})
@@ -57,10 +26,6 @@ public class CodeBenchmark {
 
   /** Whose kernels. */
   @Param public KernelChoice kernels = KernelChoice.SCALAR;
-
-  /** MiB of rows: 0 for one row, which stays in the nearest cache. */
-  @Param({"0", "512"})
-  public int mebibytes;
 
   private final int[] places = new int[2 * ROWS];
   private final int[] products = new int[ROWS];
