@@ -20,7 +20,7 @@ final class VectorTileKernels implements TileKernels {
   private static final VectorSpecies<Float> SPECIES = VectorKernels.SPECIES;
   private static final int LANES = SPECIES.length();
   private static final int QUERIES = 2 * LANES;
-  private static final boolean FEW_REGISTERS = SPECIES.vectorBitSize() == 256;
+  private static final int ROWS_AT_ONCE = SPECIES.vectorBitSize() == 256 ? 4 : TILE_ROWS;
 
   /** 18 KiB of a panel at most. An odd number of cache lines spreads rows over a cache's sets. */
   private static final int SLICE = QUERIES > 16 ? 144 : 272;
@@ -38,8 +38,8 @@ final class VectorTileKernels implements TileKernels {
   @Override
   public void products(
       float[] slice, int count, float[] panel, int first, int width, float[] sums) {
-    for (int row = 0; row < count; row += FEW_REGISTERS ? 4 : TILE_ROWS) {
-      if (FEW_REGISTERS) {
+    for (int row = 0; row < count; row += ROWS_AT_ONCE) {
+      if (ROWS_AT_ONCE == 4) {
         products4(slice, row, panel, first, first + width, sums);
       } else {
         products8(slice, row, panel, first, first + width, sums);

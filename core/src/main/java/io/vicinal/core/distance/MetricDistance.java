@@ -124,8 +124,8 @@ public final class MetricDistance {
     return 1 / Math.sqrt(squares);
   }
 
-  /** In float64: the square of a tiny or huge float is not a float. */
-  private static double squaredLength(float[] vector, int offset, int d) {
+  /** The sum of the squares in float64: the square of a tiny or huge float is not a float. */
+  public static double squaredLength(float[] vector, int offset, int d) {
     // Two sums, as one waits for itself.
     double even = 0;
     double odd = 0;

@@ -10,6 +10,8 @@ final class ScalarTileKernels implements TileKernels {
   static final ScalarTileKernels INSTANCE = new ScalarTileKernels();
 
   private static final int QUERIES = 8;
+
+  /** An odd number of cache lines, so that rows spread over the sets of a cache. */
   private static final int SLICE = 272;
 
   private ScalarTileKernels() {}

@@ -1,6 +1,5 @@
 package io.vicinal.core.hnsw;
 
-import io.vicinal.core.distance.DistanceKernels;
 import java.util.Arrays;
 
 /**
@@ -12,23 +11,8 @@ import java.util.Arrays;
  * the rest, which is what many take, made searches of 32 dimensions a tenth slower.
  */
 final class CandidatePool {
-  /** From fewer errors their deviation is not estimated. */
-  private static final int LEAST_RERANKED = 10;
-
-  /** So many exact ranks are computed for small k, too, unless it ends before. */
-  private static final int LEAST_MOST = 64;
-
-  /** Exact ranks are computed in groups, whose vectors come from memory side by side. */
-  private static final int GROUP = DistanceKernels.ROWS;
-
-  /** So many are asked for at once where it is known that all are needed. */
-  private static final int LARGE_GROUP = 4 * GROUP;
-
   /** Among more candidates than these, a place is searched for before any is moved. */
   private static final int FEW = 1000;
-
-  private final int[] groupNodes = new int[LARGE_GROUP];
-  private final float[] groupRanks = new float[LARGE_GROUP];
 
   private long[] candidates = new long[64];
   private int capacity;
@@ -81,87 +65,9 @@ final class CandidatePool {
     return size;
   }
 
-  /**
-   * Fills another pool with the k nearest of these candidates by exact ranks, of which {@code most}
-   * are computed, or {@value #LEAST_MOST} if that is more. Ends early when the rest will hardly
-   * have one of them: when the k-th exact rank is far below the next estimate, in terms of how much
-   * estimates were wrong until then. They may all be wrong by the same, which is no error.
-   *
-   * @param deviations by more of them than these no estimate is taken to be wrong
-   * @return how many exact ranks were computed
-   */
-  int rerank(QueryRanks exact, int k, int most, double deviations, CandidatePool into) {
-    into.reset(k);
-    double sum = 0;
-    double squares = 0;
-    int count = 0;
-    int end = Math.min(size, Math.max(most, LEAST_MOST));
-    int needed = (Math.max(k, LEAST_RERANKED) + GROUP - 1) / GROUP * GROUP;
-    while (count < end) {
-      if (count >= needed) {
-        double mean = sum / count;
-        double deviation = Math.sqrt(Math.max(0, squares / count - mean * mean));
-        float estimate = Candidates.rank(candidates[count]);
-        if (estimate + mean - deviations * deviation > Candidates.rank(into.threshold())) {
-          break;
-        }
-      }
-      int group = rankGroup(exact, count, Math.min(end, Math.max(needed, count + GROUP)));
-      for (int i = 0; i < group; i++) {
-        double error = (double) groupRanks[i] - Candidates.rank(candidates[count + i]);
-        sum += error;
-        squares += error * error;
-        into.offer(Candidates.of(groupRanks[i], groupNodes[i]));
-      }
-      count += group;
-    }
-    return count;
-  }
-
-  /** Computes the exact ranks of a group of candidates; returns how many there are. */
-  private int rankGroup(QueryRanks exact, int first, int end) {
-    int group = Math.min(LARGE_GROUP, end - first);
-    for (int i = 0; i < group; i++) {
-      groupNodes[i] = node(first + i);
-    }
-    exact.ranks(groupNodes, group, groupRanks);
-    return group;
-  }
-
-  /**
-   * Replaces the ranks of some candidates by exact ones, and sorts them among those before them,
-   * whose ranks are exact already. Returns how many they are.
-   */
-  int rankExactly(QueryRanks exact, int from, int to) {
-    for (int first = from; first < to; first += LARGE_GROUP) {
-      int group = rankGroup(exact, first, to);
-      for (int i = 0; i < group; i++) {
-        candidates[first + i] = Candidates.of(groupRanks[i], groupNodes[i]);
-      }
-    }
-    Arrays.sort(candidates, 0, to);
-    return to - from;
-  }
-
-  /**
-   * Drops the candidates from a position on that are nearer to another query than to their own.
-   *
-   * @param ownOrigin the {@linkplain QueryRanks#origin origin} of their ranks
-   * @return how many were compared
-   */
-  int dropNearerTo(QueryRanks other, float ownOrigin, int from) {
-    float shift = ownOrigin - other.origin();
-    int end = size;
-    size = from;
-    for (int first = from; first < end; first += LARGE_GROUP) {
-      int group = rankGroup(other, first, end);
-      for (int i = 0; i < group; i++) {
-        long candidate = candidates[first + i];
-        candidates[size] = candidate;
-        size += groupRanks[i] + shift < Candidates.rank(candidate) ? 0 : 1;
-      }
-    }
-    return end - from;
+  /** Keeps the first candidates only, when the walk is over. */
+  void truncate(int count) {
+    size = count;
   }
 
   /** The node of the i-th nearest. */

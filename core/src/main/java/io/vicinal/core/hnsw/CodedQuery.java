@@ -1,6 +1,7 @@
 package io.vicinal.core.hnsw;
 
 import io.vicinal.core.quantization.QueryCode;
+import org.jspecify.annotations.Nullable;
 
 /** A query whose ranks are estimated from codes. One thread. */
 final class CodedQuery implements QueryRanks {
@@ -8,6 +9,8 @@ final class CodedQuery implements QueryRanks {
   private final QueryCode query;
   private final int[] one = new int[1];
   private final float[] rankOfOne = new float[1];
+
+  private @Nullable CodedQuery other;
 
   /** Where the codes of a batch of rows lie. */
   private int[] places = {};
@@ -26,6 +29,17 @@ final class CodedQuery implements QueryRanks {
   CodedQuery set(float[] vector, int offset) {
     codes.coder().code(vector, offset, query);
     return this;
+  }
+
+  /**
+   * What the code of a row stands for, as another query that holds until the next call; null where
+   * codes are too coarse to be compared with each other.
+   */
+  @Nullable QueryRanks ofRow(int row) {
+    if (other == null) {
+      other = new CodedQuery(codes);
+    }
+    return codes.coder().queryOf(codes.chunk(row), codes.offset(row), other.query) ? other : null;
   }
 
   /** Whether ranks are estimated from these codes. */

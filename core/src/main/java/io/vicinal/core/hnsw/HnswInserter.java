@@ -143,8 +143,11 @@ final class HnswInserter {
    */
   private boolean choose(int node, int layer, @Nullable CodeStorage codes, Scratch scratch) {
     CandidatePool found = scratch.pool;
-    if (codes != null) {
-      shortlist.make(vector(node, scratch), layer, codes, scratch);
+    if (codes != null && layer > 0) {
+      // Few nodes are up here, and all searches go by their far edges.
+      scratch.distances += scratch.reranking.rankExactly(vector(node, scratch), 0, found.size());
+    } else if (codes != null) {
+      shortlist.make(node, vector(node, scratch), scratch.codedQuery(codes), scratch);
     }
     int original = original(node, found);
     if (original != IntTable.NONE) {

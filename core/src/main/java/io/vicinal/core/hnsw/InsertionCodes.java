@@ -100,6 +100,7 @@ record InsertionCodes(int expectedRows, int leastRows, Quantization searched, lo
       }
       hits += Math.min(near, NEAREST);
     }
+    scratches.giveBack(scratch);
     return hits / (double) (TRIALS * NEAREST);
   }
 

@@ -100,8 +100,8 @@ final class IntTable {
    *
    * <p>Implementation note: the fewer instructions a row takes, the more rows are on their way at
    * once; a processor looks some hundred instructions ahead. So there is no loop over the lines of
-   * a row, which takes longer to begin than to run. The last element counts, too: the rows of a
-   * small chunk do not begin where lines do.
+   * a row, which takes longer to begin than to run. Loads that are left over go to its last
+   * element: the rows of a small chunk do not begin where lines do.
    *
    * @param places of the rows, as {@link ChunkLayout#locate} has them
    * @return a number that depends on all that was loaded, so that no load is dropped

@@ -1,8 +1,8 @@
 package io.vicinal.core.hnsw;
 
 /**
- * A query, and how near rows are to it: what a walk compares. Ranks order rows for one query and
- * mean nothing beside those of another. One thread.
+ * A query, and how near rows are to it: what a walk compares. Ranks order rows for one query; less
+ * its {@link #origin} they can be compared with those of another. One thread.
  */
 interface QueryRanks {
   /** What a rank is for a row at distance 0: ranks above it grow as (squared) distances do. */

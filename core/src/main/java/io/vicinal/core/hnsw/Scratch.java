@@ -6,11 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The working memory of one search or insert; used by one thread at a time. */
 final class Scratch {
-  /** Five and six find hardly more. */
-  private static final double MOST_DEVIATIONS = 4;
-
   final VisitedNodes visited = new VisitedNodes();
   final CandidatePool pool = new CandidatePool();
+  final Reranking reranking = new Reranking(pool);
   private final CandidatePool reranked = new CandidatePool();
 
   /** What a walk found, with copies. */
@@ -84,14 +82,9 @@ final class Scratch {
     return query;
   }
 
-  /**
-   * The k nearest of what a walk of width {@code ef} left in the pool, by their ranks for the
-   * vector itself. A narrow walk misses much anyway: it does not pay to look for what estimates
-   * hide rarely.
-   */
+  /** The k nearest of what a walk of that width left in the pool, by the vector itself. */
   CandidatePool rerank(QueryRanks vector, int k, int ef, CodeStorage codes) {
-    double deviations = Math.min(MOST_DEVIATIONS, 1 + (double) ef / k);
-    distances += pool.rerank(vector, k, codes.compared(k), deviations, reranked);
+    distances += reranking.nearest(vector, k, ef, codes.compared(k), reranked);
     return reranked;
   }
 

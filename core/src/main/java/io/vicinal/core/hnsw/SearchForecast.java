@@ -2,6 +2,7 @@ package io.vicinal.core.hnsw;
 
 import io.vicinal.api.SearchEffort;
 import io.vicinal.core.quantization.CodeShape;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -26,6 +27,12 @@ public record SearchForecast(
   /** Copies the map. */
   public SearchForecast {
     costs = Map.copyOf(costs);
+  }
+
+  /** Whether all accepted rows would be compared. */
+  public boolean isScan() {
+    return costs.isEmpty()
+        || Collections.min(costs.values()).equals(costs.get(SearchPlan.EXACT_SCAN));
   }
 
   /**

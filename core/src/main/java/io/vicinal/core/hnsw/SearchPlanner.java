@@ -28,7 +28,7 @@ import java.util.function.IntPredicate;
  * </ul>
  *
  * <p>The constants are rounded from measurements on clustered random data, 100,000 × 64 and 20,000
- * × 384, M = 16, ef = 64, with SIMD kernels: SCAN 0.12–0.5, TEST 0.005, FRESH 0.22–0.5, LIST
+ * × 384, M = 16, ef = 64, with SIMD kernels: SCAN 0.12–0.5, a test 0.005, FRESH 0.22–0.5, LIST
  * 0.9–1.5 and more; recall@10 of the two-hop walk 0.99 at s = 0.1, 0.96–0.97 at 0.05, 0.74–0.88 at
  * 0.02; CODED from images of 784 dimensions, texts of 384 and clusters of 128. The plans cross at
  * shallow angles: a constant that is wrong by half costs little.
@@ -42,8 +42,10 @@ final class SearchPlanner {
 
   private static final double LEAST_CODED = 0.1;
 
-  /** Cost of asking whether a row is accepted. */
-  private static final double TEST = 0.005;
+  /**
+   * Cost of passing a row that is not accepted: filters come as {@link MarkedRows}, 64 to a test.
+   */
+  private static final double TEST = 0.005 / Long.SIZE;
 
   /** Part of a list of neighbours that a walk has not seen before, on average. */
   private static final double FRESH = 0.3;

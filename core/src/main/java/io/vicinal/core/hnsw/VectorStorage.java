@@ -200,6 +200,7 @@ final class VectorStorage extends IndexVectors {
         places[2 * i + 1] = layout.offset(row);
       }
       vectors.metric().ranks(query, offset, vectors.chunks, places, layout.width(), four);
+      // A call of arraycopy takes longer than four stores.
       for (int i = 0; i < DistanceKernels.ROWS; i++) {
         into[Math.min(first + i, count - 1)] = four[i];
       }

@@ -3,6 +3,7 @@ package io.vicinal.core.quantization;
 import io.vicinal.api.Metric;
 import io.vicinal.core.distance.DistanceKernels;
 import io.vicinal.core.distance.Kernels;
+import io.vicinal.core.distance.MetricDistance;
 import io.vicinal.core.io.ChecksummedOutput;
 
 /**
@@ -66,14 +67,14 @@ public final class LinearCoder extends VectorCoder {
       placeOf[i] = layout.place(i);
       bitOf[i] = layout.index(placeOf[i]) * Integer.SIZE + layout.shift(placeOf[i]);
     }
-    this.originOfMean = euclidean ? 0 : (float) PrincipalAxes.squaredLength(projection.mean()) - 1;
+    this.originOfMean =
+        euclidean ? 0 : (float) MetricDistance.squaredLength(projection.mean(), 0, dimension()) - 1;
   }
 
   /**
    * A coder for vectors like those of a sample.
    *
-   * @param sample prepared vectors ({@link io.vicinal.core.distance.MetricDistance#prepare}), one
-   *     after the other; changed
+   * @param sample prepared vectors ({@link MetricDistance#prepare}), one after the other; changed
    * @param bits of a component, 8 or 4
    * @param lines cache lines of 64 bytes of a code; more than the dimension needs are not used
    */
@@ -183,11 +184,11 @@ public final class LinearCoder extends VectorCoder {
     codeProjected(into);
   }
 
-  /**
-   * Prepares what a code stands for as a query, in a tenth of the time that its vector takes: it is
-   * projected already.
-   */
-  public void codeAgain(int[] codes, int at, QueryCode into) {
+  @Override
+  public boolean queryOf(int[] codes, int at, QueryCode into) {
+    if (bits == 1) {
+      return false;
+    }
     int floats = at + layout.floats();
     float least = Float.intBitsToFloat(codes[floats + LEAST]);
     float step = Float.intBitsToFloat(codes[floats + STEP]);
@@ -197,6 +198,7 @@ public final class LinearCoder extends VectorCoder {
     }
     into.origin = originOfMean - Float.intBitsToFloat(codes[floats + BIAS]);
     codeProjected(into);
+    return true;
   }
 
   private void codeProjected(QueryCode into) {

@@ -2,6 +2,7 @@ package io.vicinal.core.quantization;
 
 import io.vicinal.core.distance.DistanceKernels;
 import io.vicinal.core.distance.Kernels;
+import io.vicinal.core.distance.MetricDistance;
 import java.util.Arrays;
 import java.util.Random;
 
@@ -146,13 +147,8 @@ final class PrincipalAxes {
     }
   }
 
-  /** In float64: the square of a tiny or huge float is not a float. */
-  static double squaredLength(float[] vector) {
-    double squares = 0;
-    for (float component : vector) {
-      squares += (double) component * component;
-    }
-    return squares;
+  private static double squaredLength(float[] axis) {
+    return MetricDistance.squaredLength(axis, 0, axis.length);
   }
 
   private static void addScaled(float[] into, float factor, float[] added) {

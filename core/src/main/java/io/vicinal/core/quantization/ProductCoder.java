@@ -232,6 +232,11 @@ public final class ProductCoder extends VectorCoder {
   }
 
   @Override
+  public boolean queryOf(int[] codes, int at, QueryCode into) {
+    return false;
+  }
+
+  @Override
   public void ranks(QueryCode query, int[][] arrays, int[] places, int count, float[] into) {
     int ints = usedInts();
     for (int i = 0; i < count; i++) {

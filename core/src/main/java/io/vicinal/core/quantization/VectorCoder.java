@@ -61,6 +61,14 @@ public abstract sealed class VectorCoder permits LinearCoder, ProductCoder {
   public abstract void code(float[] query, int offset, QueryCode into);
 
   /**
+   * Prepares what a code stands for as a query, which is quicker than from its vector; unless two
+   * codes say too little of how far apart their vectors are.
+   *
+   * @return whether it did
+   */
+  public abstract boolean queryOf(int[] codes, int at, QueryCode into);
+
+  /**
    * Estimates the ranks of coded vectors for a query, less what is the same for every vector.
    *
    * @param places for code i, the number of its array at {@code 2i}, its offset there after that

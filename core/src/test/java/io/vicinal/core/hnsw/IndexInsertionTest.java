@@ -105,6 +105,28 @@ class IndexInsertionTest {
         .isGreaterThan(0.95);
   }
 
+  /** Codes put the original anywhere among the rows that are nearly the same. */
+  @Test
+  void findsTheOriginalOfACopyAmongRowsThatCodesDoNotTellApart() {
+    float[][] base = source.next(ROWS);
+    Random random = new Random(SEED);
+    int group = 40;
+    for (int row = 1; row < group; row++) {
+      for (int i = 0; i < DIMENSION; i++) {
+        base[row][i] = base[0][i] + (float) random.nextGaussian() * 1e-4f;
+      }
+    }
+    System.arraycopy(base, 0, base, ROWS - group, group);
+    HnswIndex index = index(field(Metric.EUCLIDEAN, Scheme.NONE), ROWS);
+
+    addAll(index, base, 1);
+
+    assertThat(index.builtOn()).isNotNull();
+    for (int row = 0; row < group; row++) {
+      assertThat(index.graph().original(ROWS - group + row)).isEqualTo(row);
+    }
+  }
+
   /** Codes in which near rows cannot be told from far ones would make a bad graph. */
   @Test
   void walksOnFinerCodesWhereCoarseOnesDoNotOrderRows() {

@@ -55,6 +55,7 @@ class SearchPlannerTest {
     assertThat(plan(10_000_000, 5_000_000)).isEqualTo(FILTERED_WALK);
     assertThat(plan(10_000_000, 1_000_000)).isEqualTo(TWO_HOP_WALK);
     assertThat(plan(10_000_000, 200_000)).isEqualTo(FILTERED_WALK);
+    assertThat(plan(10_000_000, 100_000)).isEqualTo(EXACT_SCAN);
     assertThat(plan(10_000_000, 20_000)).isEqualTo(EXACT_SCAN);
   }
 

@@ -106,7 +106,7 @@ class LinearCoderTest {
     int[] codes = codes(coder, vectors);
     QueryCode query = coder.newQuery();
 
-    coder.codeAgain(codes, coder.codeInts(), query);
+    assertThat(coder.queryOf(codes, coder.codeInts(), query)).isTrue();
 
     float[] second = Arrays.copyOfRange(vectors, DIMENSION, 2 * DIMENSION);
     double error = 0;

@@ -3,8 +3,10 @@ package io.vicinal.server.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
+import io.vicinal.api.VectorRecord;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.server.TestNode;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -149,6 +152,26 @@ class MetricsTest {
   }
 
   @Test
+  void showsTheRecallThatWasTriedWhenASegmentWasSealed() {
+    node.post(
+        "/v1/collections",
+        "{'name': 'many', 'vectors': {'v': {'dimension': 2, 'metric': 'euclidean'}}}");
+    try (RemoteDatabase remote = node.connect()) {
+      RemoteCollection many = remote.collection("many");
+      many.upsert(
+          IntStream.range(0, 2100)
+              .mapToObj(i -> VectorRecord.of(RecordId.of(i), "v", DenseVector.of(i % 47, i % 53)))
+              .toList());
+      many.flush();
+    }
+    String recall = "vicinal_collection_tried_recall{collection=\"%s\",field=\"v\"}";
+
+    assertThat(value(recall.formatted("points"))).isNaN();
+    assertThat(value(recall.formatted("many"), node.get("/metrics").body().lines().toList()))
+        .isBetween(0.95, 1.0);
+  }
+
+  @Test
   void speaksOpenMetricsToThoseWhoAsk() {
     var answer =
         node.send(
@@ -161,6 +184,10 @@ class MetricsTest {
   }
 
   private static double value(String series) {
+    return value(series, lines);
+  }
+
+  private static double value(String series, List<String> lines) {
     return lines.stream()
         .filter(line -> line.startsWith(series + " "))
         .mapToDouble(line -> Double.parseDouble(line.substring(series.length() + 1)))
