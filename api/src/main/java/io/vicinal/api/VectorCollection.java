@@ -87,6 +87,19 @@ public interface VectorCollection {
   SearchResult search(SearchRequest request);
 
   /**
+   * What {@link #search} finds for each of many query vectors, in their order. The filter is
+   * evaluated once for many of them; and where all records that pass are compared, as by {@link
+   * SearchMode#EXACT} and in small segments, a record is read once for many, which is several times
+   * faster. A write meanwhile may be seen by some of the queries only.
+   *
+   * @param request is made for each query, which takes the place of its own
+   * @throws VicinalException as {@link #search} does for any of them
+   */
+  default List<SearchResult> searchEach(SearchRequest request, List<DenseVector> queries) {
+    return queries.stream().map(query -> search(request.withQuery(query))).toList();
+  }
+
+  /**
    * The neighbours that several searches find, fused into one list. On each shard, all of them see
    * the records as of the same moment.
    *

@@ -26,20 +26,18 @@ final class NeighborRows {
   private final List<Neighbor> neighbors = new ArrayList<>();
   private final Map<Optional<Object>, List<Neighbor>> groups = new LinkedHashMap<>();
 
-  NeighborRows(CollectionSchema schema, SearchOptions options) {
-    this.records = RecordBatches.of(schema, options.projection());
+  NeighborRows(RecordBatches records, CollectionSchema schema, SearchOptions options) {
+    this.records = records;
     this.groupBy = options.grouping().map(grouping -> schema.attribute(grouping.attribute()));
   }
 
-  void add(VectorSchemaRoot batch) {
+  void add(VectorSchemaRoot batch, int row) {
     Float4Vector distances = (Float4Vector) batch.getVector(NearestColumns.DISTANCE);
-    for (int row = 0; row < batch.getRowCount(); row++) {
-      Neighbor neighbor = new Neighbor(records.read(batch, row), distances.get(row));
-      neighbors.add(neighbor);
-      if (groupBy.isPresent()) {
-        Optional<Object> group = group(groupBy.get(), batch, row);
-        groups.computeIfAbsent(group, value -> new ArrayList<>()).add(neighbor);
-      }
+    Neighbor neighbor = new Neighbor(records.read(batch, row), distances.get(row));
+    neighbors.add(neighbor);
+    if (groupBy.isPresent()) {
+      Optional<Object> group = group(groupBy.get(), batch, row);
+      groups.computeIfAbsent(group, value -> new ArrayList<>()).add(neighbor);
     }
   }
 

@@ -13,17 +13,14 @@ import io.vicinal.api.Projection;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
-import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
-import io.vicinal.api.SearchStatistics;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
-import io.vicinal.arrow.ColumnValues;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.client.RemoteErrors.Effect;
@@ -31,14 +28,11 @@ import io.vicinal.client.RetryPolicy.UnknownOutcome;
 import io.vicinal.protocol.Actions;
 import io.vicinal.protocol.CollectionDescription;
 import io.vicinal.protocol.CollectionReference;
-import io.vicinal.protocol.ExplanationDocument;
 import io.vicinal.protocol.FlightCommand;
 import io.vicinal.protocol.FusedBatches;
 import io.vicinal.protocol.FusedCall;
 import io.vicinal.protocol.FusedDocument;
 import io.vicinal.protocol.Json;
-import io.vicinal.protocol.NearestColumns;
-import io.vicinal.protocol.NearestProgress;
 import io.vicinal.protocol.NewSnapshot;
 import io.vicinal.protocol.ScanDocument;
 import io.vicinal.protocol.SearchOptions;
@@ -59,7 +53,6 @@ import java.util.Optional;
 import org.apache.arrow.flight.FlightDescriptor;
 import org.apache.arrow.flight.FlightInfo;
 import org.apache.arrow.memory.BufferAllocator;
-import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Schema;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -150,8 +143,22 @@ public final class RemoteCollection implements VectorCollection {
   @Override
   public SearchResult search(SearchRequest request) {
     request.check(schema());
-    SearchOptions options = SearchOptions.of(request);
-    return connection.attempt(Effect.NONE, () -> searchOnce(options, request.query()));
+    return new SearchCall(connection, name(), schema(), request).run();
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * <p>All go over one stream. Unless the request is to be explained, the statistics of a result
+   * are the average of the queries that were answered with it, and may have no plan.
+   */
+  @Override
+  public List<SearchResult> searchEach(SearchRequest request, List<DenseVector> queries) {
+    queries.forEach(query -> request.withQuery(query).check(schema()));
+    return queries.isEmpty()
+        ? List.of()
+        : new SearchCall(connection, name(), schema(), request.withQuery(queries.get(0)))
+            .runEach(queries);
   }
 
   @Override
@@ -326,38 +333,6 @@ public final class RemoteCollection implements VectorCollection {
       logger.debug("a stream failed after its only write was acknowledged", e);
     }
     return written;
-  }
-
-  private SearchResult searchOnce(SearchOptions options, SearchQuery query) {
-    NeighborRows rows = new NeighborRows(schema(), options);
-    // Of no matter where no query vectors are sent.
-    int dimension =
-        options.query(schema()).isPresent() ? 1 : options.vectorField(schema()).dimension();
-    try (NeighborStream stream = NeighborStream.open(connection, name(), options, dimension)) {
-      if (query instanceof DenseVector vector) {
-        send(vector, stream);
-      }
-      stream.finishSending();
-      while (stream.loadNext()) {
-        rows.add(stream.root());
-      }
-      NearestProgress progress = stream.progress();
-      String plan = progress.plan() == null ? "" : progress.plan();
-      return rows.result(
-          new SearchStatistics(
-              progress.distanceComputations(),
-              plan,
-              Optional.ofNullable(progress.explanation()).map(ExplanationDocument::toExplanation)));
-    }
-  }
-
-  private void send(DenseVector query, NeighborStream stream) {
-    try (VectorSchemaRoot batch =
-        VectorSchemaRoot.create(stream.querySchema(), connection.allocator())) {
-      ColumnValues.writeVector(batch.getVector(NearestColumns.VECTOR), 0, query);
-      batch.setRowCount(1);
-      stream.send(batch);
-    }
   }
 
   private byte[] action(Effect effect, String type) {

@@ -2,6 +2,7 @@ package io.vicinal.cluster;
 
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
+import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
@@ -22,6 +23,7 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.engine.BatchScan;
+import io.vicinal.core.engine.BatchSearch;
 import io.vicinal.core.engine.BatchValidator;
 import io.vicinal.core.engine.DatabaseMemory;
 import io.vicinal.core.engine.EntryBatch;
@@ -232,6 +234,12 @@ public final class ShardedCollection implements VectorCollection {
   public SearchResult search(SearchRequest request) {
     shards.forEach(ShardAccess::awaitReady);
     return ShardedSearch.run(readers(), spec.schema(), request.resolve(this), searchers);
+  }
+
+  @Override
+  public List<SearchResult> searchEach(SearchRequest request, List<DenseVector> queries) {
+    shards.forEach(ShardAccess::awaitReady);
+    return BatchSearch.run(request, queries, spec.schema(), readers(), searchers);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.vicinal.core;
 
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
+import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
@@ -21,6 +22,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.BatchScan;
+import io.vicinal.core.engine.BatchSearch;
 import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.CollectionReader;
 import io.vicinal.core.engine.DatabaseMemory;
@@ -140,6 +142,11 @@ public final class EmbeddedCollection implements VectorCollection {
   @Override
   public SearchResult search(SearchRequest request) {
     return reader.search(request.resolve(this));
+  }
+
+  @Override
+  public List<SearchResult> searchEach(SearchRequest request, List<DenseVector> queries) {
+    return BatchSearch.run(request, queries, schema(), List.of(reader), Runnable::run);
   }
 
   @Override

@@ -3,11 +3,13 @@ package io.vicinal.testkit;
 import static io.vicinal.testkit.DatabaseUnderTest.ids;
 import static io.vicinal.testkit.DatabaseUnderTest.point;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Neighbor;
@@ -19,10 +21,13 @@ import io.vicinal.api.SearchResult;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.filter.FilterParser;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -41,6 +46,55 @@ interface SearchContract extends DatabaseUnderTest {
 
     assertThat(SearchAgreement.ids(result)).isEqualTo(ids(1, 3, 4));
     assertThat(result.neighbors()).extracting(Neighbor::distance).containsExactly(0f, 1f, 2f);
+  }
+
+  /** On a grid many points are equally far; twelve lie on each of the first, the last id first. */
+  @Test
+  default void findsForEachOfManyQueriesWhatItFindsForOne() {
+    VectorCollection points = points();
+    points.upsert(
+        IntStream.range(0, 100)
+            .mapToObj(i -> point(500 - i, i % 10, Math.floorDiv(i, 10)))
+            .toList());
+    points.flush();
+    points.upsert(IntStream.range(0, 36).mapToObj(i -> point(99 - i, i % 3, 0)).toList());
+    points.delete(ids(64, 445, 456));
+    List<DenseVector> queries =
+        IntStream.range(0, 20).mapToObj(i -> DenseVector.of(i / 2f, i % 7 * 2)).toList();
+    SearchRequest plain = SearchRequest.nearest("v", DenseVector.of(), 3);
+
+    for (SearchRequest request :
+        List.of(
+            plain,
+            plain.in(SearchMode.EXACT).where(FilterParser.parse("number <> 4")).offset(2),
+            plain.within(0.6f),
+            plain.mmr(0.5, 8),
+            plain.groupBy("number", 2))) {
+      assertThat(points.searchEach(request, queries).stream().map(SearchResult::neighbors))
+          .as("%s", request)
+          .isEqualTo(
+              queries.stream()
+                  .map(request::withQuery)
+                  .map(points::search)
+                  .map(SearchResult::neighbors)
+                  .toList());
+    }
+  }
+
+  @Test
+  default void answersAnyNumberOfQueriesInTheirOrderUnlessOneIsWrong() {
+    VectorCollection points = points();
+    points.upsert(IntStream.range(0, 7).mapToObj(i -> point(i, i, 0)).toList());
+    SearchRequest request = SearchRequest.nearest("v", DenseVector.of(), 1);
+    List<DenseVector> queries =
+        IntStream.range(0, 520).mapToObj(i -> DenseVector.of(i % 7, 1)).toList();
+
+    assertThat(points.searchEach(request, queries).stream().map(SearchAgreement::ids))
+        .isEqualTo(IntStream.range(0, 520).mapToObj(i -> ids(i % 7)).toList());
+    assertThat(points.searchEach(request, List.of())).isEmpty();
+    assertThatThrownBy(() -> points.searchEach(request, List.of(queries.get(0), DenseVector.of(1))))
+        .isInstanceOfSatisfying(
+            VicinalException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_VECTOR));
   }
 
   @ParameterizedTest

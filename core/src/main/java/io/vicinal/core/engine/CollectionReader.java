@@ -85,7 +85,8 @@ public final class CollectionReader implements ShardReader {
     request.check(schema);
     AcceptedRows accepted = new AcceptedRows(bind(request.filter()), rowSets);
     RecordReader reader = reader(request.projection());
-    return opened(new EngineSearch(request, schema, accepted, reader, views.get()));
+    return opened(
+        new EngineSearch(request, schema, accepted, JointScans.NONE, reader, views.get()));
   }
 
   private EngineSearch opened(EngineSearch search) {
@@ -105,13 +106,19 @@ public final class CollectionReader implements ShardReader {
   @Override
   public List<ShardSearch> openSearches(List<SearchRequest> requests, Optional<Filter> filter) {
     AcceptedRows accepted = new AcceptedRows(bind(filter), rowSets);
+    JointScans scans = JointScans.of(requests);
     try (EngineView view = views.get()) {
       return requests.stream()
           .<ShardSearch>map(
               request ->
                   opened(
                       new EngineSearch(
-                          request, schema, accepted, reader(request.projection()), view.shared())))
+                          request,
+                          schema,
+                          accepted,
+                          scans,
+                          reader(request.projection()),
+                          view.shared())))
           .toList();
     }
   }

@@ -7,6 +7,7 @@ import io.vicinal.api.SearchExplanation.Source;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VectorField;
+import io.vicinal.core.hnsw.HnswResult;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -18,6 +19,7 @@ final class EngineSearch implements ShardSearch {
   private final SearchRequest request;
   private final CollectionSchema schema;
   private final AcceptedRows accepted;
+  private final JointScans scans;
   private final RecordReader reader;
   private final EngineView view;
   private @Nullable List<SegmentSearch> segments;
@@ -27,11 +29,13 @@ final class EngineSearch implements ShardSearch {
       SearchRequest request,
       CollectionSchema schema,
       AcceptedRows accepted,
+      JointScans scans,
       RecordReader reader,
       EngineView view) {
     this.request = request;
     this.schema = schema;
     this.accepted = accepted;
+    this.scans = scans;
     this.reader = reader;
     this.view = view;
   }
@@ -39,7 +43,14 @@ final class EngineSearch implements ShardSearch {
   @Override
   public List<Hit> nearest(int wanted, @Nullable OpenGroups open) {
     List<Hit> hits = new ArrayList<>();
-    segments().forEach(segment -> segment.addNearest(wanted, open, hits));
+    for (SegmentSearch segment : segments()) {
+      HnswResult scanned = scans.nearest(request, wanted, segment);
+      if (scanned == null) {
+        segment.addNearest(wanted, open, hits);
+      } else {
+        segment.addScanned(scanned, wanted, hits);
+      }
+    }
     hits.sort(Hit.NEAREST);
     return hits.subList(0, Math.min(wanted, hits.size()));
   }

@@ -33,12 +33,8 @@ public final class FusedSearch {
       Executor searchers) {
     request.check(schema);
     List<SearchRequest> branches = request.searches();
-    List<List<ShardSearch>> open = new ArrayList<>();
-    try {
-      shards.forEach(shard -> open.add(shard.openSearches(branches, request.filter())));
+    try (OpenSearches open = OpenSearches.of(shards, branches, request.filter())) {
       return fuse(request, schema, branches, open, searchers);
-    } finally {
-      open.forEach(searches -> searches.forEach(ShardSearch::close));
     }
   }
 
@@ -46,15 +42,14 @@ public final class FusedSearch {
       FusedRequest request,
       CollectionSchema schema,
       List<SearchRequest> branches,
-      List<List<ShardSearch>> shards,
+      OpenSearches open,
       Executor searchers) {
     BranchFusion fusion = new BranchFusion(request);
     List<String> plans = new ArrayList<>();
     long computations = 0;
     for (int b = 0; b < branches.size(); b++) {
-      int branch = b;
-      List<ShardSearch> searches = shards.stream().map(shard -> shard.get(branch)).toList();
-      NearestSearch search = NearestSearch.of(branches.get(b), schema, searches, searchers);
+      NearestSearch search =
+          NearestSearch.of(branches.get(b), schema, open.ofRequest(b), searchers);
       fusion.add(b, search.hits());
       SearchStatistics statistics = search.statistics();
       computations += statistics.distanceComputations();

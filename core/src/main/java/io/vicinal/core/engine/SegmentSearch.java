@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Ties go to the smaller id.
  */
-final class SegmentSearch {
+final class SegmentSearch implements JointScans.Target {
   private final SegmentView segment;
   private final @Nullable HnswIndex index;
   private final @Nullable SparseIndex sparseIndex;
@@ -111,7 +111,24 @@ final class SegmentSearch {
       addSparse(sparseIndex.nearest(vector, wanted, accepting(open), this::compareIds), hits);
       return;
     }
-    HnswResult found = mode == SearchMode.EXACT ? exact(wanted, open) : approximate(wanted, open);
+    addDense(
+        mode == SearchMode.EXACT ? exact(wanted, open) : approximate(wanted, open), wanted, hits);
+  }
+
+  /** As {@link #addNearest}, where a scan for several queries has found the rows. */
+  void addScanned(HnswResult found, int wanted, List<Hit> hits) {
+    addDense(counted(found), wanted, hits);
+  }
+
+  @Override
+  public boolean isScanned(int wanted) {
+    boolean all = accepted == null && segment.deleted().isEmpty();
+    OptionalInt rows = all ? OptionalInt.empty() : OptionalInt.of(count);
+    return count > 0
+        && (mode == SearchMode.EXACT || SearchForecast.of(index(), effort, wanted, rows).isScan());
+  }
+
+  private void addDense(HnswResult found, int wanted, List<Hit> hits) {
     plan = found.plan() + " of " + count + " rows" + width(found, wanted);
     if (explainer != null) {
       explain(explainer, found.plan(), wanted);
@@ -209,7 +226,7 @@ final class SegmentSearch {
       }
       // Rows were added since the view was taken, and some of them are among the nearest.
     }
-    return search(wanted, accepting(null), count);
+    return search(wanted, accepting(), count);
   }
 
   private HnswResult search(int wanted, @Nullable IntPredicate accept, int estimated) {
@@ -230,7 +247,8 @@ final class SegmentSearch {
     return counted(index().exact(vector(), wanted, this::compareIds, accepting(open)));
   }
 
-  private HnswIndex index() {
+  @Override
+  public HnswIndex index() {
     return Objects.requireNonNull(index, "a search of a sparse field");
   }
 
@@ -244,11 +262,14 @@ final class SegmentSearch {
     return found;
   }
 
-  private IntPredicate accepting(@Nullable Predicate<Optional<Object>> open) {
+  @Override
+  public IntPredicate accepting() {
     int rows = segment.rows().count();
-    IntPredicate passes =
-        accepted != null ? MarkedRows.of(accepted) : row -> row < rows && segment.isLive(row);
-    return open == null ? passes : row -> passes.test(row) && open.test(group(row));
+    return accepted != null ? MarkedRows.of(accepted) : row -> row < rows && segment.isLive(row);
+  }
+
+  private IntPredicate accepting(@Nullable Predicate<Optional<Object>> open) {
+    return open == null ? accepting() : accepting().and(row -> open.test(group(row)));
   }
 
   private int compareIds(int row, int other) {

@@ -2,6 +2,7 @@ package io.vicinal.server.access;
 
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
+import io.vicinal.api.DenseVector;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
 import io.vicinal.api.Mutation;
@@ -58,6 +59,11 @@ record GuardedCollection(VectorCollection inner, Caller caller) implements Vecto
   @Override
   public SearchResult search(SearchRequest request) {
     return inner.search(request);
+  }
+
+  @Override
+  public List<SearchResult> searchEach(SearchRequest request, List<DenseVector> queries) {
+    return inner.searchEach(request, queries);
   }
 
   @Override

@@ -19,6 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs many queries with the same options on a shared executor. */
 final class ParallelSearch {
+  /**
+   * Queries that a thread takes at once, at most: they share scans, and a cancel waits for them.
+   */
+  private static final int MOST_TOGETHER = 128;
+
   private final VectorCollection collection;
   private final SearchRequest template;
   private final Executor executor;
@@ -41,12 +46,17 @@ final class ParallelSearch {
   List<SearchResult> run(List<DenseVector> queries, BooleanSupplier cancelled) {
     @Nullable SearchResult[] results = new SearchResult[queries.size()];
     AtomicInteger next = new AtomicInteger();
+    int together = Math.min(MOST_TOGETHER, (results.length + threads - 1) / threads);
     Runnable worker =
         () -> {
-          for (int i = next.getAndIncrement();
-              i < results.length && !cancelled.getAsBoolean();
-              i = next.getAndIncrement()) {
-            results[i] = collection.search(template.withQuery(queries.get(i)));
+          for (int from = next.getAndAdd(together);
+              from < results.length && !cancelled.getAsBoolean();
+              from = next.getAndAdd(together)) {
+            int to = Math.min(results.length, from + together);
+            List<SearchResult> found = collection.searchEach(template, queries.subList(from, to));
+            for (int i = from; i < to; i++) {
+              results[i] = found.get(i - from);
+            }
           }
         };
     CompletableFuture<?>[] workers =

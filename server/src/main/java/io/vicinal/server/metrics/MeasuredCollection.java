@@ -2,6 +2,7 @@ package io.vicinal.server.metrics;
 
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
+import io.vicinal.api.DenseVector;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
 import io.vicinal.api.Mutation;
@@ -70,6 +71,14 @@ final class MeasuredCollection implements VectorCollection {
     SearchResult result = metrics.measure(Operation.SEARCH, () -> inner.search(request));
     metrics.searched(result.statistics().distanceComputations());
     return result;
+  }
+
+  @Override
+  public List<SearchResult> searchEach(SearchRequest request, List<DenseVector> queries) {
+    List<SearchResult> results =
+        metrics.measure(Operation.SEARCH, queries.size(), () -> inner.searchEach(request, queries));
+    results.forEach(result -> metrics.searched(result.statistics().distanceComputations()));
+    return results;
   }
 
   @Override

@@ -190,6 +190,11 @@ public final class NodeMetrics {
 
   /** Runs an operation and counts it. */
   <T> T measure(Operation operation, Supplier<T> call) {
+    return measure(operation, 1, call);
+  }
+
+  /** A call that does so many operations at once: each counts with its share of the time. */
+  <T> T measure(Operation operation, int count, Supplier<T> call) {
     OngoingOperation ongoing = begin(operation);
     try {
       return call.get();
@@ -197,7 +202,7 @@ public final class NodeMetrics {
       ongoing.failed(e);
       throw e;
     } finally {
-      ongoing.end();
+      ongoing.end(count);
     }
   }
 
@@ -207,9 +212,11 @@ public final class NodeMetrics {
     return new OngoingOperation(this, operation, System.nanoTime());
   }
 
-  void ended(Operation operation, long nanos) {
+  void ended(Operation operation, int count, long nanos) {
     operationsInFlight.labelValues(operation.label()).dec();
-    operations.labelValues(operation.label()).observe(Unit.nanosToSeconds(nanos));
+    for (int i = 0; i < count; i++) {
+      operations.labelValues(operation.label()).observe(Unit.nanosToSeconds(nanos / count));
+    }
   }
 
   void failed(Operation operation, Throwable failure) {

@@ -36,8 +36,13 @@ final class OngoingOperation {
 
   /** Idempotent. */
   void end() {
+    end(1);
+  }
+
+  /** As above, of so many operations that were done together. */
+  void end(int count) {
     if (!ended.getAndSet(true)) {
-      metrics.ended(operation, System.nanoTime() - startedNanos);
+      metrics.ended(operation, count, System.nanoTime() - startedNanos);
     }
   }
 }

@@ -1,0 +1,109 @@
+package io.vicinal.client;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.SearchRequest;
+import io.vicinal.api.SearchResult;
+import io.vicinal.api.SearchStatistics;
+import io.vicinal.arrow.ColumnValues;
+import io.vicinal.arrow.RecordBatches;
+import io.vicinal.client.RemoteErrors.Effect;
+import io.vicinal.protocol.ExplanationDocument;
+import io.vicinal.protocol.NearestColumns;
+import io.vicinal.protocol.NearestProgress;
+import io.vicinal.protocol.SearchOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.arrow.vector.IntVector;
+import org.apache.arrow.vector.VectorSchemaRoot;
+
+/**
+ * A request that fits the schema, made over a {@link NeighborStream} whose batches become results.
+ */
+final class SearchCall {
+  /** Queries of a batch: enough for the threads of a node to share scans. */
+  private static final int BATCH_QUERIES = 256;
+
+  private final Connection connection;
+  private final String collection;
+  private final CollectionSchema schema;
+  private final SearchRequest request;
+  private final SearchOptions options;
+  private final RecordBatches records;
+
+  SearchCall(
+      Connection connection, String collection, CollectionSchema schema, SearchRequest request) {
+    this.connection = connection;
+    this.collection = collection;
+    this.schema = schema;
+    this.request = request;
+    this.options = SearchOptions.of(request);
+    this.records = RecordBatches.of(schema, options.projection());
+  }
+
+  /** The result of the request's own query, which the options carry unless it is a dense vector. */
+  SearchResult run() {
+    return runEach(request.query() instanceof DenseVector vector ? List.of(vector) : List.of())
+        .get(0);
+  }
+
+  /** A result for each query, in their order. */
+  List<SearchResult> runEach(List<DenseVector> queries) {
+    return connection.attempt(Effect.NONE, () -> exchange(queries));
+  }
+
+  private List<SearchResult> exchange(List<DenseVector> queries) {
+    // Of no matter where no query vectors are sent.
+    int dimension = queries.isEmpty() ? 1 : options.vectorField(schema).dimension();
+    // A node explains a batch of one query only.
+    int step = request.explained() ? 1 : BATCH_QUERIES;
+    List<SearchResult> results = new ArrayList<>();
+    try (NeighborStream stream = NeighborStream.open(connection, collection, options, dimension)) {
+      for (int from = 0; from < queries.size(); from += step) {
+        send(queries.subList(from, Math.min(queries.size(), from + step)), stream);
+        while (results.size() < from && stream.loadNext()) {
+          read(stream, results);
+        }
+      }
+      stream.finishSending();
+      while (stream.loadNext()) {
+        read(stream, results);
+      }
+    }
+    return List.copyOf(results);
+  }
+
+  private void send(List<DenseVector> queries, NeighborStream stream) {
+    try (VectorSchemaRoot batch =
+        VectorSchemaRoot.create(stream.querySchema(), connection.allocator())) {
+      for (int row = 0; row < queries.size(); row++) {
+        ColumnValues.writeVector(batch.getVector(NearestColumns.VECTOR), row, queries.get(row));
+      }
+      batch.setRowCount(queries.size());
+      stream.send(batch);
+    }
+  }
+
+  /** Adds the results that the loaded batch has; a query without neighbours has no row in it. */
+  private void read(NeighborStream stream, List<SearchResult> results) {
+    VectorSchemaRoot batch = stream.root();
+    IntVector numbers = (IntVector) batch.getVector(NearestColumns.QUERY);
+    long answered = stream.answered() - results.size();
+    int row = 0;
+    while (results.size() < stream.answered()) {
+      NeighborRows rows = new NeighborRows(records, schema, options);
+      for (; row < batch.getRowCount() && numbers.get(row) == results.size(); row++) {
+        rows.add(batch, row);
+      }
+      results.add(rows.result(statistics(stream.progress(), answered)));
+    }
+  }
+
+  private static SearchStatistics statistics(NearestProgress progress, long queries) {
+    return new SearchStatistics(
+        progress.distanceComputations() / queries,
+        progress.plan() == null ? "" : progress.plan(),
+        Optional.ofNullable(progress.explanation()).map(ExplanationDocument::toExplanation));
+  }
+}
