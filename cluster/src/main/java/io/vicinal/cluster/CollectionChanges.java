@@ -271,12 +271,24 @@ final class CollectionChanges {
     try {
       return change(submission);
     } catch (RuntimeException e) {
-      if (isUnknown(e) && membership.isAlone()) {
-        // The entry may be in the log, and take effect when the node starts again. Where there are
-        // other members, it is followed when it does.
-        gone.ifPresent(entry -> collections.suspend(entry, e));
+      if (isUnknown(e)) {
+        doubt(gone, e);
       }
       throw e;
+    } catch (OutOfMemoryError e) {
+      // A restored collection is opened beside the one that it replaces.
+      doubt(gone, notFollowed(e));
+      throw e;
+    }
+  }
+
+  /**
+   * The entry may be in the log, and take effect when the node starts again. Where there are other
+   * members, it is followed when it does.
+   */
+  private void doubt(Optional<CatalogEntry> gone, RuntimeException cause) {
+    if (membership.isAlone()) {
+      gone.ifPresent(entry -> collections.suspend(entry, cause));
     }
   }
 
@@ -296,8 +308,23 @@ final class CollectionChanges {
       }
       throw e;
     }
-    follow();
+    try {
+      follow();
+    } catch (VicinalException e) {
+      // Who took it for a refusal would delete files that the catalog names.
+      throw result == MetadataResult.DONE ? notFollowed(e) : e;
+    }
     return result;
+  }
+
+  private VicinalException notFollowed(Throwable cause) {
+    return new VicinalException(
+        ErrorCode.UNKNOWN_OUTCOME,
+        "a change of the collections in "
+            + location
+            + " was not finished, and may take effect when the node starts again: "
+            + cause.getMessage(),
+        cause);
   }
 
   /** Returns when nodes and shards are as the catalog of this node has them. */
