@@ -23,14 +23,14 @@ import org.apache.arrow.vector.types.pojo.Schema;
 /**
  * A batch on its way to several shards, each of which has its part whole or not at all. The number
  * of a transaction goes to every shard, so that the least of their numbers is of one that is
- * complete.
+ * complete. Those without a part get it last: a transaction that is refused must leave it on none.
  *
  * @param collection its name, for messages
  * @param parts what becomes of the part of each shard
  */
 record ShardedWrite(String collection, Map<Integer, CompletableFuture<WriteResult>> parts) {
   /**
-   * Submits a batch, whose rows are copied.
+   * Submits a batch, whose rows are copied; of a transaction it waits for the parts.
    *
    * @throws VicinalException {@link ErrorCode#READ_ONLY} when a shard takes no more writes; then
    *     none has a part; {@link ErrorCode#INVALID_ARGUMENT} when there are conditions and parts of
@@ -39,9 +39,8 @@ record ShardedWrite(String collection, Map<Integer, CompletableFuture<WriteResul
   static ShardedWrite submit(
       String collection, List<ShardAccess> shards, EntryBatch batch, BufferAllocator allocator) {
     ShardedWrite write = new ShardedWrite(collection, new TreeMap<>());
-    boolean hasConditions = hasConditions(batch.changes());
     try (BatchSplit split = BatchSplit.of(batch.changes(), shards.size(), allocator)) {
-      if (split.parts().size() > 1 && hasConditions) {
+      if (split.parts().size() > 1 && hasConditions(batch.changes())) {
         throw new VicinalException(
             ErrorCode.INVALID_ARGUMENT,
             "a write with a condition to records on several shards of collection '"
@@ -61,14 +60,17 @@ record ShardedWrite(String collection, Map<Integer, CompletableFuture<WriteResul
                 write.parts.put(shard, write(shards.get(shard), part));
               });
     }
-    if (batch.transaction().isPresent()) {
-      if (hasConditions) {
-        // Throws if they are not met: then no shard may have the number.
-        write.parts.values().forEach(FutureValue::of);
-      }
+    if (batch.transaction().isPresent() && write.awaitSuccess()) {
       write.tellOthers(shards, batch.transaction().get(), allocator);
     }
     return write;
+  }
+
+  /** Waits for the parts; says whether none has failed. */
+  private boolean awaitSuccess() {
+    return FutureValue.of(
+        CompletableFuture.allOf(parts.values().toArray(CompletableFuture<?>[]::new))
+            .handle((nothing, failure) -> failure == null));
   }
 
   /** Has the shards without a part commit the number alone. */

@@ -2,12 +2,15 @@ package io.vicinal.cluster;
 
 import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.TransactionId;
+import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.cluster.log.SimulatedReplicatedLog.Outcome;
 import io.vicinal.cluster.log.SimulatedReplicatedLogs;
 import io.vicinal.core.engine.EntryBatch;
 import java.util.List;
@@ -21,9 +24,9 @@ class ShardedTransactionTest {
   private static final List<Mutation> CHANGES =
       Points.points(0, 20).stream().<Mutation>map(Mutation.Upsert::new).toList();
 
+  private final SimulatedReplicatedLogs logs = SimulatedReplicatedLogs.create();
   private final ShardedDatabase database =
-      SimulatedDatabase.open(
-          ShardedOptions.DEFAULT.withThreads(1, 1), SimulatedReplicatedLogs.create(1 << 20));
+      SimulatedDatabase.open(ShardedOptions.DEFAULT.withThreads(1, 1), logs);
 
   @AfterEach
   void close() {
@@ -33,8 +36,7 @@ class ShardedTransactionTest {
   @Test
   void aTransactionThatOneShardHasIsCompletedWhenItIsSentAgain() {
     ShardedCollection points = database.createCollection(Points.spec(3));
-    List<Mutation> part =
-        CHANGES.stream().filter(change -> Placement.shard(change.id(), 3) == 0).toList();
+    List<Mutation> part = partOf(0);
     try (VectorSchemaRoot batch =
         WriteBatches.of(Points.SCHEMA).encode(part, database.allocator())) {
       assertThat(points.parts().get(0).write(EntryBatch.of(FIRST, batch)).join().upserted())
@@ -50,6 +52,22 @@ class ShardedTransactionTest {
     assertThat(Points.all(points)).hasSize(CHANGES.size());
   }
 
+  /** The others took the number, and dropped their parts of what came under it next. */
+  @Test
+  void aTransactionThatItsShardRefusesLeavesItsNumberOnNoOther() {
+    ShardedCollection points = database.createCollection(Points.spec(3));
+    logs.of(((Shard) points.parts().get(0)).group()).next(Outcome.REFUSED);
+
+    Throwable refusal = catchThrowable(() -> points.commit(FIRST, partOf(0)));
+    points.commit(FIRST, CHANGES);
+
+    assertThat(Points.all(points)).hasSize(CHANGES.size());
+    assertThat(refusal)
+        .isInstanceOfSatisfying(
+            VicinalException.class,
+            e -> assertThat(e.code()).isNotEqualTo(ErrorCode.UNKNOWN_OUTCOME));
+  }
+
   @Test
   void refusesOneWriterTooManyAndGoesOnWithTheOthers() {
     ShardedCollection points = database.createCollection(Points.spec(1));
@@ -61,5 +79,9 @@ class ShardedTransactionTest {
 
     assertThat(Points.all(points)).isEmpty();
     assertThat(points.commit(new TransactionId("w0", 2), CHANGES).upserted()).isEqualTo(20);
+  }
+
+  private static List<Mutation> partOf(int shard) {
+    return CHANGES.stream().filter(change -> Placement.shard(change.id(), 3) == shard).toList();
   }
 }

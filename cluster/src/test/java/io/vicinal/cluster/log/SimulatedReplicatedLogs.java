@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 
@@ -18,6 +19,7 @@ public final class SimulatedReplicatedLogs implements ReplicatedLogs {
   private final Map<UUID, SimulatedReplicatedLog.Disk> disks;
   private final int maxEntryBytes;
   private final List<SimulatedReplicatedLog> open = new ArrayList<>();
+  private final Map<UUID, SimulatedReplicatedLog> newest = new HashMap<>();
   private boolean full;
 
   private SimulatedReplicatedLogs(Map<UUID, SimulatedReplicatedLog.Disk> disks, int maxEntryBytes) {
@@ -62,7 +64,13 @@ public final class SimulatedReplicatedLogs implements ReplicatedLogs {
             ? SimulatedReplicatedLog.openOnAFullDisk(name, disk, machine, maxEntryBytes)
             : SimulatedReplicatedLog.open(name, disk, machine, maxEntryBytes);
     open.add(log);
+    newest.put(group.id(), log);
     return log;
+  }
+
+  /** The log of a group, as it was opened last. */
+  public synchronized SimulatedReplicatedLog of(UUID group) {
+    return Objects.requireNonNull(newest.get(group));
   }
 
   /** From now on no log that is opened gets ready, and the log of the metadata takes no more. */
