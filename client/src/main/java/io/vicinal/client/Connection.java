@@ -192,7 +192,8 @@ final class Connection implements AutoCloseable {
   /**
    * The result of a request, attempted as often as the policy says.
    *
-   * @throws VicinalException the last attempt's
+   * @throws VicinalException the last attempt's, unless an earlier one may have had an effect: then
+   *     that one's
    */
   <T> T attempt(Effect effect, Supplier<T> request) {
     return attempt(effect, options.retry(), request);
@@ -201,20 +202,26 @@ final class Connection implements AutoCloseable {
   /** As above, by another policy than that of the connection. */
   <T> T attempt(Effect effect, RetryPolicy policy, Supplier<T> request) {
     SplittableRandom random = new SplittableRandom(System.nanoTime());
+    VicinalException reported = null;
     for (int attempt = 1; ; attempt++) {
       try {
         return request.get();
       } catch (RuntimeException e) {
         VicinalException error = error(e, effect);
+        if (reported == null || reported.category() != ErrorCategory.UNKNOWN_OUTCOME) {
+          reported = error;
+        } else {
+          reported.addSuppressed(error);
+        }
         if (closed
             || Thread.currentThread().isInterrupted()
             || attempt >= policy.attempts()
             || !policy.isRetryable(error)) {
-          throw error;
+          throw reported;
         }
         Duration pause = policy.pauseAfter(attempt, random.nextDouble());
         LOG.warn("attempt {} failed, next in {}: {}", attempt, pause, error.getMessage());
-        pause(pause, error);
+        pause(pause, reported);
       }
     }
   }

@@ -1,0 +1,46 @@
+package io.vicinal.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.client.RemoteErrors.Effect;
+import io.vicinal.client.RetryPolicy.UnknownOutcome;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import org.apache.arrow.memory.RootAllocator;
+import org.junit.jupiter.api.Test;
+
+/** What a caller is told of a write whose attempts all failed. */
+final class RetryTest {
+  /** The caller was told that nothing was written, and that its number was not used up. */
+  @Test
+  void anOutcomeStaysUnknownWhenTheNextAttemptIsRefused() {
+    assertThat(after(ErrorCode.UNKNOWN_OUTCOME, ErrorCode.UNAVAILABLE))
+        .isEqualTo(ErrorCode.UNKNOWN_OUTCOME);
+  }
+
+  @Test
+  void ofAttemptsWithoutAnEffectTheLastCounts() {
+    assertThat(after(ErrorCode.UNAVAILABLE, ErrorCode.TOO_LARGE)).isEqualTo(ErrorCode.TOO_LARGE);
+  }
+
+  private static ErrorCode after(ErrorCode... failures) {
+    Iterator<ErrorCode> next = List.of(failures).iterator();
+    RetryPolicy policy =
+        new RetryPolicy(failures.length, Duration.ZERO, Duration.ZERO, UnknownOutcome.RETRY);
+    try (Connection connection =
+        Connection.open(ConnectionOptions.of("grpc://localhost:1"), new RootAllocator())) {
+      return catchThrowableOfType(
+              VicinalException.class,
+              () -> connection.attempt(Effect.WRITE, policy, () -> fail(next.next())))
+          .code();
+    }
+  }
+
+  private static Object fail(ErrorCode code) {
+    throw new VicinalException(code, "simulated");
+  }
+}
