@@ -1,20 +1,23 @@
 package io.vicinal.core.engine;
 
 import io.vicinal.core.filter.RowFilter;
+import java.util.ArrayDeque;
 import java.util.BitSet;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of sealed segments that passed filters, kept because the same filters come again: those
- * of all collections of a database, up to a limit in bytes. Those that were not asked for for
- * longest go first, as those of segments that were merged away do in time.
+ * of all collections of a database, up to a limit in bytes. The oldest go first, as those of
+ * segments that were merged away do in time; one that was asked for again goes to the end of the
+ * queue instead (second chance).
  *
- * <p>Thread safe. No filter is evaluated under the monitor.
+ * <p>Thread safe. A search that finds its set takes no lock; the monitor is for changes of what is
+ * kept, and no filter is evaluated under it.
  */
 public final class FilterMemory {
   /** About what the objects take that hold a set. */
@@ -22,14 +25,24 @@ public final class FilterMemory {
 
   private final long limit;
 
-  /** The one that was asked for last is the last. */
-  private final Map<Key, Kept> recent = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<Key, Kept> recent = new ConcurrentHashMap<>();
+
+  /** The same sets, the next to go first. */
+  private final Queue<Kept> queue = new ArrayDeque<>();
 
   private long used;
 
   private record Key(RowSets owner, UUID segment, RowFilter filter) {}
 
-  private record Kept(BitSet rows, long bytes) {}
+  private record Kept(Key key, BitSet rows, long bytes, AtomicBoolean askedAgain) {
+    BitSet use() {
+      // Read first, so that searches of a frequent filter write no memory that they share.
+      if (!askedAgain.get()) {
+        askedAgain.set(true);
+      }
+      return rows;
+    }
+  }
 
   /** Room for so many bytes; with 0 nothing is kept. */
   FilterMemory(long limit) {
@@ -41,20 +54,27 @@ public final class FilterMemory {
     return new RowSets();
   }
 
-  private synchronized @Nullable Kept find(Key key) {
-    return recent.get(key);
-  }
-
-  private synchronized void keep(Key key, Kept kept) {
-    if (key.owner().closed || kept.bytes() > limit || recent.putIfAbsent(key, kept) != null) {
+  private synchronized void keep(Kept kept) {
+    Key key = kept.key();
+    if (key.owner().closed || kept.bytes() > limit || recent.containsKey(key)) {
       return;
     }
+    shrinkTo(limit - kept.bytes());
+    queue.add(kept);
     count(key.owner(), kept.bytes());
-    Iterator<Map.Entry<Key, Kept>> oldest = recent.entrySet().iterator();
-    while (used > limit) {
-      Map.Entry<Key, Kept> entry = oldest.next();
-      count(entry.getKey().owner(), -entry.getValue().bytes());
-      oldest.remove();
+    recent.put(key, kept);
+  }
+
+  private void shrinkTo(long bytes) {
+    // One round of chances: searches go on asking meanwhile.
+    for (int chances = queue.size(); used > bytes; chances--) {
+      Kept oldest = queue.remove();
+      if (chances > 0 && oldest.askedAgain().getAndSet(false)) {
+        queue.add(oldest);
+      } else {
+        recent.remove(oldest.key());
+        count(oldest.key().owner(), -oldest.bytes());
+      }
     }
   }
 
@@ -77,12 +97,13 @@ public final class FilterMemory {
      */
     BitSet get(UUID segment, RowFilter filter, Supplier<BitSet> evaluation) {
       Key key = new Key(this, segment, filter);
-      Kept known = find(key);
+      Kept known = recent.get(key);
       if (known != null) {
-        return known.rows();
+        return known.use();
       }
       BitSet rows = evaluation.get();
-      keep(key, new Kept(rows, ENTRY_BYTES + filter.memoryBytes() + rows.size() / Byte.SIZE));
+      long size = ENTRY_BYTES + filter.memoryBytes() + rows.size() / Byte.SIZE;
+      keep(new Kept(key, rows, size, new AtomicBoolean()));
       return rows;
     }
 
@@ -98,6 +119,7 @@ public final class FilterMemory {
       synchronized (FilterMemory.this) {
         closed = true;
         recent.keySet().removeIf(key -> key.owner() == this);
+        queue.removeIf(kept -> kept.key().owner() == this);
         count(this, -bytes);
       }
     }

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.core.filter.RowFilter;
+import java.time.Duration;
 import java.util.BitSet;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class FilterMemoryTest {
@@ -20,7 +22,7 @@ class FilterMemoryTest {
   private final FilterMemory.RowSets other = memory.open();
 
   @Test
-  void dropsWhatWasNotAskedForForLongestWhoeverHasIt() {
+  void dropsWhatWasNotAskedForAgainWhoeverHasIt() {
     BitSet first = get(one, "n = 1");
     BitSet second = get(one, "n = 2");
     assertThat(get(one, "n = 1")).isSameAs(first);
@@ -31,6 +33,18 @@ class FilterMemoryTest {
     assertThat(get(one, "n = 1")).isSameAs(first);
     assertThat(get(one, "n = 2")).isNotSameAs(second);
     assertThat(other.bytes()).isZero();
+  }
+
+  /** All filtered searches of a database compared their filters under one monitor. */
+  @Test
+  void findsASetWhileAnotherThreadChangesWhatIsKept() {
+    BitSet kept = get(one, "n = 1");
+
+    synchronized (memory) {
+      assertThat(CompletableFuture.supplyAsync(() -> get(one, "n = 1")))
+          .succeedsWithin(Duration.ofSeconds(20))
+          .isSameAs(kept);
+    }
   }
 
   @Test
