@@ -36,6 +36,9 @@ public final class RowFilter {
   private final Filter filter;
   private final int hash;
 
+  /** Of its text, once somebody has asked; threads that race come to the same. */
+  private int characters;
+
   private RowFilter(Filter filter) {
     this.filter = filter;
     this.hash = filter.hashCode();
@@ -59,7 +62,12 @@ public final class RowFilter {
 
   /** About what it takes of the heap, by the length of its text: lists of values can be long. */
   public long memoryBytes() {
-    return BYTES_PER_CHARACTER * filter.toString().length();
+    int known = characters;
+    if (known == 0) {
+      known = filter.toString().length();
+      characters = known;
+    }
+    return BYTES_PER_CHARACTER * known;
   }
 
   /** The rows on which the filter is true. */
