@@ -321,7 +321,9 @@ public final class CollectionEngine implements AutoCloseable {
   public void forgetExpiredSnapshots() {
     // First their memory: to delete files waits for the segment that is being sealed.
     snapshotViews.retain(snapshots());
-    checkpoints.forgetExpired();
+    if (!expiredSnapshots().isEmpty()) {
+      checkpoints.forgetExpired();
+    }
   }
 
   /**

@@ -6,10 +6,12 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Snapshot;
 import io.vicinal.core.io.FaultyDirectory;
+import io.vicinal.core.io.FaultyDirectory.Operation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 import org.junit.jupiter.api.AfterEach;
@@ -87,6 +89,18 @@ class SnapshotExpiryTest {
     engine.forgetExpiredSnapshots();
 
     assertThat(engine.keptSnapshots()).containsExactly(week);
+  }
+
+  /** The thread that seals for all collections waited for the flush of any. */
+  @Test
+  void waitsForNoCheckpointWhereNothingHasExpired() {
+    directory.before(
+        Operation.CREATE,
+        () ->
+            assertThat(CompletableFuture.runAsync(engine::forgetExpiredSnapshots))
+                .succeedsWithin(Duration.ofSeconds(20)));
+
+    create("day", Duration.ofDays(1));
   }
 
   private Snapshot create(String name, Duration keepFor) {
