@@ -90,13 +90,19 @@ final class KeysFile {
   }
 
   private static void setAside(StorageDirectory directory, String file, List<WrappedKey> keys) {
-    String name = "keys-" + keys.get(keys.size() - 1).id() + ".json";
+    String usual = asideName(keys.get(keys.size() - 1).id());
+    // One with the same last key may have others before it.
+    String name = directory.exists(usual) ? asideName(UUID.randomUUID()) : usual;
     logger.warn(
         "{}/{} has keys that cannot be used, and is called {} now",
         directory.location(),
         file,
         name);
     directory.rename(file, name);
+  }
+
+  private static String asideName(UUID id) {
+    return "keys-" + id + ".json";
   }
 
   /** The keys that some file has beside these, each as often as it is there. */

@@ -161,6 +161,25 @@ class EncryptionTest {
     assertThat(disk.bytes(aside)).isEqualTo(newest);
   }
 
+  /** Keys of other nodes come before the last one, after which both files were named. */
+  @Test
+  void setsNoFileAsideInPlaceOfOneWithMoreKeys() {
+    Encryption both = TestKeys.under(2).insteadOf(TestKeys.key(1));
+    createCatalog(TestKeys.under(1));
+    byte[] old = disk.bytes(KEYS);
+    KeyRing changed = both.open(disk);
+    byte[] fewer = disk.bytes(KEYS);
+    KeyRing other = TestKeys.under(2).open(FaultyDirectory.create());
+    changed.adopt(other.share());
+
+    disk.overwrite(KEYS, old);
+    assertReadable(TestKeys.under(1));
+    disk.overwrite(KEYS, fewer);
+    assertReadable(TestKeys.under(1));
+
+    assertThat(both.open(disk).find(other.current().id())).isNotNull();
+  }
+
   @Test
   void losesNoKeyThatWasSetAsideWhereverThePowerFailsWhileItIsTakenBack() {
     Encryption both = TestKeys.under(2).insteadOf(TestKeys.key(1));
