@@ -48,7 +48,8 @@ public interface VectorCollection {
    * <p>A writer commits one transaction after the other. After {@link ErrorCode#UNKNOWN_OUTCOME} it
    * sends the same changes under the same number again before it goes on. On several shards a
    * transaction is atomic on each and not across them; sent again, it is completed on those that
-   * lack it.
+   * lack it. So a writer that starts again must make the transaction after {@link #lastCommitted}
+   * as it did before: shards that have its number drop other changes without an error.
    *
    * @throws VicinalException as {@link #write} does; {@link ErrorCode#TOO_LARGE} if the collection
    *     has {@value TransactionId#MAX_WRITERS} other writers
