@@ -41,7 +41,8 @@ final class EntryDescriptor {
    * collections that have a version field or take the place of another, and of writes with patches
    * or conditions, version 4 that of API keys, version 5 that of what only several nodes need:
    * snapshots, and the origins of collections, version 6 that of collections whose shards some of
-   * the nodes have, version 7 that of nodes that come and go, and of shards that move.
+   * the nodes have, version 7 that of nodes that come and go, and of shards that move, version 8
+   * that of transactions.
    */
   static final FormatVersions VERSIONS = new FormatVersions(1, 8);
 
