@@ -56,7 +56,7 @@ final class Copies {
         return;
       }
       int node = Candidates.node(nearest);
-      if (node != scratch.hidden && (accept == null || accept.acceptsRow(node))) {
+      if (accept == null || accept.acceptsRow(node)) {
         rows.offer(nearest);
       }
       int count = graph.copies(node, scratch.hop);

@@ -36,7 +36,7 @@ final class GraphWalk {
     int nearest = HnswGraph.entryNode(entry);
     float best = rank(query, nearest, scratch);
     // What was seen is not nearer than the nearest, on whatever layer it is met again.
-    scratch.visited.clear(vectors.size());
+    forgetSeen(scratch);
     for (int level = HnswGraph.entryLevel(entry); level > target; level--) {
       boolean improved = true;
       while (improved) {
@@ -201,10 +201,14 @@ final class GraphWalk {
   }
 
   private void begin(Scratch scratch, int start) {
-    scratch.visited.clear(vectors.size());
+    forgetSeen(scratch);
     scratch.visited.add(start);
-    if (scratch.hidden != IntTable.NONE) {
-      scratch.visited.add(scratch.hidden);
+  }
+
+  private void forgetSeen(Scratch scratch) {
+    scratch.visited.clear(vectors.size());
+    for (int node : scratch.hidden) {
+      scratch.visited.add(node);
     }
   }
 

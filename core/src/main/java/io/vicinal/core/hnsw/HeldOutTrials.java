@@ -5,14 +5,16 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * Searches for rows that are held out, to learn how much is found at which width.
  *
  * <p>A row that is searched for is hidden: its own links, which lead to its neighbours, are not
- * there for a query. Rows of the ground layer only are taken, so that it suffices to hide them
- * there. On images, texts and clusters, recall was then a little below that of queries that were no
- * rows, at every width and k (docs/decisions/0009).
+ * there for a query. So are its <em>twins</em>, the rows that are much nearer to it than any other,
+ * whose links would do as well; and of rows with one vector only the original counts. On images,
+ * texts and clusters, recall was then a little below that of queries that were no rows, at every
+ * width and k (docs/decisions/0009).
  *
  * <p>Queries may be rows, too, as when duplicates are looked for. Their own row is found easily, as
  * a rule; not where most others are equally far, so that none leads there. So for one neighbour the
@@ -48,6 +50,12 @@ final class HeldOutTrials {
   /** With so much found, wider searches are not tried. */
   private static final double ENOUGH = 0.9999;
 
+  /** A row has so many twins at most, itself included; more are a region that queries come to. */
+  private static final int MOST_TWINS = 32;
+
+  /** The rank of the next row is so many times that of the farthest twin, or more. */
+  private static final int TWIN_GAP = 9;
+
   private final IndexSearch search;
   private final IndexVectors vectors;
   private final HnswGraph graph;
@@ -69,7 +77,7 @@ final class HeldOutTrials {
     this.accept =
         row -> {
           beforeRow.run();
-          return row < rows;
+          return row < rows && (!graph.hasCopies() || graph.original(row) == row);
         };
   }
 
@@ -79,34 +87,65 @@ final class HeldOutTrials {
     if (rows < CodeChoice.LEAST_ROWS) {
       return curves;
     }
-    List<Integer> held = heldOut(MOST);
-    for (int k : KS) {
-      curves.add(curve(k, held, scratch));
+    List<HeldOut> held = heldOut(scratch);
+    for (int i = 0; i < KS.length && !held.isEmpty(); i++) {
+      curves.add(curve(KS[i], held, scratch));
     }
     return curves;
   }
 
-  /** Rows of the ground layer all over the index; and so are the first of them. */
-  private List<Integer> heldOut(int count) {
-    List<Integer> held = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      // An odd number steps through a power of two of places in an irregular order.
-      int place = i * ODD % count;
-      int row = IndexVectors.spread(place, count, rows);
-      int end = IndexVectors.spread(place + 1, count, rows);
-      // Who hides an original hides its copies, too.
-      while (row < end && (graph.level(row) > 0 || graph.hasCopies(row))) {
-        row++;
-      }
-      if (row < end) {
-        held.add(row);
-      }
-    }
-    return held;
+  /** Rows all over the index, and so are the first of them; none that cannot be hidden. */
+  private List<HeldOut> heldOut(Scratch scratch) {
+    // An odd number steps through a power of two of places in an irregular order.
+    int[] sample =
+        IntStream.range(0, MOST)
+            .map(i -> graph.original(IndexVectors.spread(i * ODD % MOST, MOST, rows)))
+            .distinct()
+            .toArray();
+    List<float[]> queries = Arrays.stream(sample).mapToObj(this::vector).toList();
+    SharedWork alone = new SharedWork("trials", Runnable::run, 1);
+    List<HnswResult> found = search.exact(queries, KS[KS.length - 1] + MOST_TWINS, accept, alone);
+    int entry = HnswGraph.entryNode(graph.entry());
+    return IntStream.range(0, sample.length)
+        .mapToObj(i -> heldOut(sample[i], found.get(i).ordinals(), scratch))
+        .filter(row -> !row.isTwin(entry) && row.twins.length < row.nearest.length)
+        .toList();
   }
 
-  private RecallCurve curve(int k, List<Integer> held, Scratch scratch) {
-    List<List<Trial>> kinds = kinds(k, held.subList(0, count(k, k, held)), scratch);
+  private float[] vector(int row) {
+    float[] vector = new float[vectors.dimension()];
+    vectors.copy(row, vector);
+    return vector;
+  }
+
+  private HeldOut heldOut(int row, int[] neighbors, Scratch scratch) {
+    vectors.copy(row, scratch.prepared);
+    VectorQuery query = scratch.vectorQuery.set(scratch.prepared, 0);
+    long[] nearest =
+        Arrays.stream(neighbors)
+            .mapToLong(each -> Candidates.of(query.rank(each), each))
+            .sorted()
+            .toArray();
+    // Inner products have no 0 that others are near to; the row's own rank stands for it.
+    float own = query.rank(row);
+    int twins = 0;
+    for (int i = 1; i < Math.min(MOST_TWINS, nearest.length); i++) {
+      float spread =
+          Math.max(own - Candidates.rank(nearest[0]), Candidates.rank(nearest[i - 1]) - own);
+      twins = Candidates.rank(nearest[i]) - own > TWIN_GAP * spread ? i : twins;
+    }
+    // It need not be one of the nearest: longer rows may displace it by their inner product.
+    IntStream others = Arrays.stream(nearest, 0, twins).mapToInt(Candidates::node);
+    return new HeldOut(
+        row, IntStream.concat(IntStream.of(row), others).distinct().toArray(), nearest);
+  }
+
+  private RecallCurve curve(int k, List<HeldOut> held, Scratch scratch) {
+    List<List<Trial>> kinds = new ArrayList<>();
+    kinds.add(held.stream().map(row -> row.trial(k)).toList());
+    if (k == 1) {
+      kinds.add(held.stream().map(row -> row.present().trial(k)).toList());
+    }
     List<RecallCurve.Point> points = new ArrayList<>();
     int widest = Math.min(Math.min(WIDEST, WIDEST_OF_ONE * k), rows);
     for (double width = k; width <= widest; width *= STEP) {
@@ -126,52 +165,9 @@ final class HeldOutTrials {
   }
 
   /** How many trials a width has. */
-  private static int count(int k, int width, List<Integer> held) {
+  private static int count(int k, int width, List<HeldOut> held) {
     int least = Math.max(LEAST, LEAST_NEIGHBORS / k);
     return Math.min(held.size(), Math.max(least, Math.min(MOST, WIDTHS / width)));
-  }
-
-  /** Searches for the rows that are held out; for one neighbour, also for those that are not. */
-  private List<List<Trial>> kinds(int k, List<Integer> held, Scratch scratch) {
-    List<float[]> queries = new ArrayList<>();
-    for (int row : held) {
-      float[] query = new float[vectors.dimension()];
-      vectors.copy(row, query);
-      queries.add(query);
-    }
-    List<HnswResult> nearest =
-        search.exact(queries, k + 1, accept, new SharedWork("trials", Runnable::run, 1));
-    List<Trial> hidden = new ArrayList<>();
-    List<Trial> present = new ArrayList<>();
-    for (int i = 0; i < held.size(); i++) {
-      int row = held.get(i);
-      int[] ordinals = nearest.get(i).ordinals();
-      hidden.add(new Trial(row, row, nearest(row, row, ordinals, k, scratch)));
-      if (k == 1) {
-        int none = IntTable.NONE;
-        present.add(new Trial(row, none, nearest(row, none, ordinals, k, scratch)));
-      }
-    }
-    return k == 1 ? List.of(hidden, present) : List.of(hidden);
-  }
-
-  /**
-   * What a search for a row is to find.
-   *
-   * @param hidden the row itself or none: it need not be one of the nearest, as equal rows may
-   *     displace it, and longer ones by their inner product
-   * @param nearest the k + 1 nearest of all
-   */
-  private TrueNeighbors nearest(int row, int hidden, int[] nearest, int k, Scratch scratch) {
-    vectors.copy(row, scratch.prepared);
-    VectorQuery query = scratch.vectorQuery.set(scratch.prepared, 0);
-    return TrueNeighbors.of(
-        Arrays.stream(nearest)
-            .filter(neighbor -> neighbor != hidden)
-            .mapToLong(neighbor -> Candidates.of(query.rank(neighbor), neighbor))
-            .sorted()
-            .limit(k)
-            .toArray());
   }
 
   private RecallCurve.Point point(int ef, List<Trial> trials, Scratch scratch) {
@@ -190,22 +186,45 @@ final class HeldOutTrials {
 
   private double recall(Trial trial, int ef, Scratch scratch) {
     int k = trial.nearest().count();
-    vectors.copy(trial.row(), scratch.prepared);
-    scratch.hidden = trial.hidden();
+    vectors.copy(trial.held().row, scratch.prepared);
+    scratch.hidden = trial.held().twins;
     CandidatePool found;
     try {
-      found = search.walk(k, 0, ef, null, SearchPlan.GRAPH_WALK, scratch);
+      found = search.walkOriginals(k, ef, null, SearchPlan.GRAPH_WALK, scratch);
     } finally {
-      scratch.hidden = IntTable.NONE;
+      scratch.hidden = Scratch.NO_NODES;
     }
     return trial.nearest().foundIn(found.sorted(), found.size()) / (double) k;
   }
 
-  /**
-   * A row searched for.
-   *
-   * @param hidden the row itself, or {@link IntTable#NONE}
-   * @param nearest what is to be found
-   */
-  private record Trial(int row, int hidden, TrueNeighbors nearest) {}
+  /** A row that is searched for, those that are hidden meanwhile, and the nearest of all. */
+  private static final class HeldOut {
+    final int row;
+    final int[] twins;
+    final long[] nearest;
+
+    HeldOut(int row, int[] twins, long[] nearest) {
+      this.row = row;
+      this.twins = twins;
+      this.nearest = nearest;
+    }
+
+    boolean isTwin(int node) {
+      return Arrays.stream(twins).anyMatch(twin -> twin == node);
+    }
+
+    /** The same row, with nothing hidden. */
+    HeldOut present() {
+      return new HeldOut(row, Scratch.NO_NODES, nearest);
+    }
+
+    Trial trial(int k) {
+      long[] others =
+          Arrays.stream(nearest).filter(each -> !isTwin(Candidates.node(each))).limit(k).toArray();
+      return new Trial(this, TrueNeighbors.of(others));
+    }
+  }
+
+  /** A search for a row, and what it is to find. */
+  private record Trial(HeldOut held, TrueNeighbors nearest) {}
 }

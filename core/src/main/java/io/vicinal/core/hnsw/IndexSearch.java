@@ -79,7 +79,7 @@ final class IndexSearch {
     // No more than size() are found: the bounds are for memory.
     int size = vectors.size();
     CandidatePool nearest =
-        walk(Math.min(k, size), MOST_TIED, Math.min(width(k, ef), size), accept, plan, scratch);
+        walk(Math.min(k, size), Math.min(width(k, ef), size), accept, plan, scratch);
     HnswResult result =
         accept != null && nearest.size() < Math.min(k, size)
             ? scan(k, ties, accept, scratch)
@@ -89,19 +89,19 @@ final class IndexSearch {
   }
 
   /**
-   * Walks for the prepared query of a scratch. Returns a pool with the k nearest, at most {@code
-   * tied} copies that are as near as the last of them, and perhaps more; none if it gave up, since
-   * a filter rejects so many copies that a scan takes less.
+   * Walks for the prepared query of a scratch. Returns a pool with the k nearest, at most {@value
+   * #MOST_TIED} copies that are as near as the last of them, and perhaps more; none if it gave up,
+   * since a filter rejects so many copies that a scan takes less.
    */
-  CandidatePool walk(
-      int k, int tied, int ef, @Nullable IntPredicate accept, SearchPlan plan, Scratch scratch) {
+  private CandidatePool walk(
+      int k, int ef, @Nullable IntPredicate accept, SearchPlan plan, Scratch scratch) {
     if (!graph.hasCopies()) {
       return walkOriginals(k, ef, accept, plan, scratch);
     }
     AcceptedCopies any =
         accept == null ? null : new AcceptedCopies(graph, accept, mostRejected(accept));
     CandidatePool rows =
-        copies.spread(walkOriginals(k, ef, any, plan, scratch), k, tied, any, scratch);
+        copies.spread(walkOriginals(k, ef, any, plan, scratch), k, MOST_TIED, any, scratch);
     if (any != null && any.isSpent()) {
       rows.reset(k);
     }
@@ -116,7 +116,8 @@ final class IndexSearch {
     return (int) SearchPlanner.filteredScan(rows, accepted, scan);
   }
 
-  private CandidatePool walkOriginals(
+  /** As above, without copies. */
+  CandidatePool walkOriginals(
       int k, int ef, @Nullable IntPredicate accept, SearchPlan plan, Scratch scratch) {
     CodeStorage coded = index.codes();
     VectorQuery vector = scratch.vectorQuery.set(scratch.prepared, 0);

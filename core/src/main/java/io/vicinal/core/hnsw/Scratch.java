@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The working memory of one search or insert; used by one thread at a time. */
 final class Scratch {
+  static final int[] NO_NODES = {};
+
   final VisitedNodes visited = new VisitedNodes();
   final CandidatePool pool = new CandidatePool();
   final Reranking reranking = new Reranking(pool);
@@ -27,8 +29,8 @@ final class Scratch {
 
   private @Nullable CodedQuery codedQuery;
 
-  /** A node that walks of the ground layer do not come to, or {@link IntTable#NONE}. */
-  int hidden = IntTable.NONE;
+  /** Nodes that walks do not come to; never the entry. */
+  int[] hidden = NO_NODES;
 
   /** What was loaded so that it is near when it is needed; nobody reads it. */
   int touched;

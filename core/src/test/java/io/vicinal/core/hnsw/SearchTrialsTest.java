@@ -60,6 +60,31 @@ class SearchTrialsTest {
     }
   }
 
+  /** A twin that was not hidden led straight to the neighbours, and narrow walks seemed to do. */
+  @ParameterizedTest
+  @CsvSource({"2, 0", "6, 0", "2, 0.001", "4, 0.001"})
+  void findWhatIsAskedForWhereEveryVectorIsThereSeveralTimes(int times, float noise) {
+    Random random = new Random(SEED);
+    int different = 1500;
+    float[][] base = Arrays.copyOf(source.next(different), times * different);
+    for (int row = different; row < base.length; row++) {
+      base[row] = base[row % different].clone();
+      base[row][row % DIMENSION] += noise * random.nextFloat();
+    }
+    HnswIndex index = HnswIndexTest.indexOf(PARAMETERS, Metric.EUCLIDEAN, base);
+    index.trySearches(index.size(), () -> {});
+    float[][] queries = source.next(300);
+
+    for (int k : new int[] {1, K}) {
+      double recall = 0;
+      for (float[] query : queries) {
+        HnswResult found = index.search(query, k, new RecallTarget(0.9), null);
+        recall += HnswIndexTest.recall(found, index.exact(query, k, null)) / queries.length;
+      }
+      assertThat(recall).as("k = %d, seed %d", k, SEED).isGreaterThanOrEqualTo(0.895);
+    }
+  }
+
   @Test
   void takeWiderSearchesForMore() {
     HnswIndex index = HnswIndexTest.indexOf(PARAMETERS, Metric.EUCLIDEAN, source.next(4000));
