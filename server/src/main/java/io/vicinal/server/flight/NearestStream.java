@@ -39,9 +39,6 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class NearestStream {
-  /** So many neighbours are found before any is sent: queries are answered in groups. */
-  private static final int GROUP_ROWS = 1 << 15;
-
   private final VectorCollection collection;
   private final SearchOptions options;
   private final ClientBatches queries;
@@ -129,11 +126,9 @@ final class NearestStream {
         return;
       }
       VectorField field = options.vectorField(schema);
-      int group = Math.max(1, GROUP_ROWS / options.selection().size());
+      QueryGroups groups = new QueryGroups(options.selection().size(), options.projection());
       for (List<DenseVector> batch = readBatch(field); batch != null; batch = readBatch(field)) {
-        for (int from = 0; from < batch.size() && !cancelled; from += group) {
-          answerGroup(batch.subList(from, Math.min(batch.size(), from + group)), neighbors);
-        }
+        answerBatch(batch, groups, neighbors);
       }
     }
   }
@@ -159,8 +154,18 @@ final class NearestStream {
     }
   }
 
-  private void answerGroup(List<DenseVector> group, NeighborBatch neighbors) {
-    List<SearchResult> results = search.run(group, () -> cancelled);
+  private void answerBatch(List<DenseVector> batch, QueryGroups groups, NeighborBatch neighbors) {
+    int from = 0;
+    while (from < batch.size() && !cancelled) {
+      int to = Math.min(batch.size(), from + groups.next());
+      List<SearchResult> results = search.run(batch.subList(from, to), () -> cancelled);
+      groups.found(results);
+      sendAll(results, neighbors);
+      from = to;
+    }
+  }
+
+  private void sendAll(List<SearchResult> results, NeighborBatch neighbors) {
     int from = 0;
     while (from < results.size() && awaitReady()) {
       int to = endOfMessage(results, from);

@@ -1,0 +1,36 @@
+package io.vicinal.server.flight;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vicinal.api.Neighbor;
+import io.vicinal.api.Projection;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.SearchResult;
+import io.vicinal.api.SearchStatistics;
+import io.vicinal.api.VectorRecord;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class QueryGroupsTest {
+  /** 3,000 queries for ten records of 100 kB each were one group, and more than the heap. */
+  @Test
+  void theLargerTheRecordsTheFewerQueriesAreAnsweredTogether() {
+    QueryGroups groups = new QueryGroups(10, Projection.ALL);
+    assertThat(groups.next()).isEqualTo(25);
+
+    groups.found(withText(10));
+    assertThat(groups.next()).isEqualTo(3276);
+    groups.found(withText(100_000));
+    assertThat(groups.next()).isEqualTo(67);
+    groups.found(withText(10_000_000));
+    groups.found(List.of());
+    assertThat(groups.next()).isEqualTo(1);
+  }
+
+  private static List<SearchResult> withText(int length) {
+    VectorRecord record =
+        new VectorRecord(RecordId.of(1), Map.of(), Map.of("text", "x".repeat(length)));
+    return List.of(new SearchResult(List.of(new Neighbor(record, 0)), new SearchStatistics(1, "")));
+  }
+}
