@@ -1,5 +1,6 @@
 package io.vicinal.api.filter;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.Filter.Operator;
 import io.vicinal.api.filter.FilterLexer.Kind;
@@ -34,6 +35,9 @@ public final class FilterParser {
       "a literal: a number, a 'string', TRUE, FALSE, DATE '…' or TIMESTAMP '…'";
   private static final String OPERATOR =
       "an operator: =, <>, <, <=, >, >=, [NOT] IN, [NOT] BETWEEN, [NOT] LIKE or IS [NOT] NULL";
+
+  /** What no record passes: each has an id. */
+  private static final Filter NOTHING = new Filter.IsNull(FieldReference.of(CollectionSchema.ID));
 
   private static final int DIGITS_OF_INT64 = 19;
 
@@ -111,6 +115,12 @@ public final class FilterParser {
     }
     if (peek().isWord("ARRAY_CONTAINS") && tokens.get(next + 1).isSymbol("(")) {
       return arrayContains();
+    }
+    if (skipWord("FALSE")) {
+      return NOTHING;
+    }
+    if (skipWord("TRUE")) {
+      return new Filter.Not(NOTHING);
     }
     return predicate(field("a field, NOT or '('"));
   }

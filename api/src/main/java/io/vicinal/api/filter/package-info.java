@@ -7,6 +7,7 @@
  * filter    = and { OR and }
  * and       = not { AND not }
  * not       = NOT not | '(' filter ')' | ARRAY_CONTAINS '(' field ',' literal ')' | predicate
+ *           | TRUE | FALSE
  * predicate = field ( = | <> | != | < | <= | > | >= ) literal
  *           | field [NOT] IN '(' literal { ',' literal } ')'
  *           | field [NOT] BETWEEN literal AND literal
