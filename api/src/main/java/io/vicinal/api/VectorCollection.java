@@ -46,20 +46,18 @@ public interface VectorCollection {
    * {@link WriteResult#replayed}. One that is refused does not use up its number.
    *
    * <p>A writer commits one transaction after the other. After {@link ErrorCode#UNKNOWN_OUTCOME} it
-   * sends the same changes under the same number again before it goes on. On several shards a
-   * transaction is atomic on each and not across them; sent again, it is completed on those that
-   * lack it. So a writer that starts again must make the transaction after {@link #lastCommitted}
-   * as it did before: shards that have its number drop other changes without an error.
+   * sends the same changes under the same number again before it goes on.
    *
    * @throws VicinalException as {@link #write} does; {@link ErrorCode#TOO_LARGE} if the collection
-   *     has {@value TransactionId#MAX_WRITERS} other writers
+   *     has {@value TransactionId#MAX_WRITERS} other writers; {@link ErrorCode#INVALID_ARGUMENT} if
+   *     it has several shards
    */
   WriteResult commit(TransactionId transaction, List<Mutation> mutations);
 
   /**
-   * The number of the last transaction of a writer that every shard has, whichever node
-   * acknowledged it; 0 if there is none. Numbers belong to the records: a snapshot has those of its
-   * moment, and so has a collection that is restored from it.
+   * The number of the last transaction of a writer, whichever node acknowledged it; 0 if there is
+   * none. Numbers belong to the records: a snapshot has those of its moment, and so has a
+   * collection that is restored from it.
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if it is no id of a writer
    */

@@ -173,6 +173,7 @@ public final class ShardedCollection implements VectorCollection {
 
   private WriteResult submit(EntryBatch batch) {
     requireChangeable();
+    batch.transaction().ifPresent(transaction -> transaction.check(spec));
     validator.validate(batch.changes());
     if (batch.isEmpty()) {
       return new WriteResult(sequenceNumber(), 0, 0);
@@ -182,7 +183,8 @@ public final class ShardedCollection implements VectorCollection {
     }
     retainMemory();
     try {
-      ShardedWrite write = ShardedWrite.submit(spec.name(), shards, batch, memory.allocator());
+      ShardedWrite write =
+          ShardedWrite.submit(spec.name(), shards, batch.changes(), memory.allocator());
       return write.outcome(this::sequenceNumber);
     } finally {
       memory.release();

@@ -9,14 +9,15 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
-import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
+import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.ratis.RatisOptions;
+import io.vicinal.core.engine.EntryBatch;
 import io.vicinal.testkit.Seed;
 import io.vicinal.testkit.history.HistoryRun;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.apache.arrow.vector.VectorSchemaRoot;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -156,8 +158,12 @@ class ClusterIT {
     cluster.node("a").createCollection(Points.spec(2)).upsert(Points.points(0, 10));
     points("a").createSnapshot("first", Optional.empty());
     cluster.stop("c");
-    TransactionId missed = new TransactionId("loader", 7);
-    points("a").commit(missed, List.of());
+    ShardedCollection shards = cluster.node("a").collection("points");
+    try (VectorSchemaRoot none =
+        WriteBatches.of(Points.SCHEMA).encode(List.of(), cluster.node("a").allocator())) {
+      EntryBatch missed = EntryBatch.of(new TransactionId("loader", 7), none);
+      shards.parts().forEach(shard -> shard.write(missed).join());
+    }
     for (int i = 0; i < 40; i++) {
       points("a").upsert(Points.points(10, 4000));
     }
@@ -170,8 +176,6 @@ class ClusterIT {
     cluster.awaitCaughtUp("c");
     assertThat(Points.all(points("c"))).hasSize(4000);
     assertThat(points("c").lastCommitted("loader")).isEqualTo(7);
-    assertThat(points("c").commit(missed, List.of(new Mutation.Delete(RecordId.of(1)))).replayed())
-        .isTrue();
     assertThat(points("c").snapshots()).isEqualTo(points("a").snapshots()).hasSize(1);
     assertThat(Points.all(cluster.node("c").collection("points@first"))).hasSize(10);
     points("c").upsert(Points.points(4000, 4010));

@@ -8,17 +8,13 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.WriteResult;
-import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.log.SimulatedReplicatedLog.Outcome;
 import io.vicinal.cluster.log.SimulatedReplicatedLogs;
-import io.vicinal.core.engine.EntryBatch;
 import java.util.List;
-import org.apache.arrow.vector.VectorSchemaRoot;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What only transactions of several shards, or of very many writers, come to. */
+/** Transactions that a node refuses. */
 class ShardedTransactionTest {
   private static final TransactionId FIRST = new TransactionId("loader", 1);
   private static final List<Mutation> CHANGES =
@@ -33,32 +29,28 @@ class ShardedTransactionTest {
     database.close();
   }
 
+  /** Shards that had their part before a crash would drop what came under its number next. */
   @Test
-  void aTransactionThatOneShardHasIsCompletedWhenItIsSentAgain() {
+  void refusesATransactionOnSeveralShards() {
     ShardedCollection points = database.createCollection(Points.spec(3));
-    List<Mutation> part = partOf(0);
-    try (VectorSchemaRoot batch =
-        WriteBatches.of(Points.SCHEMA).encode(part, database.allocator())) {
-      assertThat(points.parts().get(0).write(EntryBatch.of(FIRST, batch)).join().upserted())
-          .isPositive();
-    }
+
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT,
+        () -> points.commit(FIRST, CHANGES),
+        "'loader'",
+        "3 shards",
+        "expected one");
+
+    assertThat(Points.all(points)).isEmpty();
     assertThat(points.lastCommitted("loader")).isZero();
-
-    WriteResult rest = points.commit(FIRST, CHANGES);
-
-    assertThat(rest.replayed()).isFalse();
-    assertThat(rest.upserted()).isEqualTo(CHANGES.size() - part.size());
-    assertThat(points.lastCommitted("loader")).isEqualTo(1);
-    assertThat(Points.all(points)).hasSize(CHANGES.size());
   }
 
-  /** The others took the number, and dropped their parts of what came under it next. */
   @Test
-  void aTransactionThatItsShardRefusesLeavesItsNumberOnNoOther() {
-    ShardedCollection points = database.createCollection(Points.spec(3));
+  void aTransactionThatTheLogRefusesDoesNotUseUpItsNumber() {
+    ShardedCollection points = database.createCollection(Points.spec(1));
     logs.of(((Shard) points.parts().get(0)).group()).next(Outcome.REFUSED);
 
-    Throwable refusal = catchThrowable(() -> points.commit(FIRST, partOf(0)));
+    Throwable refusal = catchThrowable(() -> points.commit(FIRST, CHANGES.subList(0, 3)));
     points.commit(FIRST, CHANGES);
 
     assertThat(Points.all(points)).hasSize(CHANGES.size());
@@ -79,9 +71,5 @@ class ShardedTransactionTest {
 
     assertThat(Points.all(points)).isEmpty();
     assertThat(points.commit(new TransactionId("w0", 2), CHANGES).upserted()).isEqualTo(20);
-  }
-
-  private static List<Mutation> partOf(int shard) {
-    return CHANGES.stream().filter(change -> Placement.shard(change.id(), 3) == shard).toList();
   }
 }

@@ -6,6 +6,7 @@ import static io.vicinal.testkit.DatabaseUnderTest.records;
 import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.Condition;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 interface TransactionContract extends DatabaseUnderTest {
   @Test
   default void aReplayedTransactionChangesNothing() {
-    VectorCollection points = points();
+    VectorCollection points = onOneShard();
     WriteResult first = points.commit(number(1), upserts(0, 8));
     points.delete(ids(1, 2, 3));
     points.flush();
@@ -40,7 +41,7 @@ interface TransactionContract extends DatabaseUnderTest {
 
   @Test
   default void everyNumberUpToTheLastIsAReplayWhateverItsChanges() {
-    VectorCollection points = points();
+    VectorCollection points = onOneShard();
     points.commit(number(10), upserts(0, 1));
 
     assertThat(points.commit(number(10), upserts(1, 9)).replayed()).isTrue();
@@ -51,7 +52,7 @@ interface TransactionContract extends DatabaseUnderTest {
 
   @Test
   default void eachWriterHasItsOwnNumbersAlsoOfTransactionsWithoutChanges() {
-    VectorCollection points = points();
+    VectorCollection points = onOneShard();
     String other = "#/\"~".repeat(TransactionId.MAX_WRITER_LENGTH / 4);
     points.commit(new TransactionId(other, Long.MAX_VALUE), List.of());
 
@@ -62,7 +63,7 @@ interface TransactionContract extends DatabaseUnderTest {
 
   @Test
   default void aRefusedTransactionLeavesItsNumberAndAReplayHasNoConditions() {
-    VectorCollection points = points();
+    VectorCollection points = onOneShard();
     List<Mutation> insert = List.of(new Mutation.Upsert(point(0, 0, 0), Condition.ABSENT));
     points.commit(number(1), insert);
 
@@ -74,7 +75,7 @@ interface TransactionContract extends DatabaseUnderTest {
 
   @Test
   default void aTransactionThatIsSentSeveralTimesAtOnceIsAppliedOnce() {
-    VectorCollection points = points();
+    VectorCollection points = onOneShard();
     Executor threads = task -> new Thread(task).start();
     Supplier<WriteResult> commit = () -> points.commit(number(1), upserts(0, 8));
 
@@ -86,7 +87,7 @@ interface TransactionContract extends DatabaseUnderTest {
 
   @Test
   default void theNumbersOfWritersGoBackWithTheRecords() {
-    VectorCollection points = points();
+    VectorCollection points = onOneShard();
     points.commit(number(1), upserts(0, 2));
     points.createSnapshot("early", Optional.empty());
     points.commit(number(2), upserts(2, 4));
@@ -105,12 +106,16 @@ interface TransactionContract extends DatabaseUnderTest {
 
   @Test
   default void refusesWhatIsNoWriterOrNoNumber() {
-    VectorCollection points = points();
+    VectorCollection points = onOneShard();
     for (String writer : List.of("", "a b", "é", "w".repeat(129))) {
       assertRefused(ErrorCode.INVALID_ARGUMENT, () -> points.lastCommitted(writer), "1..128");
       assertRefused(ErrorCode.INVALID_ARGUMENT, () -> new TransactionId(writer, 1), "1..128");
     }
     assertRefused(ErrorCode.INVALID_ARGUMENT, () -> number(0), "transaction 0", "1 or more");
+  }
+
+  private VectorCollection onOneShard() {
+    return database().createCollection(CollectionSpec.of("points", POINTS));
   }
 
   private static TransactionId number(long number) {
