@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +57,7 @@ final class Shard implements ShardAccess {
   private final CompletableFuture<Void> complete;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private volatile SeenEntries seen = new SeenEntries();
+  private volatile @Nullable Ending ending;
   private boolean refused;
 
   private Shard(
@@ -197,6 +199,11 @@ final class Shard implements ShardAccess {
   @Override
   public void awaitReady() {
     if (!ready.isDone() || ready.isCompletedExceptionally()) {
+      Ending how = ending;
+      if (how != null) {
+        // The log knows that it is closed, but not why.
+        throw how.error(name);
+      }
       Futures.require(ready, "the log of " + name);
     }
   }
@@ -411,6 +418,7 @@ final class Shard implements ShardAccess {
 
   /** Closes it, with a reason for those who come too late. */
   void close(Ending how) {
+    ending = how;
     writes.close(how);
     try {
       log.close();
