@@ -13,7 +13,7 @@ from ann.errors import Refused
 ROOT = pathlib.Path(__file__).resolve().parents[4]
 WORK = ROOT / "target" / "benchmarks"
 PROG = "bin/bench kernels"
-BENCHMARKS = r"io\.vicinal\.benchmarks\.(Kernel|Code|ProductCode)Benchmark\."
+BENCHMARKS = r"io\.vicinal\.benchmarks\.(KernelBenchmark|CodeBenchmark|ProductCodeBenchmark)\."
 HOT = 0
 
 # As bin/vicinal builds the server.
