@@ -23,16 +23,24 @@ record IncomingState(StorageDirectory collection, int shard) {
   private static final String PREFIX = "incoming-";
 
   /**
-   * Copies everything that a member has of the shard.
+   * Copies everything that a member has of the shard, but the segments that the present state has
+   * too, or an interrupted copy has left.
    *
    * @param group of the shard's log
    * @throws VicinalException {@link ErrorCode#UNAVAILABLE} also when that member is not further
    *     than this one
    */
   void fetch(Peers peers, String node, UUID group) {
-    collection.deleteSubdirectory(PREFIX + shard);
     StorageDirectory target = collection.subdirectory(PREFIX + shard);
-    new OfferedCopy(peers, node, group).fetch(ByteBuffer.allocate(0), target);
+    // The manifest first, and durably: beside it the rest would pass for complete.
+    target.list().stream().filter(ManifestStore::isName).forEach(target::delete);
+    target.sync();
+    target.list().forEach(target::delete);
+    Optional<StorageDirectory> present =
+        Optional.of(ShardHome.PREFIX + shard)
+            .filter(collection.subdirectories()::contains)
+            .map(collection::subdirectory);
+    new OfferedCopy(peers, node, group).fetch(ByteBuffer.allocate(0), target, present);
     if (!isFurther()) {
       collection.deleteSubdirectory(PREFIX + shard);
       throw new VicinalException(

@@ -9,8 +9,15 @@ import io.vicinal.cluster.peer.Peers;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.io.AppendableFile;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.manifest.ManifestStore;
+import io.vicinal.core.manifest.StateVerifier;
+import io.vicinal.core.segment.SegmentCopies;
+import io.vicinal.core.segment.SegmentDescriptor;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,36 +29,88 @@ import org.slf4j.LoggerFactory;
 record OfferedCopy(Peers peers, String node, UUID group) {
   private static final Logger logger = LoggerFactory.getLogger(OfferedCopy.class);
 
+  /** As below, where this node has no other state of the shard. */
+  void fetch(ByteBuffer what, StorageDirectory target) {
+    fetch(what, target, Optional.empty());
+  }
+
   /**
-   * Copies all files into an empty directory. Whether they are what was written there is found out
-   * when the shard is opened.
+   * Has a directory hold what the other node offers. Segments that this node has already are not
+   * sent. The manifest gets its name last, when every file has been verified.
    *
    * @param what a {@link SnapshotCopy}; the present state and all snapshots if empty
+   * @param target empty, but for the subdirectories of a copy that was interrupted
+   * @param former another state, which does not change meanwhile, and whose segments may be shared
    */
-  void fetch(ByteBuffer what, StorageDirectory target) {
+  void fetch(ByteBuffer what, StorageDirectory target, Optional<StorageDirectory> former) {
     OfferedState offered = OfferedState.decode(ask(Kind.OFFER_STATE, what));
-    for (OfferedState.File file : offered.files()) {
-      StorageDirectory home =
-          file.directory().isEmpty() ? target : target.subdirectory(file.directory());
-      if (file.directory().isEmpty()) {
-        // The names of all files, before the manifest that needs them.
-        target.sync();
+    try {
+      List<String> names = offered.subdirectories();
+      target.subdirectories().stream()
+          .filter(name -> !names.contains(name))
+          .forEach(target::deleteSubdirectory);
+      names.forEach(name -> fetchSubdirectory(offered, name, target, former));
+      offered.filesIn("").forEach(file -> fetchFile(offered, file, target));
+    } finally {
+      end(offered);
+    }
+  }
+
+  private void fetchSubdirectory(
+      OfferedState offered,
+      String name,
+      StorageDirectory target,
+      Optional<StorageDirectory> former) {
+    List<OfferedState.File> files = offered.filesIn(name);
+    Optional<ByteBuffer> descriptor =
+        files.stream()
+            .filter(file -> file.name().equals(SegmentDescriptor.FILE))
+            .findAny()
+            .map(file -> read(offered, file, 0));
+    Predicate<StorageDirectory> hasIt =
+        state ->
+            descriptor.isPresent()
+                && state.subdirectories().contains(name)
+                && SegmentCopies.holds(state.subdirectory(name), descriptor.get());
+    if (!hasIt.test(target)) {
+      target.deleteSubdirectory(name);
+      StorageDirectory home = target.subdirectory(name);
+      Optional<StorageDirectory> same = former.filter(hasIt).map(state -> state.subdirectory(name));
+      if (same.isPresent()) {
+        same.get().list().forEach(file -> same.get().link(file, home));
+      } else {
+        files.forEach(file -> fetchFile(offered, file, home));
       }
-      String unfinished = file.name() + StorageDirectory.TEMPORARY_SUFFIX;
-      try (AppendableFile copy = home.create(unfinished)) {
-        while (copy.length() < file.bytes()) {
-          Part part = new Part(offered.offer(), file, copy.length());
-          copy.write(ask(Kind.READ_STATE, part.encode()));
-        }
-        copy.sync();
+    }
+    target.subdirectory(name).sync();
+  }
+
+  private void fetchFile(OfferedState offered, OfferedState.File file, StorageDirectory home) {
+    String unfinished = file.name() + StorageDirectory.TEMPORARY_SUFFIX;
+    try (AppendableFile copy = home.create(unfinished)) {
+      while (copy.length() < file.bytes()) {
+        copy.write(read(offered, file, copy.length()));
       }
-      home.rename(unfinished, file.name());
+      copy.sync();
+    }
+    if (ManifestStore.isName(file.name())) {
+      StateVerifier.verify(home, unfinished);
+      // The names of all files, before the manifest that needs them.
       home.sync();
     }
+    home.rename(unfinished, file.name());
+    home.sync();
+  }
+
+  private ByteBuffer read(OfferedState offered, OfferedState.File file, long offset) {
+    return ask(Kind.READ_STATE, new Part(offered.offer(), file, offset).encode());
+  }
+
+  private void end(OfferedState offered) {
     try {
       ask(Kind.END_OFFER, new Part(offered.offer(), offered.files().get(0), 0).encode());
     } catch (VicinalException e) {
-      logger.info("node {} keeps files for a copy that is complete, for a while", node, e);
+      logger.info("node {} keeps files for a copy that has ended, for a while", node, e);
     }
   }
 

@@ -100,8 +100,8 @@ final class ShardArrivals implements AutoCloseable {
     boolean hasLog = logs.onDisk().contains(home.group());
     if (lacking.containsKey(home.group()) || !hasLog || !home.hasManifest()) {
       if (!hasLog) {
-        // What may be left from when it was here before.
-        home.delete();
+        // What may be left from when it was here before. An interrupted copy goes on.
+        home.collection().deleteSubdirectory(ShardHome.PREFIX + home.shard());
       }
       if (!copy(home, logs.peers())) {
         return;

@@ -81,7 +81,7 @@ final class StateOffers {
   }
 
   /** The manifest comes last: whoever has it has everything. */
-  private static List<OfferedState.File> files(StorageDirectory state) {
+  static List<OfferedState.File> files(StorageDirectory state) {
     List<OfferedState.File> files = new ArrayList<>();
     for (String name : state.subdirectories()) {
       StorageDirectory segment = state.subdirectory(name);

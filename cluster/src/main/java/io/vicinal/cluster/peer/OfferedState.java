@@ -44,6 +44,16 @@ public record OfferedState(UUID offer, List<File> files) {
     files = List.copyOf(files);
   }
 
+  /** The names of the subdirectories that have files. */
+  public List<String> subdirectories() {
+    return files.stream().map(File::directory).filter(name -> !name.isEmpty()).distinct().toList();
+  }
+
+  /** The files of a subdirectory, or those of none for the empty name, in their order. */
+  public List<File> filesIn(String directory) {
+    return files.stream().filter(file -> file.directory().equals(directory)).toList();
+  }
+
   /** The answer to a request of kind {@link PeerRequest.Kind#OFFER_STATE}. */
   public ByteBuffer encode() {
     return PeerJson.encode(this);

@@ -124,4 +124,13 @@ public record SegmentDescriptor(
     }
     return checksum;
   }
+
+  /** Reads a file of the segment and compares it with its checksum. */
+  void verify(StorageDirectory directory, String file) {
+    if (file.equals(RowsFile.FILE)) {
+      checksum(file).verify(directory, file);
+    } else {
+      checksum(file).verifyFramed(directory, file);
+    }
+  }
 }

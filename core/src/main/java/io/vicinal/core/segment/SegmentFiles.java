@@ -99,12 +99,7 @@ public final class SegmentFiles {
    * @throws DamagedFileException when it is another
    */
   public void verify(String file) {
-    FileChecksum expected = descriptor.checksum(file);
-    if (file.equals(RowsFile.FILE)) {
-      expected.verify(directory, file);
-    } else {
-      expected.verifyFramed(directory, file);
-    }
+    descriptor.verify(directory, file);
   }
 
   /**

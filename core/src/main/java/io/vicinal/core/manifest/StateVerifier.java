@@ -1,0 +1,46 @@
+package io.vicinal.core.manifest;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.io.StoredJson;
+import io.vicinal.core.manifest.Manifest.ManifestSegment;
+import io.vicinal.core.segment.SegmentCopies;
+import io.vicinal.core.segment.SegmentDescriptor;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/** Verifies the copy of a state before anything depends on it. Thread safe. */
+public final class StateVerifier {
+  private StateVerifier() {}
+
+  /**
+   * Reads a manifest, the snapshots beside it, and every file that they name.
+   *
+   * @param manifest the file of the manifest, which need not have its final name yet
+   * @throws VicinalException {@link ErrorCode#DAMAGED_FILE} or {@link ErrorCode#FORMAT_TOO_NEW},
+   *     naming the file
+   */
+  public static void verify(StorageDirectory state, String manifest) {
+    StoredJson json =
+        StoredJson.of(ChecksummedJson.read(state, manifest), state.location() + "/" + manifest);
+    Set<ManifestSegment> segments = new LinkedHashSet<>(Manifest.ofJson(json).segments());
+    for (String file : state.list()) {
+      if (SavedSnapshot.isName(file)) {
+        segments.addAll(SavedSnapshot.read(state, file).manifest().segments());
+      }
+    }
+    Set<Long> verified = new HashSet<>();
+    for (ManifestSegment segment : segments) {
+      StorageDirectory home = state.subdirectory(SegmentDescriptor.directory(segment.id()));
+      segment.descriptor().verify(home, SegmentDescriptor.FILE);
+      if (verified.add(segment.id())) {
+        SegmentCopies.verify(home);
+      }
+      segment
+          .deletes()
+          .ifPresent(deletes -> deletes.checksum().verifyFramed(state, deletes.file()));
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package io.vicinal.core.segment;
+
+import io.vicinal.core.io.DamagedFileException;
+import io.vicinal.core.io.ReadableFile;
+import io.vicinal.core.io.StorageDirectory;
+import java.nio.ByteBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Verifies and compares copies of sealed segments, without knowing their schema. A descriptor has
+ * the segment's UUID and the checksums of all its files, so equal descriptors mean equal segments.
+ * Thread safe.
+ */
+public final class SegmentCopies {
+  private static final Logger logger = LoggerFactory.getLogger(SegmentCopies.class);
+
+  private SegmentCopies() {}
+
+  /**
+   * Reads every file of a segment and compares it with the descriptor, which the caller verified.
+   *
+   * @throws DamagedFileException naming the first file that differs or is missing
+   */
+  public static void verify(StorageDirectory segment) {
+    SegmentDescriptor descriptor = SegmentDescriptor.read(segment);
+    descriptor.files().keySet().forEach(file -> descriptor.verify(segment, file));
+  }
+
+  /** Whether a directory holds the segment with that descriptor, complete and undamaged. */
+  public static boolean holds(StorageDirectory segment, ByteBuffer descriptor) {
+    try {
+      if (!segment.exists(SegmentDescriptor.FILE) || !descriptor.equals(descriptorOf(segment))) {
+        return false;
+      }
+      verify(segment);
+      return true;
+    } catch (DamagedFileException e) {
+      logger.info("{} is incomplete or damaged: {}", segment.location(), e.getMessage());
+      return false;
+    }
+  }
+
+  private static ByteBuffer descriptorOf(StorageDirectory segment) {
+    try (ReadableFile file = segment.open(SegmentDescriptor.FILE)) {
+      ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.length()));
+      file.read(0, bytes);
+      return bytes.flip();
+    }
+  }
+}
