@@ -4,6 +4,8 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.MovePlan.Move;
 import io.vicinal.cluster.log.LogMember;
+import io.vicinal.cluster.upgrade.ClusterVersions;
+import io.vicinal.cluster.upgrade.VersionAgreement;
 import io.vicinal.core.catalog.ClusterNode;
 import java.util.List;
 import java.util.Optional;
@@ -22,12 +24,19 @@ public final class ClusterChanges {
   private final NodeChanges nodes;
   private final MetadataLog metadata;
   private final ClusterNodes present;
+  private final VersionAgreement versions;
 
-  ClusterChanges(ShardMoves moves, NodeChanges nodes, MetadataLog metadata, ClusterNodes present) {
+  ClusterChanges(
+      ShardMoves moves,
+      NodeChanges nodes,
+      MetadataLog metadata,
+      ClusterNodes present,
+      VersionAgreement versions) {
     this.moves = moves;
     this.nodes = nodes;
     this.metadata = metadata;
     this.present = present;
+    this.versions = versions;
   }
 
   /**
@@ -87,5 +96,9 @@ public final class ClusterChanges {
   /** Takes away another node that has no shards, which can be stopped then. */
   public void removeNode(String node) {
     nodes.remove(node);
+  }
+
+  ClusterVersions versions() {
+    return versions.versions();
   }
 }

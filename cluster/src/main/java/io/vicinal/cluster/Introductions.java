@@ -1,23 +1,19 @@
 package io.vicinal.cluster;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.entry.EntryHeader;
 import io.vicinal.cluster.peer.Introduction;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
+import io.vicinal.cluster.upgrade.MembersFile;
 import io.vicinal.core.engine.FutureValue;
-import io.vicinal.core.io.FormatVersions;
 import io.vicinal.core.io.StorageDirectory;
-import io.vicinal.core.io.StoredJson;
-import io.vicinal.core.manifest.ChecksummedJson;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -26,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which data directory each member of the cluster has, as far as this one was told: the file
- * {@value #FILE}.
+ * Which data directory each member of the cluster has, as far as this one was told: see {@link
+ * MembersFile}.
  *
  * <p>A member with a new directory does not know what it has acknowledged, nor whom it has voted
  * for. Should it come back under its old name as if nothing had happened, it could vote for one
@@ -43,19 +39,18 @@ import org.slf4j.LoggerFactory;
  */
 final class Introductions {
   private static final Logger logger = LoggerFactory.getLogger(Introductions.class);
-  private static final String FILE = "members.json";
-  private static final FormatVersions VERSIONS = FormatVersions.only(1);
+
   private static final int REPORTED_TRIES = 10;
 
   private final StorageDirectory directory;
   private final Membership membership;
   private final ClusterNodes nodes;
-  private final Map<String, UUID> known;
+  private final MembersFile known;
   private volatile NodeFile self;
   private volatile @Nullable CollectionChanges opened;
 
   private Introductions(
-      StorageDirectory directory, NodeFile self, ShardContext context, Map<String, UUID> known) {
+      StorageDirectory directory, NodeFile self, ShardContext context, MembersFile known) {
     this.directory = directory;
     this.self = self;
     this.membership = context.membership();
@@ -63,23 +58,13 @@ final class Introductions {
     this.known = known;
   }
 
-  /** Reads the file, if there is one. */
-  static Introductions open(StorageDirectory directory, NodeFile self, ShardContext context) {
-    Map<String, UUID> known = new TreeMap<>();
-    if (directory.exists(FILE)) {
-      String location = directory.location() + "/" + FILE;
-      StoredJson json = StoredJson.of(ChecksummedJson.read(directory, FILE), location);
-      json.requireVersion(VERSIONS);
-      StoredJson directories = json.object("directories");
-      directories
-          .node()
-          .fieldNames()
-          .forEachRemaining(node -> known.put(node, directories.uuid(node)));
-    }
+  /** The introductions of a node that starts. */
+  static Introductions open(
+      StorageDirectory directory, NodeFile self, ShardContext context, MembersFile known) {
     Membership told = context.membership();
     // A start that was refused may have been told of other members.
     NodeFile present =
-        told.isAlone() || known.containsKey(self.node())
+        told.isAlone() || known.directoryOf(self.node()).isPresent()
             ? self
             : self.among(told.id(), told.names(), directory);
     return new Introductions(directory, present, context, known);
@@ -97,7 +82,13 @@ final class Introductions {
       return self;
     }
     Introduction own =
-        new Introduction(self.node(), self.directory(), membership.id(), membership.names(), false);
+        new Introduction(
+            self.node(),
+            self.directory(),
+            membership.id(),
+            membership.names(),
+            false,
+            EntryHeader.NEWEST);
     ByteBuffer request = new PeerRequest(Kind.INTRODUCE, membership.id(), own.encode()).encode();
     List<String> others = new ArrayList<>(membership.others());
     for (int tries = 0; !others.isEmpty(); tries++) {
@@ -107,7 +98,7 @@ final class Introductions {
       }
       pause(others);
     }
-    remember(self.node(), self.directory());
+    known.remember(self.node(), self.directory());
     return self;
   }
 
@@ -116,7 +107,7 @@ final class Introductions {
     try {
       // It may itself lose its directory one day, and this node is to notice.
       Introduction other = Introduction.decode(FutureValue.of(peers.ask(node, request)));
-      remember(other.node(), other.directory());
+      known.remember(other.node(), other.directory());
       if (!other.cluster().equals(membership.id())) {
         self = self.among(other.cluster(), other.members(), directory);
       }
@@ -153,7 +144,7 @@ final class Introductions {
   /** Another node introduces itself, and is told who this one is; throws what keeps it out. */
   Introduction answer(PeerRequest request) {
     Introduction newcomer = Introduction.decode(request.body());
-    UUID before = known(newcomer.node());
+    UUID before = known.directoryOf(newcomer.node()).orElse(null);
     boolean isOther = before != null && !before.equals(newcomer.directory());
     boolean isFirstStart =
         !isOther && request.group().equals(self.cluster()) && nodes.names().equals(self.members());
@@ -169,9 +160,11 @@ final class Introductions {
         logger.warn("node '{}' comes back with an empty directory", newcomer.node());
       }
     }
-    remember(newcomer.node(), newcomer.directory());
+    known.requireNewEnough(newcomer.node(), newcomer.version());
+    known.remember(newcomer.node(), newcomer.directory());
     NodeFile own = self;
-    return new Introduction(own.node(), own.directory(), own.cluster(), own.members(), isAwaited);
+    return new Introduction(
+        own.node(), own.directory(), own.cluster(), own.members(), isAwaited, EntryHeader.NEWEST);
   }
 
   private void requireSameNodes(UUID told, Introduction newcomer) {
@@ -214,22 +207,7 @@ final class Introductions {
     return knows(node) || self.members().contains(node);
   }
 
-  private synchronized boolean knows(String node) {
-    return known.containsKey(node);
-  }
-
-  private synchronized @Nullable UUID known(String node) {
-    return known.get(node);
-  }
-
-  private synchronized void remember(String node, UUID its) {
-    if (its.equals(known.put(node, its))) {
-      return;
-    }
-    ObjectNode json = ChecksummedJson.create();
-    json.put("formatVersion", VERSIONS.newest());
-    ObjectNode directories = json.putObject("directories");
-    known.forEach((each, identity) -> directories.put(each, identity.toString()));
-    ChecksummedJson.write(directory, FILE, json);
+  private boolean knows(String node) {
+    return known.directoryOf(node).isPresent();
   }
 }

@@ -7,7 +7,9 @@ import io.vicinal.cluster.log.Applied;
 import io.vicinal.cluster.peer.OfferedState.Part;
 import io.vicinal.cluster.peer.PeerHandler;
 import io.vicinal.cluster.peer.PeerRequest;
+import io.vicinal.cluster.peer.VersionMessage;
 import io.vicinal.cluster.shard.ShardAnswers;
+import io.vicinal.cluster.upgrade.VersionAgreement;
 import io.vicinal.core.encryption.KeyRing;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +26,7 @@ final class PeerAnswers implements PeerHandler {
 
   private final Introductions introductions;
   private final KeyRing keys;
+  private final VersionAgreement versions;
   private volatile @Nullable Opened opened;
 
   private record Opened(
@@ -67,9 +70,10 @@ final class PeerAnswers implements PeerHandler {
     }
   }
 
-  PeerAnswers(Introductions introductions, KeyRing keys) {
+  PeerAnswers(Introductions introductions, KeyRing keys, VersionAgreement versions) {
     this.introductions = introductions;
     this.keys = keys;
+    this.versions = versions;
   }
 
   /** The database is open. */
@@ -107,6 +111,7 @@ final class PeerAnswers implements PeerHandler {
         }
         yield done(NOTHING);
       }
+      case VERSIONS -> done(versions.answer(VersionMessage.decode(request.body())).encode());
       case INTRODUCE -> done(introductions.answer(request).encode());
       case DATA_KEYS -> done(StandardCharsets.UTF_8.encode(keys.share()));
     };

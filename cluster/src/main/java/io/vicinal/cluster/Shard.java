@@ -346,6 +346,7 @@ final class Shard implements ShardAccess {
           READ_STATE,
           END_OFFER,
           INTRODUCE,
+          VERSIONS,
           DATA_KEYS,
           READ_SHARD,
           PREPARE_SHARD,

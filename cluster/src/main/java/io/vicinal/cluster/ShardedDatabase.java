@@ -6,6 +6,7 @@ import io.vicinal.api.Existing;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.entry.EntryHeader;
 import io.vicinal.cluster.log.EncryptedLogs;
 import io.vicinal.cluster.log.LogStatus;
 import io.vicinal.cluster.log.LogStorage;
@@ -13,6 +14,10 @@ import io.vicinal.cluster.log.ReplicatedLogs;
 import io.vicinal.cluster.ratis.RatisOptions;
 import io.vicinal.cluster.ratis.RatisReplicatedLogs;
 import io.vicinal.cluster.shard.ShardAnswers;
+import io.vicinal.cluster.upgrade.ClusterVersions;
+import io.vicinal.cluster.upgrade.GatedLogs;
+import io.vicinal.cluster.upgrade.MembersFile;
+import io.vicinal.cluster.upgrade.VersionAgreement;
 import io.vicinal.core.backup.Backup;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.catalog.Catalog;
@@ -123,7 +128,7 @@ public final class ShardedDatabase implements VectorDatabase {
         node -> startLogs(absolute.resolve(LOGS), node, options.log(), membership));
   }
 
-  private static ReplicatedLogs startLogs(
+  static ReplicatedLogs startLogs(
       Path directory, NodeFile node, RatisOptions options, Membership membership) {
     if (membership.isAlone()) {
       return RatisReplicatedLogs.start(directory, node.node(), options);
@@ -155,11 +160,15 @@ public final class ShardedDatabase implements VectorDatabase {
       PreparedFiles preparedFiles = new PreparedFiles(directory);
       OpenCollections collections = new OpenCollections(directory, context, options);
       teardown.add(collections::close);
-      ReplicatedLogs logs = EncryptedLogs.over(starting.apply(first), keys);
-      teardown.add(logs::close);
+      MembersFile known = MembersFile.open(directory, EntryHeader.NEWEST);
+      ReplicatedLogs started = EncryptedLogs.over(starting.apply(first), keys);
+      teardown.add(started::close);
+      VersionAgreement versions =
+          new VersionAgreement(known, membership.node(), context.nodes()::names, started.peers());
+      ReplicatedLogs logs = new GatedLogs(started, versions);
       context.nodes().follow(catalog.nodes(), logs::connect);
-      Introductions introductions = Introductions.open(directory, first, context);
-      PeerAnswers answers = new PeerAnswers(introductions, keys);
+      Introductions introductions = Introductions.open(directory, first, context, known);
+      PeerAnswers answers = new PeerAnswers(introductions, keys, versions);
       logs.answer(answers);
       NodeFile node = introductions.introduce(logs.peers());
       MetadataLog metadata = MetadataLog.open(node, catalog, logs, membership, context.nodes());
@@ -185,7 +194,8 @@ public final class ShardedDatabase implements VectorDatabase {
         threads.repeat(moves::advance);
         threads.repeat(nodes::advance);
       }
-      ClusterChanges clusterChanges = new ClusterChanges(moves, nodes, metadata, context.nodes());
+      ClusterChanges clusterChanges =
+          new ClusterChanges(moves, nodes, metadata, context.nodes(), versions);
       Restoration restoration =
           new Restoration(changes, collections, preparedFiles, membership.node(), logs.peers());
       StateOffers offers = StateOffers.open(directory);
@@ -194,6 +204,8 @@ public final class ShardedDatabase implements VectorDatabase {
       teardown.add(shardAnswers::close);
       threads.repeat(shardAnswers::endAbandoned);
       answers.begin(changes, offers, shardAnswers, preparedFiles);
+      versions.begin();
+      threads.repeat(versions::advance);
       return new ShardedDatabase(
           keys, allocator, collections, changes, clusterChanges, restoration, teardown);
     } catch (RuntimeException | Error e) {
@@ -317,6 +329,11 @@ public final class ShardedDatabase implements VectorDatabase {
   /** The nodes of the cluster; none for a node alone. */
   public List<ClusterNode> nodes() {
     return clusterChanges.nodes();
+  }
+
+  /** The format versions of these. */
+  public ClusterVersions versions() {
+    return clusterChanges.versions();
   }
 
   /** Changes these, and which of them have which shards. */

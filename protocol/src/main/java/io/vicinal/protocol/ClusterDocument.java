@@ -12,12 +12,14 @@ import org.jspecify.annotations.Nullable;
  * @param nodes its members; none for a node alone
  * @param logs that of the metadata first, then those of the shards that the asked node has
  * @param shards where those are that some of the nodes have; absent if every node has every shard
+ * @param versions of the formats; absent for a node alone
  */
 public record ClusterDocument(
     @Nullable String name,
     List<MemberDocument> nodes,
     List<LogDocument> logs,
-    @Nullable List<ShardDocument> shards) {
+    @Nullable List<ShardDocument> shards,
+    @Nullable VersionsDocument versions) {
   /** Copies the lists. */
   public ClusterDocument {
     nodes = Required.elements(nodes, "nodes");
@@ -28,7 +30,7 @@ public record ClusterDocument(
   /** Nodes of which each has every shard. */
   public ClusterDocument(
       @Nullable String name, List<MemberDocument> nodes, List<LogDocument> logs) {
-    this(name, nodes, logs, null);
+    this(name, nodes, logs, null, null);
   }
 
   /**

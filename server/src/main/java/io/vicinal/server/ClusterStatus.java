@@ -2,12 +2,14 @@ package io.vicinal.server;
 
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.log.LogStatus;
+import io.vicinal.cluster.upgrade.ClusterVersions;
 import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.protocol.ClusterDocument;
 import io.vicinal.protocol.ClusterDocument.LogDocument;
 import io.vicinal.protocol.ClusterDocument.MemberDocument;
 import io.vicinal.protocol.ClusterDocument.ShardDocument;
+import io.vicinal.protocol.VersionsDocument;
 import io.vicinal.server.config.NodeConfiguration;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,11 +24,15 @@ final class ClusterStatus {
 
   static ClusterDocument of(NodeConfiguration.Cluster cluster, ShardedDatabase database) {
     Map<String, Duration> silences = database.silences();
+    ClusterVersions versions = database.versions();
     return new ClusterDocument(
         cluster.members().isEmpty() ? null : cluster.name(),
         database.nodes().stream().map(node -> document(node, cluster.node(), silences)).toList(),
         database.logs().stream().map(ClusterStatus::document).toList(),
-        shards(database.shardNodes()));
+        shards(database.shardNodes()),
+        cluster.members().isEmpty()
+            ? null
+            : new VersionsDocument(versions.agreed(), versions.nodes()));
   }
 
   private static @Nullable List<ShardDocument> shards(Map<String, List<ShardNodes>> spread) {

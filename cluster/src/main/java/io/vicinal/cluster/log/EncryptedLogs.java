@@ -1,21 +1,15 @@
 package io.vicinal.cluster.log;
 
 import io.vicinal.api.VicinalException;
-import io.vicinal.cluster.peer.PeerHandler;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
-import io.vicinal.cluster.peer.Peers;
 import io.vicinal.core.encryption.KeyRing;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.log.LogPosition;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -25,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Logs whose entries are encrypted before they are submitted, so that whoever keeps them has them
  * in no other form, on the disk or on the way to other nodes. Thread safe.
  */
-public final class EncryptedLogs implements ReplicatedLogs {
+public final class EncryptedLogs extends ForwardingLogs {
   private static final Logger logger = LoggerFactory.getLogger(EncryptedLogs.class);
 
   private final ReplicatedLogs logs;
@@ -37,6 +31,7 @@ public final class EncryptedLogs implements ReplicatedLogs {
   private volatile boolean closed;
 
   private EncryptedLogs(ReplicatedLogs logs, KeyRing keys) {
+    super(logs);
     this.logs = logs;
     this.keys = keys;
   }
@@ -68,26 +63,11 @@ public final class EncryptedLogs implements ReplicatedLogs {
   }
 
   @Override
-  public Set<UUID> onDisk() {
-    return logs.onDisk();
-  }
-
-  @Override
   public ReplicatedLog open(LogGroup group, ReplicatedStateMachine machine) {
     group.members().forEach(member -> nodes.add(member.node()));
     LogCipher cipher = cipher(group);
     return new EncryptedLog(
         logs.open(group, new DecryptingMachine(machine, cipher, group.name())), cipher);
-  }
-
-  @Override
-  public void requireRoom(int more) {
-    logs.requireRoom(more);
-  }
-
-  @Override
-  public Peers peers() {
-    return logs.peers();
   }
 
   @Override
@@ -97,95 +77,27 @@ public final class EncryptedLogs implements ReplicatedLogs {
   }
 
   @Override
-  public void answer(PeerHandler handler) {
-    logs.answer(handler);
-  }
-
-  @Override
-  public void delete(UUID group) {
-    logs.delete(group);
-  }
-
-  @Override
   public void close() {
     closed = true;
     logs.close();
   }
 
-  private record EncryptedLog(ReplicatedLog log, LogCipher cipher) implements ReplicatedLog {
+  private static final class EncryptedLog extends ForwardingLog {
+    private final LogCipher cipher;
+
+    EncryptedLog(ReplicatedLog log, LogCipher cipher) {
+      super(log);
+      this.cipher = cipher;
+    }
+
     @Override
     public CompletableFuture<Applied> submit(ByteBuffer entry) {
-      return log.submit(cipher.encrypt(entry));
+      return super.submit(cipher.encrypt(entry));
     }
 
     @Override
     public int maxEntryBytes() {
-      return cipher.longest(log.maxEntryBytes());
-    }
-
-    @Override
-    public CompletableFuture<Void> ready() {
-      return log.ready();
-    }
-
-    @Override
-    public CompletableFuture<Long> confirm() {
-      return log.confirm();
-    }
-
-    @Override
-    public CompletableFuture<Void> applied(long sequenceNumber) {
-      return log.applied(sequenceNumber);
-    }
-
-    @Override
-    public void resign() {
-      log.resign();
-    }
-
-    @Override
-    public Set<String> members() {
-      return log.members();
-    }
-
-    @Override
-    public CompletableFuture<Void> changeMembers(List<LogMember> members) {
-      return log.changeMembers(members);
-    }
-
-    @Override
-    public void expectMembers(int count) {
-      log.expectMembers(count);
-    }
-
-    @Override
-    public boolean isShutOut() {
-      return log.isShutOut();
-    }
-
-    @Override
-    public LogStatus status() {
-      return log.status();
-    }
-
-    @Override
-    public Map<String, Duration> silences() {
-      return log.silences();
-    }
-
-    @Override
-    public LogStorage storage() {
-      return log.storage();
-    }
-
-    @Override
-    public boolean trim() {
-      return log.trim();
-    }
-
-    @Override
-    public void close() {
-      log.close();
+      return cipher.longest(super.maxEntryBytes());
     }
   }
 

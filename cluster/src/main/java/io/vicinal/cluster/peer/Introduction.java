@@ -13,9 +13,15 @@ import java.util.UUID;
  * @param members the names of those that the cluster began with, sorted; in a question, of those
  *     that the node was told of
  * @param isAwaited in an answer, whether the node that asked was added and has never been a member
+ * @param version the newest of entries that it applies; 0 from a release that does not tell
  */
 public record Introduction(
-    String node, UUID directory, UUID cluster, List<String> members, boolean isAwaited) {
+    String node,
+    UUID directory,
+    UUID cluster,
+    List<String> members,
+    boolean isAwaited,
+    int version) {
   /** The body of a request of kind {@link PeerRequest.Kind#INTRODUCE}. */
   public ByteBuffer encode() {
     return PeerJson.encode(this);

@@ -2,6 +2,7 @@ package io.vicinal.cluster.peer;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.engine.FutureValue;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -26,6 +27,9 @@ import java.util.UUID;
 public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
   private static final int VERSION = 1;
   private static final int HEADER_BYTES = 4 + 2 * Long.BYTES;
+
+  /** Other releases recognise the error by these words, which therefore never change. */
+  private static final String UNKNOWN = "a request of another node that this release does not know";
 
   /** What is asked. The first three are for the node that leads the log. */
   public enum Kind {
@@ -58,7 +62,9 @@ public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
     /** To delete what was prepared for a collection, whose UUID is in place of the group. */
     DISCARD_PREPARED(12),
     /** As {@link #WRITE}, of a transaction, which a leader that cannot apply it must not log. */
-    COMMIT(13);
+    COMMIT(13),
+    /** Which versions of entries the node applies: {@link VersionMessage}, as is the answer. */
+    VERSIONS(23);
 
     private final int code;
 
@@ -95,12 +101,20 @@ public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
     if (kind.isEmpty()) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          "a request of another node that this release does not know; expected version "
+          UNKNOWN
+              + "; expected version "
               + VERSION
-              + " and a kind below "
-              + Kind.values().length);
+              + " and a kind among "
+              + Arrays.toString(Kind.values()));
     }
     UUID group = new UUID(source.getLong(4), source.getLong(4 + Long.BYTES));
     return new PeerRequest(kind.get(), group, source.position(HEADER_BYTES).slice());
+  }
+
+  /** Whether a request failed because the asked node is too old to know its kind. */
+  public static boolean isUnknownKind(Throwable failure) {
+    return FutureValue.cause(failure) instanceof VicinalException known
+        && known.code() == ErrorCode.INVALID_ARGUMENT
+        && String.valueOf(known.getMessage()).startsWith(UNKNOWN);
   }
 }

@@ -24,4 +24,11 @@ public interface Peers {
    *     ErrorCode#UNKNOWN_OUTCOME} when it may have
    */
   CompletableFuture<ByteBuffer> ask(String node, ByteBuffer request);
+
+  /**
+   * Whether all nodes have agreed on a version of entries, and know the requests that came with it.
+   */
+  default boolean allKnow(int version) {
+    return true;
+  }
 }

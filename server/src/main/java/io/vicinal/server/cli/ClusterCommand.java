@@ -9,6 +9,7 @@ import io.vicinal.protocol.MoveDocument;
 import io.vicinal.protocol.MovesDocument;
 import io.vicinal.protocol.NewNode;
 import io.vicinal.protocol.NodeReference;
+import io.vicinal.protocol.VersionsDocument;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -275,6 +276,9 @@ final class ClusterCommand implements Runnable {
     List<String> lines = new ArrayList<>();
     lines.add(cluster.name() == null ? "a node alone" : "cluster " + cluster.name());
     cluster.nodes().forEach(node -> lines.add(line(node)));
+    if (cluster.versions() != null) {
+      lines.add(line(cluster.versions()));
+    }
     cluster.logs().forEach(log -> lines.add(line(log)));
     if (cluster.shards() != null) {
       cluster.shards().forEach(shard -> lines.add(line(shard)));
@@ -314,5 +318,11 @@ final class ClusterCommand implements Runnable {
         log.leader() == null ? "no leader" : "leader " + log.leader(),
         "committed " + log.committed(),
         "applied " + log.applied() + (log.failure() == null ? "" : "  failed: " + log.failure()));
+  }
+
+  private static String line(VersionsDocument versions) {
+    StringBuilder line = new StringBuilder("format version " + versions.agreed() + " in use");
+    versions.nodes().forEach((node, version) -> line.append("  " + node + " reads " + version));
+    return line.toString();
   }
 }

@@ -6,9 +6,11 @@ import io.vicinal.protocol.ClusterDocument;
 import io.vicinal.protocol.ClusterDocument.LogDocument;
 import io.vicinal.protocol.ClusterDocument.MemberDocument;
 import io.vicinal.protocol.ClusterDocument.ShardDocument;
+import io.vicinal.protocol.VersionsDocument;
 import io.vicinal.server.TestNode;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,7 +43,8 @@ class ClusterCommandTest {
                 new MemberDocument("b", "127.0.0.1:2", false, 12L, null),
                 new MemberDocument("c", "127.0.0.1:3", false, null, true)),
             List.of(new LogDocument("x", "a", 7, 6, null), new LogDocument("y", null, 7, 5, "no")),
-            List.of(new ShardDocument("books", 1, List.of("b", "c"), List.of("a"), null)));
+            List.of(new ShardDocument("books", 1, List.of("b", "c"), List.of("a"), null)),
+            new VersionsDocument(8, Map.of("a", 12, "b", 8)));
 
     assertThat(ClusterCommand.lines(cluster))
         .containsExactly(
@@ -49,6 +52,7 @@ class ClusterCommandTest {
             "node a  127.0.0.1:1  the one that answers",
             "node b  127.0.0.1:2  heard from 12 s ago",
             "node c  127.0.0.1:3  drained",
+            "format version 8 in use  a reads 12  b reads 8",
             "log of x  leader a  committed 7  applied 6",
             "log of y  no leader  committed 7  applied 5  failed: no",
             "collection 'books', shard 1  on b, c  goes to a");

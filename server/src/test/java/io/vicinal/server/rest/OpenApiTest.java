@@ -46,6 +46,7 @@ import io.vicinal.protocol.SparseDocument;
 import io.vicinal.protocol.TransactionDocument;
 import io.vicinal.protocol.UnreadableBackup;
 import io.vicinal.protocol.UpsertDocument;
+import io.vicinal.protocol.VersionsDocument;
 import io.vicinal.protocol.WriteDocument;
 import io.vicinal.server.access.Caller;
 import io.vicinal.server.config.NodeConfiguration;
@@ -114,6 +115,7 @@ class OpenApiTest {
             Map.entry("Write", WriteDocument.class),
             Map.entry("Transaction", TransactionDocument.class),
             Map.entry("Change", ChangeDocument.class),
+            Map.entry("Versions", VersionsDocument.class),
             Map.entry("Node", NodeDocument.class),
             Map.entry("Cluster", ClusterDocument.class),
             Map.entry("Move", MoveDocument.class),
