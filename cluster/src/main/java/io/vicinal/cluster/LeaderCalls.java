@@ -141,4 +141,9 @@ final class LeaderCalls {
     return cause instanceof VicinalException known
         && (known.code() == ErrorCode.UNAVAILABLE || known.code() == ErrorCode.READ_ONLY);
   }
+
+  /** Whether whichever node leads knows a version of entries. */
+  boolean knows(int version) {
+    return peers.allKnow(version);
+  }
 }

@@ -5,6 +5,8 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
+import io.vicinal.cluster.log.Applied;
+import io.vicinal.cluster.peer.CutStep;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.shard.RemoteShardReads;
 import io.vicinal.cluster.shard.ShardAccess;
@@ -230,6 +232,17 @@ final class RemoteShard implements ShardAccess {
   public Snapshot createSnapshot(Snapshot wanted) {
     requireOpen();
     return changes.createSnapshot(wanted);
+  }
+
+  @Override
+  public boolean canCut() {
+    return changes.canCut();
+  }
+
+  @Override
+  public CompletableFuture<Applied> cut(CutStep step) {
+    requireOpen();
+    return changes.cut(step);
   }
 
   @Override

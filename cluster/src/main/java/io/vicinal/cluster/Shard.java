@@ -5,6 +5,8 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
+import io.vicinal.cluster.cut.CutAnswers;
+import io.vicinal.cluster.cut.HeldLog;
 import io.vicinal.cluster.entry.WriteOutcomes;
 import io.vicinal.cluster.log.Applied;
 import io.vicinal.cluster.log.LogEvidence;
@@ -12,6 +14,7 @@ import io.vicinal.cluster.log.LogStatus;
 import io.vicinal.cluster.log.LogStorage;
 import io.vicinal.cluster.log.ReplicatedLog;
 import io.vicinal.cluster.log.ReplicatedLogs;
+import io.vicinal.cluster.peer.CutStep;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
@@ -53,6 +56,7 @@ final class Shard implements ShardAccess {
   private final WriteGathering writes;
   private final ShardChanges changes;
   private final ReadBarrier barrier;
+  private final CutAnswers cuts;
   private final long state;
   private final CompletableFuture<Void> complete;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -64,7 +68,7 @@ final class Shard implements ShardAccess {
       ShardHome home,
       CollectionEngine engine,
       ShardStateMachine machine,
-      ReplicatedLog log,
+      HeldLog log,
       Peers peers,
       LogWitness witness) {
     this.name = home.name();
@@ -80,6 +84,8 @@ final class Shard implements ShardAccess {
     LeaderCalls leader = new LeaderCalls(known, peers, membership, this::answer);
     this.changes = new ShardChanges(name, group, leader, home.context().forwarded());
     this.barrier = new ReadBarrier(() -> leader.latest(group));
+    this.cuts =
+        membership.isAlone() ? CutAnswers.alone(log, engine) : CutAnswers.replicated(log, engine);
     this.state = membership.isAlone() || witness.hasBegun() ? 0 : engine.durableSequence();
     this.complete = log.ready();
   }
@@ -111,7 +117,7 @@ final class Shard implements ShardAccess {
         (hasBegun ? evidence.begun() : evidence)
             .requireLog(home.group(), onDisk, home.name(), home.location());
       }
-      ReplicatedLog log = logs.open(home.log(), machine);
+      HeldLog log = new HeldLog(logs.open(home.log(), machine));
       return new Shard(home, engine, machine, log, logs.peers(), witness).awaitLog();
     } catch (RuntimeException e) {
       engine.close();
@@ -270,6 +276,20 @@ final class Shard implements ShardAccess {
   }
 
   @Override
+  public boolean canCut() {
+    return changes.canCut();
+  }
+
+  @Override
+  public CompletableFuture<Applied> cut(CutStep step) {
+    if (step.action() == CutStep.Action.SEAL && !membership.isAlone() && !isLeader()) {
+      // The caller waits for this replica, too.
+      engine.checkpoint();
+    }
+    return changes.cut(step);
+  }
+
+  @Override
   public boolean deleteSnapshot(Snapshot snapshot) {
     return membership.isAlone()
         ? engine.deleteSnapshot(snapshot.name())
@@ -341,6 +361,7 @@ final class Shard implements ShardAccess {
           writes
               .write(request.body(), request.kind() == Kind.WRITE_CONDITIONALLY)
               .thenApply(Shard::applied);
+      case CUT -> cuts.answer(CutStep.decode(request.body()));
       case READ -> log.confirm().thenApply(Shard::read);
       case OFFER_STATE,
           READ_STATE,

@@ -9,6 +9,7 @@ import io.vicinal.cluster.entry.LogEntry;
 import io.vicinal.cluster.entry.SnapshotEntries;
 import io.vicinal.cluster.entry.WriteOutcomes;
 import io.vicinal.cluster.log.Applied;
+import io.vicinal.cluster.peer.CutStep;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.core.engine.EntryBatch;
@@ -59,6 +60,14 @@ record ShardChanges(String name, UUID group, LeaderCalls leader, WriteBudget bud
           ErrorCode.SNAPSHOT_EXISTS, "snapshot '" + wanted.name() + "' exists already");
     }
     return SnapshotEntries.counted(wanted, result);
+  }
+
+  boolean canCut() {
+    return leader.knows(SnapshotEntries.CUT_VERSION);
+  }
+
+  CompletableFuture<Applied> cut(CutStep step) {
+    return leader.call(new PeerRequest(Kind.CUT, group, step.encode()));
   }
 
   /** Deletes a snapshot, on every member; says whether there was that one. */

@@ -75,7 +75,8 @@ final class ShardStateMachine implements ReplicatedStateMachine {
             ? NO_RESULT
             : write(position, LogEntry.decode(whole, location), location);
       }
-      case KEEP_SNAPSHOT -> keep(SnapshotEntries.named(entry, location));
+      case KEEP_SNAPSHOT ->
+          keep(SnapshotEntries.named(entry, location), SnapshotEntries.position(entry, location));
       case FORGET_SNAPSHOT -> forget(SnapshotEntries.named(entry, location));
       case CREATE_COLLECTION, DROP_COLLECTION, CREATE_KEY, REVOKE_KEY, MOVE_SHARD, CHANGE_NODES ->
           throw new DamagedFileException(location, 0, "a write", entry.type().name());
@@ -112,10 +113,13 @@ final class ShardStateMachine implements ReplicatedStateMachine {
    * would be another question on every member. After a restart an entry may be applied again: the
    * snapshot is there then, or a later entry deletes it once more.
    */
-  private ByteBuffer keep(Snapshot wanted) {
+  private ByteBuffer keep(Snapshot wanted, OptionalLong position) {
     Optional<Snapshot> present =
         engine.keptSnapshots().stream().filter(each -> each.name().equals(wanted.name())).findAny();
     boolean isTaken = present.isPresent() || engine.unreadableSnapshots().contains(wanted.name());
+    if (position.isPresent() && (isTaken || position.getAsLong() != engine.appliedSequence())) {
+      return SnapshotEntries.result(Optional.empty());
+    }
     return SnapshotEntries.result(
         isTaken
             ? present.filter(each -> each.createdAt().equals(wanted.createdAt()))

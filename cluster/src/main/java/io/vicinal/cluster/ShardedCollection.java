@@ -346,6 +346,11 @@ public final class ShardedCollection implements VectorCollection {
     return snapshots.whileTheyStay(work);
   }
 
+  /** Its snapshots, for who makes one of several collections. */
+  ShardedSnapshots snapshotParts() {
+    return snapshots;
+  }
+
   /** Deletes what a crash left of snapshots; before anybody makes one. */
   void deleteIncompleteSnapshots() {
     snapshots.deleteIncomplete();

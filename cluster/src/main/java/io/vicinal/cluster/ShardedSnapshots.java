@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.cut.Cut;
 import io.vicinal.cluster.shard.ShardAccess;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,7 +13,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +38,7 @@ final class ShardedSnapshots {
   private final InstantSource clock;
   private final InstantSource expiryClock;
   private final boolean isAlone;
+  private final ReentrantLock changing = new ReentrantLock();
 
   ShardedSnapshots(List<ShardAccess> shards, ShardContext context) {
     this.shards = shards;
@@ -43,8 +47,43 @@ final class ShardedSnapshots {
     this.isAlone = context.membership().isAlone();
   }
 
-  /** Makes a snapshot of every shard, or none. */
-  synchronized Snapshot create(String name, Optional<Duration> keepFor) {
+  /**
+   * Makes a snapshot of every shard, or none. All are of one instant, unless some nodes are too old
+   * for that.
+   */
+  Snapshot create(String name, Optional<Duration> keepFor) {
+    return shards.size() > 1 && shards.get(0).canCut()
+        ? createTogether(List.of(this), name, keepFor).get(0)
+        : locking(List.of(this), () -> createInTurn(prepare(name, keepFor)));
+  }
+
+  /**
+   * Makes a snapshot of several collections, all of one instant.
+   *
+   * @param collections sorted by name, which is the order of their locks
+   */
+  static List<Snapshot> createTogether(
+      List<ShardedSnapshots> collections, String name, Optional<Duration> keepFor) {
+    List<Cut.Subject> subjects =
+        collections.stream()
+            .map(each -> new Cut.Subject(each.shards, () -> each.prepare(name, keepFor)))
+            .toList();
+    return locking(collections, () -> Cut.take(subjects)).stream()
+        .map(ShardedSnapshots::sum)
+        .toList();
+  }
+
+  private static <T> T locking(List<ShardedSnapshots> collections, Supplier<T> work) {
+    collections.forEach(each -> each.changing.lock());
+    try {
+      return work.get();
+    } finally {
+      collections.forEach(each -> each.changing.unlock());
+    }
+  }
+
+  /** Makes room for a snapshot, and describes it. */
+  private Snapshot prepare(String name, Optional<Duration> keepFor) {
     ShardAccess.awaitLatest(shards);
     Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
     Optional<Instant> expiresAt = Snapshot.expiry(now, keepFor);
@@ -55,7 +94,10 @@ final class ShardedSnapshots {
           ErrorCode.SNAPSHOT_EXISTS, "snapshot '" + name + "' exists already");
     }
     deleteLeftOver(name, expiryClock.instant());
-    Snapshot wanted = new Snapshot(name, Snapshot.momentAfter(present, now), expiresAt, 0, 0);
+    return new Snapshot(name, Snapshot.momentAfter(present, now), expiresAt, 0, 0);
+  }
+
+  private Snapshot createInTurn(Snapshot wanted) {
     try {
       return sum(shards.stream().map(shard -> shard.createSnapshot(wanted)).toList());
     } catch (RuntimeException e) {
@@ -85,8 +127,8 @@ final class ShardedSnapshots {
    *
    * @throws VicinalException naming one that cannot be read, if there is one
    */
-  synchronized <T> T whileTheyStay(Function<List<Snapshot>, T> work) {
-    return work.apply(list());
+  <T> T whileTheyStay(Function<List<Snapshot>, T> work) {
+    return locking(List.of(this), () -> work.apply(list()));
   }
 
   /** The snapshot that an address means. Others that cannot be read matter to a moment only. */
@@ -148,7 +190,11 @@ final class ShardedSnapshots {
    * @throws VicinalException {@link ErrorCode#UNKNOWN_OUTCOME} also when some shards have their
    *     part still, and others have not: then there is no such snapshot
    */
-  synchronized boolean delete(String name) {
+  boolean delete(String name) {
+    return locking(List.of(this), () -> deleteParts(name));
+  }
+
+  private boolean deleteParts(String name) {
     ShardAccess.awaitLatest(shards);
     boolean deleted = false;
     for (ShardAccess shard : shards) {

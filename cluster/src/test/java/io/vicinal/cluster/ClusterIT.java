@@ -135,7 +135,7 @@ class ClusterIT {
       CompletableFuture<Optional<Snapshot>> other =
           CompletableFuture.supplyAsync(() -> snapshot("b", name));
       Optional<Snapshot> made = snapshot("a", name);
-      // Two of the same moment are the same one.
+
       Set<Snapshot> all = Stream.of(made, other.join()).flatMap(Optional::stream).collect(toSet());
       assertThat(all).as(name).hasSize(1);
       assertThat(snapshot("c", name)).as(name).isEmpty();

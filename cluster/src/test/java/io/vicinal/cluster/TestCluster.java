@@ -3,7 +3,9 @@ package io.vicinal.cluster;
 import static org.awaitility.Awaitility.await;
 
 import io.vicinal.cluster.log.LogMember;
+import io.vicinal.cluster.log.ReplicatedLogs;
 import io.vicinal.core.catalog.Catalog;
+import io.vicinal.core.catalog.DataDirectory;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.StorageDirectory;
 import java.io.IOException;
@@ -20,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import org.apache.arrow.memory.RootAllocator;
 import org.apache.ratis.util.FileUtils;
 
@@ -33,6 +36,7 @@ final class TestCluster implements AutoCloseable {
   private final Path folder;
   private final ShardedOptions options;
   private final int replicas;
+  private final BiFunction<String, ReplicatedLogs, ReplicatedLogs> decoration;
   private final List<LogMember> members = new ArrayList<>();
   private final Map<String, List<String>> told = new ConcurrentHashMap<>();
   private final Map<String, ShardedDatabase> running = new ConcurrentHashMap<>();
@@ -53,6 +57,17 @@ final class TestCluster implements AutoCloseable {
 
   /** As above, with other nodes. */
   TestCluster(Path folder, ShardedOptions options, int replicas, List<String> nodes) {
+    this(folder, options, replicas, nodes, (node, logs) -> logs);
+  }
+
+  /** As above, with something around the logs of each node that starts. */
+  TestCluster(
+      Path folder,
+      ShardedOptions options,
+      int replicas,
+      List<String> nodes,
+      BiFunction<String, ReplicatedLogs, ReplicatedLogs> decoration) {
+    this.decoration = decoration;
     this.folder = folder;
     this.options = options;
     this.replicas = replicas;
@@ -131,11 +146,18 @@ final class TestCluster implements AutoCloseable {
   private ShardedDatabase open(String node) {
     List<String> names = Objects.requireNonNull(told.get(node));
     List<LogMember> known = members.stream().filter(each -> names.contains(each.node())).toList();
+    Membership membership = new Membership("test", node, known, replicas, Optional.empty());
+    Path home = folder.resolve(node);
+    Path logs = home.resolve(DataDirectory.NODE_LOGS);
     return ShardedDatabase.open(
-        folder.resolve(node),
+        FileSystemDirectory.open(home),
         options,
-        new Membership("test", node, known, replicas, Optional.empty()),
-        new RootAllocator());
+        membership,
+        new RootAllocator(),
+        DatabaseThreads.start(options),
+        file ->
+            decoration.apply(
+                node, ShardedDatabase.startLogs(logs, file, options.log(), membership)));
   }
 
   /** The database of a node that runs. */

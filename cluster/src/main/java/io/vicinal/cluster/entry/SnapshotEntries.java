@@ -10,12 +10,17 @@ import java.nio.ByteOrder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The entries of the log of a shard that keep and delete snapshots, so that every replica has the
  * same ones, of the same position. Their part is a JSON object.
  */
 public final class SnapshotEntries {
+  /** The version of the entries of {@link #keepAt}. */
+  public static final int CUT_VERSION = EntryDescriptor.WITH_CUTS;
+
+  private static final String POSITION = "position";
   private static final String NAME = "name";
   private static final String CREATED_AT = "createdAt";
   private static final String EXPIRES_AT = "expiresAt";
@@ -28,11 +33,29 @@ public final class SnapshotEntries {
    * @param wanted the counts of which do not matter
    */
   public static LogEntry keep(Snapshot wanted) {
+    return entry(EntryType.KEEP_SNAPSHOT, json(wanted));
+  }
+
+  /** As above, if the last entry that changed the shard has the sequence number of the snapshot. */
+  public static LogEntry keepAt(Snapshot wanted) {
+    ObjectNode json = json(wanted).put(POSITION, wanted.sequenceNumber());
+    return new LogEntry(CUT_VERSION, EntryType.KEEP_SNAPSHOT, List.of(JsonPart.encode(json)));
+  }
+
+  /** Where the shard must be for an entry to keep a snapshot; empty if anywhere. */
+  public static OptionalLong position(LogEntry entry, String location) {
+    StoredJson json = JsonPart.decode(entry, location);
+    return json.node().has(POSITION)
+        ? OptionalLong.of(json.number(POSITION))
+        : OptionalLong.empty();
+  }
+
+  private static ObjectNode json(Snapshot wanted) {
     ObjectNode json = JsonPart.create();
     json.put(NAME, wanted.name());
     json.put(CREATED_AT, wanted.createdAt().toEpochMilli());
     wanted.expiresAt().ifPresent(moment -> json.put(EXPIRES_AT, moment.toEpochMilli()));
-    return entry(EntryType.KEEP_SNAPSHOT, json);
+    return json;
   }
 
   /**

@@ -64,7 +64,9 @@ public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
     /** As {@link #WRITE}, of a transaction, which a leader that cannot apply it must not log. */
     COMMIT(13),
     /** Which versions of entries the node applies: {@link VersionMessage}, as is the answer. */
-    VERSIONS(23);
+    VERSIONS(23),
+    /** To take a step of a snapshot of several shards, as the leader: {@link CutStep}. */
+    CUT(24);
 
     private final int code;
 

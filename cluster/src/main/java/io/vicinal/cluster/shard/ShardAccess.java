@@ -5,6 +5,8 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
+import io.vicinal.cluster.log.Applied;
+import io.vicinal.cluster.peer.CutStep;
 import io.vicinal.core.engine.EntryBatch;
 import io.vicinal.core.engine.ShardReader;
 import io.vicinal.core.io.StorageDirectory;
@@ -87,6 +89,12 @@ public interface ShardAccess {
    * @throws VicinalException {@link ErrorCode#SNAPSHOT_EXISTS}
    */
   Snapshot createSnapshot(Snapshot wanted);
+
+  /** Whether every node knows {@link #cut}, which some may not during an upgrade. */
+  boolean canCut();
+
+  /** Has its leader take a step of a snapshot of several shards. */
+  CompletableFuture<Applied> cut(CutStep step);
 
   /** Deletes a snapshot, on every member; says whether there was that one. */
   boolean deleteSnapshot(Snapshot snapshot);

@@ -169,6 +169,18 @@ final class Checkpoints {
   synchronized Snapshot createSnapshot(
       String name, Instant createdAt, Optional<Instant> expiresAt) {
     checkpoint();
+    return keep(name, createdAt, expiresAt);
+  }
+
+  /** As above, if the state is still at the sequence number of the wanted one. */
+  synchronized Optional<Snapshot> createSnapshotAt(Snapshot wanted) {
+    checkpoint();
+    return saved.position().sequenceNumber() == wanted.sequenceNumber()
+        ? Optional.of(keep(wanted.name(), wanted.createdAt(), wanted.expiresAt()))
+        : Optional.empty();
+  }
+
+  private Snapshot keep(String name, Instant createdAt, Optional<Instant> expiresAt) {
     long records = saved.segments().stream().mapToLong(SegmentView::liveRows).sum();
     Snapshot snapshot =
         new Snapshot(name, createdAt, expiresAt, records, saved.position().sequenceNumber());

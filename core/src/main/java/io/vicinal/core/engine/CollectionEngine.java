@@ -273,6 +273,11 @@ public final class CollectionEngine implements AutoCloseable {
     return checkpoints.createSnapshot(name, createdAt, expiresAt);
   }
 
+  /** As {@link #createSnapshot}, if the last entry applied has the snapshot's sequence number. */
+  public Optional<Snapshot> createSnapshotAt(Snapshot wanted) {
+    return checkpoints.createSnapshotAt(wanted);
+  }
+
   /** The snapshots that are not gone and can be read, in no order. */
   public List<Snapshot> snapshots() {
     Instant now = options.expiryClock().instant();

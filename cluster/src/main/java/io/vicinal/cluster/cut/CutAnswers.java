@@ -1,0 +1,87 @@
+package io.vicinal.cluster.cut;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Snapshot;
+import io.vicinal.cluster.entry.SnapshotEntries;
+import io.vicinal.cluster.log.Applied;
+import io.vicinal.cluster.peer.CutStep;
+import io.vicinal.core.engine.CollectionEngine;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Takes the steps of a {@link Cut} on the node that leads a shard. Thread safe. */
+public final class CutAnswers {
+  private static final Applied DONE = new Applied(0, ByteBuffer.allocate(0).asReadOnlyBuffer());
+
+  private final HeldLog log;
+  private final CollectionEngine engine;
+  private final boolean isAlone;
+
+  private CutAnswers(HeldLog log, CollectionEngine engine, boolean isAlone) {
+    this.log = log;
+    this.engine = engine;
+    this.isAlone = isAlone;
+  }
+
+  /** For a node alone, whose snapshots are not in its logs, and whose holds need no lease. */
+  public static CutAnswers alone(HeldLog log, CollectionEngine engine) {
+    return new CutAnswers(log, engine, true);
+  }
+
+  /** For one of several replicas. */
+  public static CutAnswers replicated(HeldLog log, CollectionEngine engine) {
+    return new CutAnswers(log, engine, false);
+  }
+
+  /**
+   * Takes a step; fails with {@link ErrorCode#UNAVAILABLE} where this node must lead, and does not.
+   */
+  public CompletableFuture<Applied> answer(CutStep step) {
+    return switch (step.action()) {
+      case SEAL -> {
+        engine.checkpoint();
+        yield leading().thenApply(nothing -> DONE);
+      }
+      case HOLD ->
+          leading()
+              .thenCompose(nothing -> hold(step))
+              .thenApply(nothing -> new Applied(0, position().encode()));
+      case KEEP ->
+          keep(Objects.requireNonNull(step.snapshot()).toSnapshot())
+              .whenComplete((applied, failure) -> log.release(step.cut()));
+      case RELEASE -> {
+        log.release(step.cut());
+        yield CompletableFuture.completedFuture(DONE);
+      }
+    };
+  }
+
+  private CompletableFuture<Void> leading() {
+    return isAlone
+        ? CompletableFuture.completedFuture(null)
+        : log.confirm().thenCompose(log::applied);
+  }
+
+  private CompletableFuture<Void> hold(CutStep step) {
+    CompletableFuture<Void> quiet = log.hold(step.cut());
+    if (!isAlone) {
+      // The node that asked may die.
+      CompletableFuture.delayedExecutor(step.leaseMillis(), TimeUnit.MILLISECONDS)
+          .execute(() -> log.release(step.cut()));
+    }
+    return quiet;
+  }
+
+  private CutStep.Position position() {
+    return new CutStep.Position(engine.appliedSequence());
+  }
+
+  private CompletableFuture<Applied> keep(Snapshot wanted) {
+    return isAlone
+        ? CompletableFuture.completedFuture(
+            new Applied(0, SnapshotEntries.result(engine.createSnapshotAt(wanted))))
+        : log.submit(SnapshotEntries.keepAt(wanted).encode());
+  }
+}

@@ -1,0 +1,82 @@
+package io.vicinal.cluster;
+
+import static io.vicinal.testkit.Refusal.assertRefused;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Snapshot;
+import io.vicinal.cluster.cut.Cut;
+import io.vicinal.cluster.log.SimulatedReplicatedLogs;
+import io.vicinal.cluster.peer.CutStep;
+import io.vicinal.cluster.shard.ShardAccess;
+import java.lang.reflect.Proxy;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class ConsistentSnapshotTest {
+  private static final Snapshot WANTED =
+      new Snapshot("s", Instant.ofEpochSecond(1), Optional.empty(), 0, 0);
+
+  private final ShardedDatabase database =
+      SimulatedDatabase.open(SimulatedDatabase.OPTIONS, SimulatedReplicatedLogs.create());
+  private final ShardedCollection points = database.createCollection(Points.spec(3));
+  private int lapses;
+
+  @AfterEach
+  void close() {
+    database.close();
+  }
+
+  @Test
+  void hasNoWriteWithoutThoseAcknowledgedBeforeIt() {
+    try (CountingWriter writer = CountingWriter.start(points)) {
+      for (int i = 0; i < 5; i++) {
+        long before = writer.awaitMore();
+        points.createSnapshot("s" + i, Optional.empty());
+
+        CountingWriter.assertWithoutGap(before, database.collection("points@s" + i));
+      }
+    }
+  }
+
+  @Test
+  void isMadeAnewWhenAShardChangesBeforeItHasKeptItsPart() {
+    takeWithLapses(2);
+
+    CountingWriter.assertWithoutGap(40, database.collection("points@s"));
+  }
+
+  @Test
+  void leavesNoPartAndHoldsNoWriteWhenThatHappensEveryTime() {
+    assertRefused(ErrorCode.UNAVAILABLE, () -> takeWithLapses(100), "attempts");
+
+    assertThat(points.parts()).allMatch(shard -> shard.snapshots().isEmpty());
+    assertThat(points.upsert(Points.points(0, 20)).upserted()).isEqualTo(20);
+  }
+
+  /** The hold of the last shard ends early so many times, and 20 points are written each time. */
+  private void takeWithLapses(int times) {
+    List<ShardAccess> shards = new ArrayList<>(points.parts());
+    ShardAccess last = shards.get(2);
+    Object lapsing =
+        Proxy.newProxyInstance(
+            ShardAccess.class.getClassLoader(),
+            new Class<?>[] {ShardAccess.class},
+            (proxy, method, arguments) -> {
+              if (arguments[0] instanceof CutStep step
+                  && step.action() == CutStep.Action.KEEP
+                  && lapses < times) {
+                last.cut(new CutStep(CutStep.Action.RELEASE, step.cut(), 0, null)).join();
+                lapses++;
+                points.upsert(Points.points(20L * (lapses - 1), 20L * lapses));
+              }
+              return method.invoke(last, arguments);
+            });
+    shards.set(2, (ShardAccess) lapsing);
+    Cut.take(List.of(new Cut.Subject(shards, () -> WANTED)));
+  }
+}

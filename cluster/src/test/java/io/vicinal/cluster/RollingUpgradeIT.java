@@ -1,0 +1,82 @@
+package io.vicinal.cluster;
+
+import static io.vicinal.testkit.Refusal.assertRefused;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Snapshot;
+import io.vicinal.cluster.entry.EntryHeader;
+import io.vicinal.cluster.log.ForwardingLogs;
+import io.vicinal.cluster.log.ReplicatedLogs;
+import io.vicinal.cluster.peer.PeerHandler;
+import io.vicinal.cluster.peer.PeerRequest;
+import io.vicinal.cluster.peer.Peers;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A cluster of which one node knows no request that came after format version 8. */
+class RollingUpgradeIT {
+  private volatile String old = "c";
+
+  @Test
+  void usesANewVersionWhenTheLastNodeHasItAndKeepsItWhileOneIsDown(@TempDir Path folder) {
+    try (TestCluster cluster =
+        new TestCluster(
+            folder,
+            SimulatedDatabase.OPTIONS,
+            0,
+            List.of("a", "b", "c"),
+            (node, logs) -> node.equals(old) ? new OldRelease(logs) : logs)) {
+      ShardedDatabase database = cluster.node("a");
+      ShardedCollection points = database.createCollection(Points.spec(2));
+      points.upsert(Points.points(0, 10));
+      assertThat(points.createSnapshot("mixed", Optional.empty()).records()).isEqualTo(10);
+      assertThat(database.versions().agreed()).isEqualTo(8);
+      assertThat(database.versions().nodes()).containsEntry("c", 8);
+      assertRefused(
+          ErrorCode.INVALID_ARGUMENT, () -> cut(points), "upgrade and start the nodes [c]");
+
+      cluster.stop("c");
+      old = "";
+      cluster.start("c");
+      await()
+          .atMost(TestCluster.PATIENCE)
+          .until(() -> database.versions().agreed() == EntryHeader.NEWEST);
+      cluster.awaitCaughtUp("c");
+      cluster.stop("b");
+
+      assertThat(cut(points).records()).isEqualTo(10);
+      assertThat(Points.all(cluster.node("c").collection("points@mixed"))).hasSize(10);
+    }
+  }
+
+  private static Snapshot cut(ShardedCollection points) {
+    return ShardedSnapshots.createTogether(List.of(points.snapshotParts()), "cut", Optional.empty())
+        .get(0);
+  }
+
+  private static final class OldRelease extends ForwardingLogs {
+    OldRelease(ReplicatedLogs logs) {
+      super(logs);
+    }
+
+    @Override
+    public Peers peers() {
+      return (node, request) -> (isNew(request) ? Peers.NONE : super.peers()).ask(node, request);
+    }
+
+    @Override
+    public void answer(PeerHandler handler) {
+      super.answer(request -> handler.answer(isNew(request) ? ByteBuffer.allocate(0) : request));
+    }
+
+    private static boolean isNew(ByteBuffer request) {
+      return PeerRequest.decode(request).kind().compareTo(PeerRequest.Kind.COMMIT) > 0;
+    }
+  }
+}
