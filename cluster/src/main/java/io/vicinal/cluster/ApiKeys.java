@@ -9,6 +9,7 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -117,6 +118,26 @@ public final class ApiKeys {
       }
     }
     logger.info("API key '{}' was revoked", name);
+  }
+
+  /**
+   * Adds the keys of a backup; those that are here stay.
+   *
+   * @return the names of those that were left out, because another key has their name
+   */
+  List<String> restore(List<ApiKey> keys) {
+    synchronized (metadata) {
+      if (list().isEmpty() && !keys.isEmpty() && !isManaged(keys)) {
+        throw invalid(
+            "no API key of the backup could manage the others; expected one with role admin for all"
+                + " collections here before");
+      }
+      // An admin's first, in case this is cut off.
+      keys.stream()
+          .sorted(Comparator.comparing(key -> !key.allowsEverything()))
+          .forEach(metadata::create);
+      return keys.stream().filter(key -> !list().contains(key)).map(ApiKey::name).toList();
+    }
   }
 
   private boolean isManaged(List<ApiKey> keys) {

@@ -29,9 +29,21 @@ import org.slf4j.LoggerFactory;
 record OfferedCopy(Peers peers, String node, UUID group) {
   private static final Logger logger = LoggerFactory.getLogger(OfferedCopy.class);
 
-  /** As below, where this node has no other state of the shard. */
-  void fetch(ByteBuffer what, StorageDirectory target) {
-    fetch(what, target, Optional.empty());
+  /** Copies a snapshot from the first of some nodes that runs, and has it undamaged. */
+  static void fetchFromAny(
+      Peers peers, List<String> nodes, UUID group, ByteBuffer what, StorageDirectory target) {
+    for (int i = 0; ; i++) {
+      try {
+        new OfferedCopy(peers, nodes.get(i), group).fetch(what, target, Optional.empty());
+        return;
+      } catch (VicinalException e) {
+        if (i == nodes.size() - 1) {
+          throw e;
+        }
+        logger.info("a snapshot does not come from node {}: {}", nodes.get(i), e.getMessage());
+        target.list().forEach(target::delete);
+      }
+    }
   }
 
   /**

@@ -13,6 +13,7 @@ import io.vicinal.core.catalog.UnopenedCollection;
 import io.vicinal.core.engine.Ending;
 import io.vicinal.core.engine.MemoryUse;
 import io.vicinal.core.io.StorageDirectory;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -305,5 +306,10 @@ final class OpenCollections {
   private static void leave(CatalogEntry entry, RuntimeException cause) {
     // It is gone for everybody. Its files go with the next start.
     logger.warn("files of {} stay until the next start", entry.spec().name(), cause);
+  }
+
+  /** By which snapshots are made. */
+  InstantSource clock() {
+    return options.storage().clock();
   }
 }

@@ -254,7 +254,11 @@ final class RemoteShard implements ShardAccess {
   @Override
   public void copySnapshot(Snapshot snapshot, StorageDirectory target, List<Snapshot> inherited) {
     requireOpen();
-    new OfferedCopy(peers, nodes.get(0), home.group())
-        .fetch(SnapshotCopy.encode(SnapshotCopy.of(snapshot, inherited)), target);
+    OfferedCopy.fetchFromAny(
+        peers,
+        nodes,
+        home.group(),
+        SnapshotCopy.encode(SnapshotCopy.of(snapshot, inherited)),
+        target);
   }
 }

@@ -16,10 +16,12 @@ import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.engine.FutureValue;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -134,18 +136,69 @@ final class Restoration {
         spec,
         () -> replaced(name, existing),
         files -> placeHere(files, spec.shards()),
-        files -> {
-          backups.restore(chosen, preparedFiles.directory(files));
-          // Before anything makes room for it.
-          collections.requireReadable(spec, preparedFiles.directory(files));
-        });
+        files -> copy(backups, chosen, files));
+  }
+
+  private void copy(BackupStore backups, Backup backup, UUID files) {
+    backups.restore(backup, preparedFiles.directory(files));
+    // Before anything makes room for it.
+    collections.requireReadable(backup.spec(), preparedFiles.directory(files));
+  }
+
+  /**
+   * Makes collections of backups, under their former names. Nothing changes before all files are
+   * copied and verified.
+   *
+   * @param verified runs then, before the first collection is made
+   * @throws VicinalException {@link ErrorCode#UNKNOWN_OUTCOME} when it fails after that
+   */
+  void restoreBackups(BackupStore backups, List<Backup> all, Existing existing, Runnable verified) {
+    all.forEach(backup -> replaced(backup.spec().name(), existing));
+    Queue<UUID> waiting = new ArrayDeque<>();
+    try {
+      for (Backup backup : all) {
+        UUID files = UUID.randomUUID();
+        waiting.add(files);
+        copy(backups, backup, files);
+      }
+      verified.run();
+      List<String> done = new ArrayList<>();
+      for (Backup backup : all) {
+        CollectionSpec spec = backup.spec();
+        try {
+          enter(
+              waiting.remove(),
+              spec,
+              () -> replaced(spec.name(), existing),
+              files -> placeHere(files, spec.shards()));
+        } catch (VicinalException e) {
+          throw new VicinalException(
+              ErrorCode.UNKNOWN_OUTCOME,
+              "the restoration is incomplete, and has to be repeated with 'replace': it failed at"
+                  + " collection '"
+                  + spec.name()
+                  + "', after "
+                  + done
+                  + ": "
+                  + e.getMessage(),
+              e);
+        }
+        done.add(spec.name());
+      }
+    } finally {
+      waiting.forEach(this::release);
+    }
   }
 
   /** See {@link ShardedDatabase#backUp}. */
   Backup backUp(String snapshot, BackupStore backups) {
     SnapshotAddress address = SnapshotAddress.of(snapshot);
     ShardedCollection source = changes.find(address.collection());
-    Snapshot chosen = source.choose(address);
+    return backUp(source, source.choose(address), backups);
+  }
+
+  /** Copies that snapshot of that collection, and no other that has their names by now. */
+  Backup backUp(ShardedCollection source, Snapshot chosen, BackupStore backups) {
     UUID links = UUID.randomUUID();
     try {
       return backups.create(
@@ -210,6 +263,14 @@ final class Restoration {
       deletePrepared(files, replicas, e);
       throw e;
     }
+    return enter(files, spec, place, replicas);
+  }
+
+  private ShardedCollection enter(
+      UUID files,
+      CollectionSpec spec,
+      Supplier<Optional<CatalogEntry>> place,
+      Function<UUID, List<List<String>>> replicas) {
     try {
       changes.enter(files, spec, replicas.apply(files), place);
     } catch (RuntimeException e) {

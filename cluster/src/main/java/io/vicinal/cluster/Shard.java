@@ -6,7 +6,6 @@ import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.cluster.cut.CutAnswers;
-import io.vicinal.cluster.cut.HeldLog;
 import io.vicinal.cluster.entry.WriteOutcomes;
 import io.vicinal.cluster.log.Applied;
 import io.vicinal.cluster.log.LogEvidence;
@@ -68,7 +67,7 @@ final class Shard implements ShardAccess {
       ShardHome home,
       CollectionEngine engine,
       ShardStateMachine machine,
-      HeldLog log,
+      ReplicatedLog log,
       Peers peers,
       LogWitness witness) {
     this.name = home.name();
@@ -117,7 +116,7 @@ final class Shard implements ShardAccess {
         (hasBegun ? evidence.begun() : evidence)
             .requireLog(home.group(), onDisk, home.name(), home.location());
       }
-      HeldLog log = new HeldLog(logs.open(home.log(), machine));
+      ReplicatedLog log = logs.open(home.log(), machine);
       return new Shard(home, engine, machine, log, logs.peers(), witness).awaitLog();
     } catch (RuntimeException e) {
       engine.close();
@@ -358,9 +357,11 @@ final class Shard implements ShardAccess {
         yield log.submit(request.body());
       }
       case WRITE, WRITE_CONDITIONALLY, COMMIT ->
-          writes
-              .write(request.body(), request.kind() == Kind.WRITE_CONDITIONALLY)
-              .thenApply(Shard::applied);
+          cuts.admit(
+              () ->
+                  writes
+                      .write(request.body(), request.kind() == Kind.WRITE_CONDITIONALLY)
+                      .thenApply(Shard::applied));
       case CUT -> cuts.answer(CutStep.decode(request.body()));
       case READ -> log.confirm().thenApply(Shard::read);
       case OFFER_STATE,

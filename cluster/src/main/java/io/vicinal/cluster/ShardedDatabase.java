@@ -266,6 +266,11 @@ public final class ShardedDatabase implements VectorDatabase {
     return restoration.restoreBackup(backups, backup, name, existing);
   }
 
+  /** Backs up all collections to a store, and restores them from it. */
+  public ClusterBackups clusterBackups(BackupStore backups) {
+    return new ClusterBackups(changes, restoration, backups, collections.clock());
+  }
+
   @Override
   public List<String> collectionNames() {
     return changes.names();

@@ -2,11 +2,18 @@ package io.vicinal.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.api.Existing;
 import io.vicinal.api.Snapshot;
 import io.vicinal.cluster.entry.SnapshotEntries;
 import io.vicinal.cluster.log.Applied;
 import io.vicinal.cluster.peer.CutStep;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.core.backup.BackupStore;
+import io.vicinal.core.backup.ClusterBackup;
+import io.vicinal.core.backup.Compression;
+import io.vicinal.core.catalog.ShardNodes;
+import io.vicinal.core.encryption.Encryption;
+import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.protocol.SnapshotDocument;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -17,6 +24,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots of shards that are on three of four nodes each. */
@@ -67,5 +75,32 @@ class ConsistentSnapshotIT {
 
     assertThat(SnapshotEntries.isDone(kept.result())).isFalse();
     assertThat(late.snapshots()).isEmpty();
+  }
+
+  @Test
+  void aBackupIsMadeWhileANodeIsDownAndRestoredForAll() {
+    ShardedDatabase database = cluster.node("a");
+    database.collectionNames().forEach(database::dropCollection);
+    database.createCollection(Points.spec(4).named("kept")).upsert(Points.points(0, 40));
+    // The first replica of a shard that has to be fetched, if there is one.
+    String down =
+        database.shardNodes().values().stream()
+            .flatMap(List::stream)
+            .map(ShardNodes::replicas)
+            .filter(nodes -> !nodes.contains("a"))
+            .map(nodes -> nodes.get(0))
+            .findAny()
+            .orElse("b");
+    try (BackupStore store =
+        BackupStore.open(FaultyDirectory.create(), Compression.NONE, Encryption.NONE)) {
+      cluster.stop(down);
+      ClusterBackup backup = database.clusterBackups(store).create("monday");
+      cluster.start(down);
+      database.dropCollection("kept");
+
+      database.clusterBackups(store).restore(backup, Existing.KEPT, Optional.empty());
+    }
+
+    CountingWriter.assertWithoutGap(40, cluster.node(down).collection("kept"));
   }
 }

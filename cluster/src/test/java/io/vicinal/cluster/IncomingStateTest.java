@@ -91,7 +91,7 @@ class IncomingStateTest {
     write("leader", 3);
 
     // The segment of that number which was sealed here is another one.
-    assertThat(install()).containsExactly("segment-2");
+    assertThat(install()).containsExactly("segment-3");
     assertThat(write("shard-0", 0)).isEqualTo(3);
   }
 
@@ -105,7 +105,7 @@ class IncomingStateTest {
         .subdirectory("segment-1")
         .overwrite(SegmentFiles.ROWS, new byte[9]);
 
-    assertThat(install()).containsExactly("segment-1", "segment-2");
+    assertThat(install()).containsExactly("segment-1", "segment-3");
     assertThat(write("shard-0", 0)).isEqualTo(2);
   }
 
@@ -113,11 +113,11 @@ class IncomingStateTest {
   void goesOnWhereItWasCutOff() {
     write("leader", 1);
     write("leader", 2);
-    cutOff = "segment-2";
+    cutOff = "segment-3";
     assertRefused(ErrorCode.UNAVAILABLE, this::install, "cut off");
     cutOff = "";
 
-    assertThat(install()).containsExactly("segment-2");
+    assertThat(install()).containsExactly("segment-3");
     assertThat(write("shard-0", 0)).isEqualTo(2);
   }
 

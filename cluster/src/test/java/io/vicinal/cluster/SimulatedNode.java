@@ -335,6 +335,8 @@ final class SimulatedNode {
           WRITE_CONDITIONALLY,
           COMMIT,
           INTRODUCE,
+          VERSIONS,
+          CUT,
           DATA_KEYS,
           READ_SHARD,
           PREPARE_SHARD,

@@ -1,14 +1,20 @@
 package io.vicinal.protocol;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The backups of a node.
  *
  * @param backups by collection, the oldest first
  * @param unreadable others, which can be deleted only
+ * @param ofClusters the names of the backups of whole clusters, to which all backups of snapshots
+ *     of these names belong; absent if there is none
  */
-public record BackupList(List<BackupDocument> backups, List<UnreadableBackup> unreadable) {
+public record BackupList(
+    List<BackupDocument> backups,
+    List<UnreadableBackup> unreadable,
+    @Nullable List<String> ofClusters) {
   /** Copies the lists. */
   public BackupList {
     backups = Required.elements(backups, "backups");

@@ -4,9 +4,12 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.ApiKeys;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.core.backup.Backup;
 import io.vicinal.core.backup.BackupStore;
+import io.vicinal.core.backup.ClusterBackup;
+import io.vicinal.core.backup.ClusterShelf;
 import io.vicinal.core.backup.Compression;
 import io.vicinal.core.backup.ShelvedBackup;
 import io.vicinal.core.encryption.Encryption;
@@ -171,6 +174,35 @@ final class NodeBackups implements BackupService, AutoCloseable {
   @Override
   public void restore(String backup, String name, Existing existing) {
     database.get().restoreBackup(store(), backup, name, existing);
+  }
+
+  @Override
+  public ClusterShelf clusters() {
+    return store().clusters();
+  }
+
+  @Override
+  public ClusterBackup createOfCluster(String name) {
+    BackupStore open = store();
+    ClusterBackup created = database.get().clusterBackups(open).create(name);
+    noteNewest(open);
+    return created;
+  }
+
+  @Override
+  public List<String> restoreCluster(
+      ClusterBackup backup, Existing existing, Optional<ApiKeys> keys) {
+    return database.get().clusterBackups(store()).restore(backup, existing, keys);
+  }
+
+  @Override
+  public void deleteOfCluster(String name) {
+    BackupStore open = store();
+    try {
+      open.clusters().delete(name);
+    } finally {
+      noteNewest(open);
+    }
   }
 
   /**

@@ -4,35 +4,43 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.cluster.entry.SnapshotEntries;
 import io.vicinal.cluster.log.Applied;
+import io.vicinal.cluster.log.ReplicatedLog;
 import io.vicinal.cluster.peer.CutStep;
 import io.vicinal.core.engine.CollectionEngine;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Takes the steps of a {@link Cut} on the node that leads a shard. Thread safe. */
 public final class CutAnswers {
   private static final Applied DONE = new Applied(0, ByteBuffer.allocate(0).asReadOnlyBuffer());
 
-  private final HeldLog log;
+  private final ReplicatedLog log;
   private final CollectionEngine engine;
   private final boolean isAlone;
+  private final WriteHold writes = new WriteHold();
 
-  private CutAnswers(HeldLog log, CollectionEngine engine, boolean isAlone) {
+  private CutAnswers(ReplicatedLog log, CollectionEngine engine, boolean isAlone) {
     this.log = log;
     this.engine = engine;
     this.isAlone = isAlone;
   }
 
   /** For a node alone, whose snapshots are not in its logs, and whose holds need no lease. */
-  public static CutAnswers alone(HeldLog log, CollectionEngine engine) {
+  public static CutAnswers alone(ReplicatedLog log, CollectionEngine engine) {
     return new CutAnswers(log, engine, true);
   }
 
   /** For one of several replicas. */
-  public static CutAnswers replicated(HeldLog log, CollectionEngine engine) {
+  public static CutAnswers replicated(ReplicatedLog log, CollectionEngine engine) {
     return new CutAnswers(log, engine, false);
+  }
+
+  /** Starts a change of the shard now, or when no cut holds it back any more. */
+  public CompletableFuture<Applied> admit(Supplier<CompletableFuture<Applied>> change) {
+    return writes.admit(change);
   }
 
   /**
@@ -50,9 +58,9 @@ public final class CutAnswers {
               .thenApply(nothing -> new Applied(0, position().encode()));
       case KEEP ->
           keep(Objects.requireNonNull(step.snapshot()).toSnapshot())
-              .whenComplete((applied, failure) -> log.release(step.cut()));
+              .whenComplete((applied, failure) -> writes.release(step.cut()));
       case RELEASE -> {
-        log.release(step.cut());
+        writes.release(step.cut());
         yield CompletableFuture.completedFuture(DONE);
       }
     };
@@ -65,11 +73,11 @@ public final class CutAnswers {
   }
 
   private CompletableFuture<Void> hold(CutStep step) {
-    CompletableFuture<Void> quiet = log.hold(step.cut());
+    CompletableFuture<Void> quiet = writes.hold(step.cut());
     if (!isAlone) {
       // The node that asked may die.
       CompletableFuture.delayedExecutor(step.leaseMillis(), TimeUnit.MILLISECONDS)
-          .execute(() -> log.release(step.cut()));
+          .execute(() -> writes.release(step.cut()));
     }
     return quiet;
   }

@@ -103,7 +103,7 @@ class VersionAgreementTest {
   void aNewerEntryGetsIntoNoLogWholeOrInSlicesHereOrByAnotherNode() {
     start("b", NEW);
     try (GatedLogs logs = new GatedLogs(SimulatedReplicatedLogs.create(), start("a", NEW))) {
-      ReplicatedLog log = logs.open(LogGroup.ofOne(IDENTITY, "log"), new RecordingMachine());
+      ReplicatedLog log = logs.open(LogGroup.ofOne(IDENTITY, "log"), RecordingMachine.create());
       LogEntry entry = new LogEntry(OLD + 1, EntryType.WRITE, List.of(ByteBuffer.allocate(200)));
       ByteBuffer forwarded =
           new PeerRequest(PeerRequest.Kind.SUBMIT, IDENTITY, entry.encode()).encode();

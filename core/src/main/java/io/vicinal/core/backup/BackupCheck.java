@@ -37,10 +37,18 @@ public final class BackupCheck {
             directory.location() + "/" + file,
             "copy it from another directory of backups: it is the same in all",
             () -> BackupShelf.inspect(directory))
-        .ifPresent(shelf -> new BackupCheck(examination, shelf).checkAll());
+        .ifPresent(shelf -> new BackupCheck(examination, shelf).checkAll(directory));
   }
 
-  private void checkAll() {
+  private void checkAll(StorageDirectory directory) {
+    for (String name : ClusterShelf.names(directory)) {
+      String file = ClusterShelf.file(name);
+      examination.count(directory, file);
+      examination.verify(
+          directory.location() + "/" + file,
+          REMEDY,
+          () -> ClusterShelf.read(name, shelf, directory));
+    }
     for (String collection : shelf.collections()) {
       shelf.addresses(collection).forEach(this::check);
     }

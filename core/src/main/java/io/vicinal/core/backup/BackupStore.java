@@ -40,6 +40,7 @@ public final class BackupStore implements AutoCloseable {
   private final DirectoryLock lock;
   private final KeyRing keys;
   private final BackupShelf shelf;
+  private final ClusterShelf clusters;
   private final Compression compression;
   private final FileCopy copier = new FileCopy(this::requireOpen);
 
@@ -55,6 +56,7 @@ public final class BackupStore implements AutoCloseable {
     this.lock = lock;
     this.keys = keys;
     this.shelf = BackupShelf.open(keys.files());
+    this.clusters = new ClusterShelf(this, shelf, keys.files());
     this.compression = compression;
   }
 
@@ -95,6 +97,7 @@ public final class BackupStore implements AutoCloseable {
    */
   public Backup create(CollectionSpec spec, Snapshot snapshot, Supplier<StorageDirectory> files) {
     SnapshotAddress address = new SnapshotAddress(spec.name(), snapshot.name());
+    clusters.requireNone(snapshot.name());
     return alone(
         address,
         () -> {
@@ -229,9 +232,14 @@ public final class BackupStore implements AutoCloseable {
   /**
    * Deletes a backup, also one that cannot be read. Others keep what they have in common with it.
    *
-   * @throws VicinalException {@link ErrorCode#UNKNOWN_SNAPSHOT}
+   * @throws VicinalException {@link ErrorCode#UNKNOWN_SNAPSHOT}, or {@link
+   *     ErrorCode#INVALID_ARGUMENT} when it is a part of the backup of a cluster
    */
   public void delete(SnapshotAddress address) {
+    clusters.unlessNeeded(address, () -> remove(address));
+  }
+
+  private void remove(SnapshotAddress address) {
     using(
         address,
         () -> {
@@ -239,6 +247,11 @@ public final class BackupStore implements AutoCloseable {
           shelf.delete(address);
           return address;
         });
+  }
+
+  /** The backups of whole clusters, which consist of those above. */
+  public ClusterShelf clusters() {
+    return clusters;
   }
 
   /** Whether its directory is still there, and not another in its place: a disk can be removed. */
@@ -274,7 +287,7 @@ public final class BackupStore implements AutoCloseable {
     }
   }
 
-  private <T> T using(Supplier<T> work) {
+  <T> T using(Supplier<T> work) {
     use.readLock().lock();
     try {
       requireOpen();

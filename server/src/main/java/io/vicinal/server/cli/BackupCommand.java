@@ -9,6 +9,7 @@ import io.vicinal.protocol.RestoreTarget;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -40,7 +41,8 @@ import picocli.CommandLine.Spec;
       BackupCommand.Verify.class,
       BackupCommand.Restore.class,
       BackupCommand.Delete.class,
-      BackupCommand.Prune.class
+      BackupCommand.Prune.class,
+      ClusterBackupCommand.class
     })
 final class BackupCommand implements Runnable {
   private static final String ADDRESS = "COLLECTION@SNAPSHOT";
@@ -240,14 +242,17 @@ final class BackupCommand implements Runnable {
 
     @Override
     public void run() {
+      BackupList all = target.client().get(BACKUPS, BackupList.class);
+      List<String> ofClusters = Objects.requireNonNullElse(all.ofClusters(), List.of());
       List<Retention.Copy> copies =
-          target.client().get(BACKUPS, BackupList.class).backups().stream()
+          all.backups().stream()
               .filter(each -> SnapshotAddress.of(each.snapshot()).collection().equals(collection))
               .map(
                   each ->
                       new Retention.Copy(
                           SnapshotAddress.of(each.snapshot()).snapshot(),
                           Instant.parse(each.createdAt())))
+              .filter(copy -> !ofClusters.contains(copy.name()))
               .toList();
       target
           .usage(() -> retention.excess(copies, Instant.now()))

@@ -42,6 +42,7 @@ final class BackupRoutes {
   private void list(Exchange exchange) {
     exchange.allowParameters();
     List<ShelvedBackup> all = backups(exchange).list();
+    List<String> ofClusters = backups(exchange).clusters().names();
     exchange.answer(
         200,
         new BackupList(
@@ -49,7 +50,8 @@ final class BackupRoutes {
                 .flatMap(each -> each.readable().stream())
                 .map(BackupRoutes::document)
                 .toList(),
-            all.stream().flatMap(each -> unreadable(each).stream()).toList()));
+            all.stream().flatMap(each -> unreadable(each).stream()).toList(),
+            ofClusters.isEmpty() ? null : ofClusters));
   }
 
   private void create(Exchange exchange) {

@@ -2,9 +2,13 @@ package io.vicinal.server.rest;
 
 import io.vicinal.api.Existing;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.ApiKeys;
 import io.vicinal.core.backup.Backup;
+import io.vicinal.core.backup.ClusterBackup;
+import io.vicinal.core.backup.ClusterShelf;
 import io.vicinal.core.backup.ShelvedBackup;
 import java.util.List;
+import java.util.Optional;
 
 /** The backups of a node. Addresses are those of snapshots, as in {@code books@monday}. */
 public interface BackupService {
@@ -39,4 +43,16 @@ public interface BackupService {
    * @throws VicinalException {@link io.vicinal.api.ErrorCode#COLLECTION_EXISTS}
    */
   void restore(String backup, String name, Existing existing);
+
+  /** The backups of the whole cluster, to read them. */
+  ClusterShelf clusters();
+
+  /** Makes one; see {@code ClusterBackups#create}. */
+  ClusterBackup createOfCluster(String name);
+
+  /** Restores one; see {@code ClusterBackups#restore}. */
+  List<String> restoreCluster(ClusterBackup backup, Existing existing, Optional<ApiKeys> keys);
+
+  /** Deletes one; see {@link ClusterShelf#delete}. */
+  void deleteOfCluster(String name);
 }

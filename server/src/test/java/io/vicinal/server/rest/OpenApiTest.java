@@ -12,6 +12,7 @@ import io.vicinal.protocol.BackupDocument;
 import io.vicinal.protocol.BackupList;
 import io.vicinal.protocol.BackupReference;
 import io.vicinal.protocol.ChangeDocument;
+import io.vicinal.protocol.ClusterBackupDocument;
 import io.vicinal.protocol.ClusterDocument;
 import io.vicinal.protocol.CollectionDescription;
 import io.vicinal.protocol.CollectionDocument;
@@ -130,6 +131,11 @@ class OpenApiTest {
             Map.entry("SnapshotList", SnapshotList.class),
             Map.entry("Restore", RestoreDocument.class),
             Map.entry("Backup", BackupDocument.class),
+            Map.entry("ClusterBackup", ClusterBackupDocument.class),
+            Map.entry("ClusterBackupReference", ClusterBackupDocument.Reference.class),
+            Map.entry("ClusterBackupListing", ClusterBackupDocument.Listing.class),
+            Map.entry("ClusterBackupRestore", ClusterBackupDocument.Restore.class),
+            Map.entry("ClusterBackupRestored", ClusterBackupDocument.Restored.class),
             Map.entry("BackupList", BackupList.class),
             Map.entry("UnreadableBackup", UnreadableBackup.class),
             Map.entry("BackupReference", BackupReference.class),

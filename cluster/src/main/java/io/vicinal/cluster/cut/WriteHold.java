@@ -1,0 +1,83 @@
+package io.vicinal.cluster.cut;
+
+import io.vicinal.cluster.log.Applied;
+import io.vicinal.core.engine.FutureValue;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * Lets the leader of a shard hold new writes back for a moment. Holds are in memory only: they make
+ * it likely that the shard stays where it is, and nothing relies on that.
+ *
+ * <p>Thread safe. The monitor guards the fields, and is never held while a write is started.
+ */
+final class WriteHold {
+  private final Set<UUID> holds = new HashSet<>();
+  private final Queue<Write> waiting = new ArrayDeque<>();
+  private final Set<CompletableFuture<Applied>> underway = ConcurrentHashMap.newKeySet();
+
+  private record Write(
+      Supplier<CompletableFuture<Applied>> starting, CompletableFuture<Applied> result) {}
+
+  /** Starts a write now, or after the last hold. */
+  CompletableFuture<Applied> admit(Supplier<CompletableFuture<Applied>> starting) {
+    Write write = new Write(starting, new CompletableFuture<>());
+    synchronized (this) {
+      if (!holds.isEmpty()) {
+        waiting.add(write);
+        return write.result();
+      }
+      underway.add(write.result());
+    }
+    start(write);
+    return write.result();
+  }
+
+  /**
+   * Holds writes until {@link #release}; completes when those under way have ended, well or not.
+   */
+  synchronized CompletableFuture<Void> hold(UUID cut) {
+    holds.add(cut);
+    return CompletableFuture.allOf(underway.toArray(CompletableFuture[]::new))
+        .exceptionally(toldToTheWriter -> null);
+  }
+
+  /** Ends a hold, if there still is one. */
+  void release(UUID cut) {
+    takeReleased(cut).forEach(this::start);
+  }
+
+  private synchronized List<Write> takeReleased(UUID cut) {
+    holds.remove(cut);
+    if (!holds.isEmpty()) {
+      return List.of();
+    }
+    List<Write> released = List.copyOf(waiting);
+    waiting.clear();
+    released.forEach(write -> underway.add(write.result()));
+    return released;
+  }
+
+  private void start(Write write) {
+    // Composed, so that what it throws reaches the writer, and not who ends a hold.
+    CompletableFuture<?> unused =
+        CompletableFuture.completedFuture(write.starting())
+            .thenCompose(Supplier::get)
+            .whenComplete(
+                (applied, failure) -> {
+                  underway.remove(write.result());
+                  if (failure == null) {
+                    write.result().complete(applied);
+                  } else {
+                    write.result().completeExceptionally(FutureValue.cause(failure));
+                  }
+                });
+  }
+}

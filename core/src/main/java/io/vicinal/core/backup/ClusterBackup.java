@@ -1,0 +1,66 @@
+package io.vicinal.core.backup;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vicinal.api.SnapshotAddress;
+import io.vicinal.core.access.ApiKey;
+import io.vicinal.core.access.ApiKeyJson;
+import io.vicinal.core.io.FormatVersions;
+import io.vicinal.core.io.StoredJson;
+import io.vicinal.core.manifest.ChecksummedJson;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Everything that a cluster had at one instant. The records are in a {@link Backup} of each
+ * collection, which has the same name. Immutable.
+ *
+ * @param name as that of a snapshot
+ * @param createdAt when it was begun, in whole milliseconds
+ * @param collections their names, each with the moment of its snapshot, which tells it from another
+ *     of that name
+ * @param keys what was known of the API keys
+ */
+public record ClusterBackup(
+    String name, Instant createdAt, Map<String, Instant> collections, List<ApiKey> keys) {
+  private static final FormatVersions VERSIONS = FormatVersions.only(1);
+
+  /** Copies, and sorts by name. */
+  public ClusterBackup {
+    collections = Collections.unmodifiableMap(new TreeMap<>(collections));
+    keys = List.copyOf(keys);
+  }
+
+  /** The backups of its collections. */
+  public List<SnapshotAddress> parts() {
+    return collections.keySet().stream().map(each -> new SnapshotAddress(each, name)).toList();
+  }
+
+  ObjectNode toJson() {
+    ObjectNode json = ChecksummedJson.create();
+    json.put("formatVersion", VERSIONS.newest());
+    json.put("createdAt", createdAt.toEpochMilli());
+    ObjectNode moments = json.putObject("collections");
+    collections.forEach(
+        (each, moment) -> moments.putObject(each).put("createdAt", moment.toEpochMilli()));
+    ArrayNode list = json.putArray("apiKeys");
+    keys.forEach(key -> ApiKeyJson.write(key, list.addObject()));
+    return json;
+  }
+
+  static ClusterBackup ofJson(String name, StoredJson json) {
+    json.requireVersion(VERSIONS);
+    Map<String, Instant> collections = new TreeMap<>();
+    json.objects("collections")
+        .forEach(
+            (each, part) -> collections.put(each, Instant.ofEpochMilli(part.number("createdAt"))));
+    return new ClusterBackup(
+        name,
+        Instant.ofEpochMilli(json.number("createdAt")),
+        collections,
+        json.list("apiKeys").stream().map(ApiKeyJson::read).toList());
+  }
+}

@@ -1,0 +1,222 @@
+package io.vicinal.server.cli;
+
+import io.vicinal.protocol.ClusterBackupDocument;
+import io.vicinal.protocol.ClusterBackupDocument.Listing;
+import io.vicinal.protocol.ClusterBackupDocument.Reference;
+import io.vicinal.protocol.ClusterBackupDocument.Restore;
+import io.vicinal.protocol.ClusterBackupDocument.Restored;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Copies everything that a cluster has to the directory of backups of a node, and back. */
+@Command(
+    name = "cluster",
+    description = "Backs up and restores all collections and API keys, as of one instant.",
+    mixinStandardHelpOptions = true,
+    versionProvider = Vicinal.Version.class,
+    synopsisSubcommandLabel = "COMMAND",
+    footerHeading = "%nExamples:%n",
+    footer = {"  vicinal backup cluster create monday", "  vicinal backup cluster restore monday"},
+    subcommands = {
+      ClusterBackupCommand.Create.class,
+      ClusterBackupCommand.ListAll.class,
+      ClusterBackupCommand.Verify.class,
+      ClusterBackupCommand.RestoreAll.class,
+      ClusterBackupCommand.Delete.class,
+      ClusterBackupCommand.Prune.class
+    })
+final class ClusterBackupCommand implements Runnable {
+  private static final String BACKUPS = "/v1/cluster/backups";
+
+  @Spec
+  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+  private CommandSpec spec;
+
+  @Override
+  public void run() {
+    throw new ParameterException(
+        spec.commandLine(),
+        "no command; expected one of " + String.join(", ", spec.subcommands().keySet()));
+  }
+
+  private static String path(String name) {
+    return BACKUPS + "/" + NodeTarget.encode(name);
+  }
+
+  private static String line(ClusterBackupDocument backup) {
+    return String.join(
+        "  ",
+        backup.name(),
+        backup.createdAt(),
+        "collections " + backup.collections(),
+        "keys " + backup.keys());
+  }
+
+  private static void delete(NodeTarget target, String name) {
+    target.client().patient().delete(path(name), Reference.class);
+    target.print(List.of("deleted " + name));
+  }
+
+  /** Makes one. */
+  @Command(
+      name = "create",
+      description = "Copies all collections and API keys.",
+      mixinStandardHelpOptions = true,
+      versionProvider = Vicinal.Version.class,
+      footerHeading = "%nExample:%n",
+      footer = "  vicinal backup cluster create monday")
+  static final class Create implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+
+    @Parameters(paramLabel = "NAME", description = "The name of the backup.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    private String name;
+
+    @Override
+    public void run() {
+      target.print(
+          List.of(
+              line(
+                  target
+                      .client()
+                      .patient()
+                      .post(BACKUPS, new Reference(name), ClusterBackupDocument.class))));
+    }
+  }
+
+  /** Shows them. */
+  @Command(
+      name = "list",
+      description = "Shows the backups of whole clusters, the oldest first.",
+      mixinStandardHelpOptions = true,
+      versionProvider = Vicinal.Version.class,
+      footerHeading = "%nExample:%n",
+      footer = "  vicinal backup cluster list")
+  static final class ListAll implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+
+    @Override
+    public void run() {
+      Listing all = target.client().get(BACKUPS, Listing.class);
+      target.print(all.backups().stream().map(ClusterBackupCommand::line).toList());
+      target.print(
+          all.unreadable().stream()
+              .map(each -> each.snapshot() + "  cannot be read: " + each.problem())
+              .toList());
+    }
+  }
+
+  /** Reads one. */
+  @Command(
+      name = "verify",
+      description = "Reads every file of every collection of a backup.",
+      mixinStandardHelpOptions = true,
+      versionProvider = Vicinal.Version.class,
+      footerHeading = "%nExample:%n",
+      footer = "  vicinal backup cluster verify monday")
+  static final class Verify implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+
+    @Parameters(paramLabel = "NAME", description = "The name of the backup.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    private String name;
+
+    @Override
+    public void run() {
+      target.client().patient().post(path(name) + "/verify", Map.of(), Reference.class);
+      target.print(List.of(name + " is sound"));
+    }
+  }
+
+  /** Restores one. */
+  @Command(
+      name = "restore",
+      description = "Makes the collections and API keys of a backup. Others stay.",
+      mixinStandardHelpOptions = true,
+      versionProvider = Vicinal.Version.class,
+      footerHeading = "%nExample:%n",
+      footer = "  vicinal backup cluster restore monday --replace")
+  static final class RestoreAll implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+
+    @Parameters(paramLabel = "NAME", description = "The name of the backup.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    private String name;
+
+    @Option(
+        names = "--replace",
+        description = "Replace collections of the same names, with their snapshots.")
+    private boolean replace;
+
+    @Option(
+        names = "--without-keys",
+        description = "Leave out the API keys, of which some may have been revoked since.")
+    private boolean withoutKeys;
+
+    @Override
+    public void run() {
+      Restored done =
+          target
+              .client()
+              .patient()
+              .post(path(name) + "/restore", new Restore(replace, !withoutKeys), Restored.class);
+      done.skippedKeys()
+          .forEach(key -> target.warn("key '" + key + "' was left out: another one has its name"));
+      target.print(List.of("restored the collections " + done.collections()));
+    }
+  }
+
+  /** Removes one. */
+  @Command(
+      name = "delete",
+      description = "Deletes a backup with those of its collections.",
+      mixinStandardHelpOptions = true,
+      versionProvider = Vicinal.Version.class,
+      footerHeading = "%nExample:%n",
+      footer = "  vicinal backup cluster delete monday")
+  static final class Delete implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+
+    @Parameters(paramLabel = "NAME", description = "The name of the backup.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    private String name;
+
+    @Override
+    public void run() {
+      delete(target, name);
+    }
+  }
+
+  /** Removes those that are too many. */
+  @Command(
+      name = "prune",
+      description = "Deletes the oldest backups of whole clusters.",
+      mixinStandardHelpOptions = true,
+      versionProvider = Vicinal.Version.class,
+      footerHeading = "%nExample:%n",
+      footer = "  vicinal backup cluster prune --keep-last 7")
+  static final class Prune implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+
+    @Mixin private final Retention retention = new Retention();
+
+    @Override
+    public void run() {
+      List<Retention.Copy> copies =
+          target.client().get(BACKUPS, Listing.class).backups().stream()
+              .map(each -> new Retention.Copy(each.name(), Instant.parse(each.createdAt())))
+              .toList();
+      target
+          .usage(() -> retention.excess(copies, Instant.now()))
+          .forEach(name -> delete(target, name));
+    }
+  }
+}
