@@ -35,7 +35,8 @@ public final class ClusterBackups {
   private final InstantSource clock;
 
   /** What a backup has of the catalog; where shards are does not matter. */
-  private record Contents(SortedMap<String, UUID> collections, List<ApiKey> keys) {}
+  private record Contents(
+      SortedMap<String, UUID> collections, List<ApiKey> keys, Map<String, String> aliases) {}
 
   ClusterBackups(
       CollectionChanges changes, Restoration restoration, BackupStore store, InstantSource clock) {
@@ -79,7 +80,8 @@ public final class ClusterBackups {
         undoing.add(() -> store.delete(part.address()));
         moments.put(part.spec().name(), part.snapshot().createdAt());
       }
-      ClusterBackup backup = new ClusterBackup(name, wanted.createdAt(), moments, contents.keys());
+      ClusterBackup backup =
+          new ClusterBackup(name, wanted.createdAt(), moments, contents.keys(), contents.aliases());
       store.clusters().add(backup);
       return backup;
     } catch (RuntimeException e) {
@@ -97,7 +99,7 @@ public final class ClusterBackups {
         .metadata()
         .entries()
         .forEach(entry -> collections.put(entry.spec().name(), entry.uuid()));
-    return new Contents(collections, changes.metadata().apiKeys());
+    return new Contents(collections, changes.metadata().apiKeys(), changes.aliases().list());
   }
 
   private static void deleteSnapshot(ShardedCollection collection, String name) {
@@ -120,12 +122,28 @@ public final class ClusterBackups {
    */
   public List<String> restore(ClusterBackup backup, Existing existing, Optional<ApiKeys> keys) {
     changes.catchUp();
+    for (String alias : backup.aliases().keySet()) {
+      if (changes.entry(alias).isPresent()) {
+        throw CollectionChanges.exists(alias);
+      }
+    }
     List<String> skipped = new ArrayList<>();
     restoration.restoreBackups(
         store,
         backup.parts().stream().map(store::find).toList(),
         existing,
         () -> keys.ifPresent(present -> skipped.addAll(present.restore(backup.keys()))));
+    try {
+      backup.aliases().forEach(changes.aliases()::set);
+    } catch (VicinalException e) {
+      throw new VicinalException(
+          ErrorCode.UNKNOWN_OUTCOME,
+          "the collections are restored, but not all of the aliases "
+              + backup.aliases()
+              + ": "
+              + e.getMessage(),
+          e);
+    }
     return skipped;
   }
 }

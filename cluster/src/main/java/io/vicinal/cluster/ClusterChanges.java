@@ -101,4 +101,9 @@ public final class ClusterChanges {
   ClusterVersions versions() {
     return versions.versions();
   }
+
+  /** The other names of collections; also of a node alone. */
+  public Aliases aliases() {
+    return new Aliases(metadata);
+  }
 }

@@ -76,6 +76,7 @@ final class CollectionChanges {
   synchronized ShardedCollection create(CollectionSpec spec) {
     spec.checkNew();
     awaitLatest();
+    aliases().requireNone(spec.name());
     logs.requireRoom(spec.shards());
     UUID uuid = UUID.randomUUID();
     Creation creation = new Creation(uuid, spec, ShardNodes.ofAll(place(uuid, spec.shards())));
@@ -147,10 +148,15 @@ final class CollectionChanges {
   synchronized void drop(String name) {
     awaitLatest();
     SnapshotAddress.requireCollection(name);
+    aliases().requireNone(name);
     CatalogEntry entry = metadata.find(name).orElseThrow(() -> unknown(name));
     if (changeOf(Optional.of(entry), () -> metadata.drop(entry)) != MetadataResult.DONE) {
       throw unknown(name);
     }
+  }
+
+  Aliases aliases() {
+    return new Aliases(metadata);
   }
 
   /** What the changes are written in first. */

@@ -2,6 +2,7 @@ package io.vicinal.cluster;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.entry.AliasChange;
 import io.vicinal.cluster.entry.LogEntry;
 import io.vicinal.cluster.entry.MetadataEntries;
 import io.vicinal.cluster.entry.MetadataEntries.Creation;
@@ -176,6 +177,15 @@ final class MetadataLog {
   }
 
   MetadataResult change(NodesChange change) {
+    return submit(change.entry());
+  }
+
+  /** The aliases, each with its collection. */
+  Map<String, String> aliases() {
+    return machine.aliases();
+  }
+
+  MetadataResult setAlias(AliasChange change) {
     return submit(change.entry());
   }
 

@@ -1,5 +1,6 @@
 package io.vicinal.cluster;
 
+import io.vicinal.cluster.entry.AliasChange;
 import io.vicinal.cluster.entry.LogEntry;
 import io.vicinal.cluster.entry.MetadataEntries;
 import io.vicinal.cluster.entry.MetadataEntries.Creation;
@@ -15,7 +16,9 @@ import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.log.LogPosition;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -36,6 +39,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
   private volatile List<CatalogEntry> entries;
   private volatile List<ApiKey> keys;
   private volatile List<ClusterNode> nodes;
+  private volatile Map<String, String> aliases;
   private volatile LogPosition durable;
   private volatile Runnable changed = () -> {};
 
@@ -45,6 +49,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     this.durable = catalog.position();
     this.entries = catalog.entries();
     this.keys = catalog.apiKeys();
+    this.aliases = catalog.aliases();
     this.nodes = catalog.nodes();
   }
 
@@ -68,6 +73,11 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     return nodes;
   }
 
+  /** The aliases, each with its collection. */
+  Map<String, String> aliases() {
+    return aliases;
+  }
+
   /** The collection of that name. */
   Optional<CatalogEntry> find(String name) {
     return entries.stream().filter(entry -> entry.spec().name().equals(name)).findFirst();
@@ -87,6 +97,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
                   position,
                   MetadataEntries.revokedKey(entry, location),
                   MetadataEntries.isManaged(entry, location));
+          case SET_ALIAS -> setAlias(position, AliasChange.of(entry, location));
           case MOVE_SHARD -> move(position, ShardMove.of(entry, location));
           case CHANGE_NODES -> changeNodes(position, NodesChange.of(entry, location));
           case WRITE, SLICE, KEEP_SNAPSHOT, FORGET_SNAPSHOT ->
@@ -114,6 +125,9 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
   }
 
   private MetadataResult create(LogPosition position, Creation creation) {
+    if (aliases.containsKey(creation.spec().name())) {
+      return MetadataResult.NAME_TAKEN;
+    }
     Optional<CatalogEntry> present = find(creation.spec().name());
     if (present.isPresent() && !creation.replaced().equals(OptionalLong.of(present.get().id()))) {
       return MetadataResult.NAME_TAKEN;
@@ -172,6 +186,21 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     return MetadataResult.DONE;
   }
 
+  private MetadataResult setAlias(LogPosition position, AliasChange change) {
+    if (find(change.alias()).isPresent()) {
+      return MetadataResult.NAME_TAKEN;
+    }
+    Map<String, String> next = new HashMap<>(aliases);
+    Optional<String> former = Optional.ofNullable(next.remove(change.alias()));
+    if (change.collection().or(() -> former).flatMap(this::find).isEmpty()) {
+      return MetadataResult.NO_COLLECTION;
+    }
+    change.collection().ifPresent(collection -> next.put(change.alias(), collection));
+    catalog.setAliases(next, position);
+    publish();
+    return MetadataResult.DONE;
+  }
+
   private MetadataResult createKey(LogPosition position, ApiKey key) {
     if (keys.stream().anyMatch(each -> each.name().equals(key.name()))) {
       return MetadataResult.NAME_TAKEN;
@@ -200,6 +229,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     nodes = catalog.nodes();
     entries = catalog.entries();
     keys = catalog.apiKeys();
+    aliases = catalog.aliases();
     durable = catalog.position();
     changed.run();
   }

@@ -243,6 +243,7 @@ final class Restoration {
 
   /** The collection in whose place one of that name comes, if there is one and it may. */
   private Optional<CatalogEntry> replaced(String name, Existing existing) {
+    changes.aliases().requireNone(name);
     Optional<CatalogEntry> present = changes.entry(name);
     if (existing == Existing.KEPT && present.isPresent()) {
       throw CollectionChanges.exists(name);

@@ -42,6 +42,7 @@ class ClusterBackupsTest {
     source.apiKeys().create("ops", Role.ADMIN, List.of("*"));
     String app = source.apiKeys().create("app", Role.READ, List.of("odd"));
     target.apiKeys().create("ops", Role.ADMIN, List.of("*"));
+    source.clusterChanges().aliases().set("current", "odd");
     long before;
     try (CountingWriter writer = CountingWriter.start(even, odd)) {
       before = writer.awaitMore();
@@ -52,6 +53,7 @@ class ClusterBackupsTest {
 
     CountingWriter.assertWithoutGap(before, target.collection("even"), target.collection("odd"));
     assertThat(target.apiKeys().find(ApiKey.hashOf(app))).isPresent();
+    assertThat(target.clusterChanges().aliases().resolve("current")).isEqualTo("odd");
     assertThat(even.snapshots()).isEmpty();
   }
 

@@ -41,6 +41,12 @@ class RollingUpgradeIT {
       assertRefused(
           ErrorCode.INVALID_ARGUMENT, () -> cut(points), "upgrade and start the nodes [c]");
 
+      Aliases aliases = database.clusterChanges().aliases();
+      assertRefused(
+          ErrorCode.INVALID_ARGUMENT,
+          () -> aliases.set("current", "points"),
+          "needs format version 12");
+
       cluster.stop("c");
       old = "";
       cluster.start("c");
@@ -50,6 +56,9 @@ class RollingUpgradeIT {
       cluster.awaitCaughtUp("c");
       cluster.stop("b");
 
+      aliases.set("current", "points");
+      assertThat(cluster.node("c").clusterChanges().aliases().resolve("current"))
+          .isEqualTo("points");
       assertThat(cut(points).records()).isEqualTo(10);
       assertThat(Points.all(cluster.node("c").collection("points@mixed"))).hasSize(10);
     }

@@ -145,7 +145,8 @@ final class NodeBackups implements BackupService, AutoCloseable {
   @Override
   public Backup create(String snapshot) {
     BackupStore open = store();
-    Backup created = database.get().backUp(snapshot, open);
+    String resolved = database.get().clusterChanges().aliases().resolve(snapshot);
+    Backup created = database.get().backUp(resolved, open);
     noteNewest(open);
     return created;
   }

@@ -28,6 +28,11 @@ final class ShardedBatches implements BatchDatabase {
   }
 
   @Override
+  public String resolve(String name) {
+    return database.clusterChanges().aliases().resolve(name);
+  }
+
+  @Override
   public BatchCollection collection(String name) {
     return new Batches(database.collection(name));
   }

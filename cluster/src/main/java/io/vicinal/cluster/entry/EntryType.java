@@ -26,7 +26,9 @@ public enum EntryType {
   /** Changes which nodes have a shard: one part, a JSON object that says from which to which. */
   MOVE_SHARD(9),
   /** Changes which nodes there are: one part, a JSON object with those before and after. */
-  CHANGE_NODES(10);
+  CHANGE_NODES(10),
+  /** Creates, switches or drops an alias: one part, a JSON object; see {@link AliasChange}. */
+  SET_ALIAS(25);
 
   private final int code;
 

@@ -23,15 +23,21 @@ import java.util.TreeMap;
  * @param collections their names, each with the moment of its snapshot, which tells it from another
  *     of that name
  * @param keys what was known of the API keys
+ * @param aliases each with the name of its collection
  */
 public record ClusterBackup(
-    String name, Instant createdAt, Map<String, Instant> collections, List<ApiKey> keys) {
+    String name,
+    Instant createdAt,
+    Map<String, Instant> collections,
+    List<ApiKey> keys,
+    Map<String, String> aliases) {
   private static final FormatVersions VERSIONS = FormatVersions.only(1);
 
   /** Copies, and sorts by name. */
   public ClusterBackup {
     collections = Collections.unmodifiableMap(new TreeMap<>(collections));
     keys = List.copyOf(keys);
+    aliases = Collections.unmodifiableMap(new TreeMap<>(aliases));
   }
 
   /** The backups of its collections. */
@@ -48,6 +54,7 @@ public record ClusterBackup(
         (each, moment) -> moments.putObject(each).put("createdAt", moment.toEpochMilli()));
     ArrayNode list = json.putArray("apiKeys");
     keys.forEach(key -> ApiKeyJson.write(key, list.addObject()));
+    aliases.forEach(json.putObject("aliases")::put);
     return json;
   }
 
@@ -61,6 +68,7 @@ public record ClusterBackup(
         name,
         Instant.ofEpochMilli(json.number("createdAt")),
         collections,
-        json.list("apiKeys").stream().map(ApiKeyJson::read).toList());
+        json.list("apiKeys").stream().map(ApiKeyJson::read).toList(),
+        json.object("aliases").texts());
   }
 }

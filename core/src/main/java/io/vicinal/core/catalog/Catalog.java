@@ -11,6 +11,7 @@ import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.manifest.ChecksummedJson;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.slf4j.Logger;
@@ -137,6 +138,16 @@ public final class Catalog {
   /** Replaces the API keys, durably and in one step with the position of the log entry. */
   public void setApiKeys(List<ApiKey> others, LogPosition logEntry) {
     write(content.withKeys(others, logEntry));
+  }
+
+  /** Other names of collections, sorted, each with the name of its collection. */
+  public Map<String, String> aliases() {
+    return content.aliases();
+  }
+
+  /** Replaces the aliases, durably and in one step with the position of the log entry. */
+  public void setAliases(Map<String, String> others, LogPosition logEntry) {
+    write(content.withAliases(others, logEntry));
   }
 
   /** The nodes of the cluster, if they are others than those it began with. */

@@ -12,8 +12,12 @@ import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.manifest.ChecksummedJson;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * What is in a {@link Catalog}; {@code docs/format/catalog.md} says how.
@@ -23,15 +27,17 @@ import java.util.Optional;
  * @param nodes of the cluster, if they are others than at first
  * @param nextId larger than the number of every collection there ever was
  * @param position of the last log entry whose effect is in here
+ * @param aliases other names of collections, each with the name of its collection
  */
 record CatalogContent(
     List<CatalogEntry> entries,
     List<ApiKey> keys,
     List<ClusterNode> nodes,
     long nextId,
-    LogPosition position) {
+    LogPosition position,
+    Map<String, String> aliases) {
   static final CatalogContent EMPTY =
-      new CatalogContent(List.of(), List.of(), List.of(), 1, LogPosition.START);
+      new CatalogContent(List.of(), List.of(), List.of(), 1, LogPosition.START, Map.of());
 
   /** The first version with API keys; those before are of {@link SpecJson}. */
   private static final int WITH_KEYS = 4;
@@ -45,33 +51,44 @@ record CatalogContent(
   /** The first version with nodes that come and go, and shards that move. */
   private static final int WITH_NODES = 7;
 
-  static final FormatVersions VERSIONS = new FormatVersions(1, WITH_NODES);
+  /** The first version with aliases. */
+  private static final int WITH_ALIASES = 9;
+
+  static final FormatVersions VERSIONS = new FormatVersions(1, WITH_ALIASES);
   private static final String ORIGIN = "origin";
   private static final String KEYS = "apiKeys";
   private static final String NODES = "nodes";
+  private static final String ALIASES = "aliases";
 
-  /** Copies the lists. */
+  /** Copies the lists. Aliases go with their collections. */
   CatalogContent {
     entries = List.copyOf(entries);
     keys = List.copyOf(keys);
     nodes = List.copyOf(nodes);
+    SortedMap<String, String> kept = new TreeMap<>(aliases);
+    kept.values().retainAll(entries.stream().map(entry -> entry.spec().name()).toList());
+    aliases = Collections.unmodifiableMap(kept);
   }
 
   CatalogContent withEntries(List<CatalogEntry> others, LogPosition logEntry) {
-    return new CatalogContent(others, keys, nodes, nextId, logEntry);
+    return new CatalogContent(others, keys, nodes, nextId, logEntry, aliases);
   }
 
   CatalogContent withKeys(List<ApiKey> others, LogPosition logEntry) {
-    return new CatalogContent(entries, others, nodes, nextId, logEntry);
+    return new CatalogContent(entries, others, nodes, nextId, logEntry, aliases);
   }
 
   CatalogContent withNodes(List<ClusterNode> others, LogPosition logEntry) {
-    return new CatalogContent(entries, keys, others, nextId, logEntry);
+    return new CatalogContent(entries, keys, others, nextId, logEntry, aliases);
+  }
+
+  CatalogContent withAliases(Map<String, String> others, LogPosition logEntry) {
+    return new CatalogContent(entries, keys, nodes, nextId, logEntry, others);
   }
 
   /** The same where numbers up to one are used up. */
   CatalogContent behind(long id) {
-    return new CatalogContent(entries, keys, nodes, Math.max(nextId, id + 1), position);
+    return new CatalogContent(entries, keys, nodes, Math.max(nextId, id + 1), position, aliases);
   }
 
   ObjectNode toJson() {
@@ -96,11 +113,17 @@ record CatalogContent(
     if (!nodes.isEmpty()) {
       ClusterNode.write(nodes, json.putArray(NODES));
     }
+    if (!aliases.isEmpty()) {
+      aliases.forEach(json.putObject(ALIASES)::put);
+    }
     return json;
   }
 
   /** The oldest that all of it can be written in: what needs no newer release goes without. */
   private int version() {
+    if (!aliases.isEmpty()) {
+      return WITH_ALIASES;
+    }
     boolean moves =
         entries.stream()
             .flatMap(entry -> entry.nodes().stream())
@@ -144,7 +167,8 @@ record CatalogContent(
         keys,
         ClusterNode.read(json.node().path(NODES)),
         json.number("nextCollectionId"),
-        position);
+        position,
+        json.findObject(ALIASES).map(StoredJson::texts).orElse(Map.of()));
   }
 
   private static CatalogEntry readEntry(StoredJson entry, String location) {

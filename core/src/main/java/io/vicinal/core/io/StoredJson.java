@@ -112,6 +112,13 @@ public final class StoredJson {
     return value.textValue();
   }
 
+  /** All fields, each a string, by their names. */
+  public Map<String, String> texts() {
+    Map<String, String> texts = new TreeMap<>();
+    node.fieldNames().forEachRemaining(name -> texts.put(name, text(name)));
+    return texts;
+  }
+
   /** A UUID in its usual form. */
   public UUID uuid(String field) {
     String text = text(field);

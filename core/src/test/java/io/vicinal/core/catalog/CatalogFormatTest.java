@@ -25,6 +25,7 @@ import io.vicinal.core.manifest.ChecksummedJson;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -87,6 +88,7 @@ class CatalogFormatTest {
   void pageHasTheFieldsOfACatalog() {
     Catalog catalog = Catalog.open(directory);
     catalog.add(catalog.prepare(POSITION, OWNER, NEWEST, Optional.of("a"), MOVING));
+    catalog.setAliases(Map.of("movies", "films"), POSITION);
     catalog.setApiKeys(List.of(KEY), POSITION);
     catalog.setNodes(NODES, catalog.entries(), POSITION);
     JsonNode json = ChecksummedJson.read(directory, "catalog.json");
@@ -120,6 +122,17 @@ class CatalogFormatTest {
   @Test
   void writesAndReadsVersion3AsItWasReleased() {
     assertIsWrittenAndRead(NEWEST, "catalog/v3/catalog.json");
+  }
+
+  @Test
+  void writesAndReadsAliasesAsTheyWereReleased() {
+    Catalog catalog = Catalog.open(directory);
+    catalog.add(catalog.prepare(OWNER, SPEC));
+    catalog.setAliases(Map.of("movies", "films"), POSITION);
+
+    assertThat(directory.bytes("catalog.json"))
+        .isEqualTo(GoldenFile.read("catalog/v9/catalog.json"));
+    assertThat(Catalog.open(directory).aliases()).isEqualTo(Map.of("movies", "films"));
   }
 
   /** A reader of version 3 would let everybody in. */

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 /**
  * A database as one caller may use it: everything else is refused with {@link
  * io.vicinal.api.ErrorCode#FORBIDDEN}, and collections that the caller may not read have no name.
+ * Aliases are resolved here, and access is checked on their collections.
  */
 public final class GuardedDatabase implements BatchDatabase {
   private final BatchDatabase inner;
@@ -33,7 +34,8 @@ public final class GuardedDatabase implements BatchDatabase {
   }
 
   @Override
-  public BatchCollection collection(String name) {
+  public BatchCollection collection(String given) {
+    String name = inner.resolve(given);
     caller.require(Role.READ, name);
     return new GuardedBatches(find(name, () -> inner.collection(name)), caller);
   }
@@ -61,7 +63,8 @@ public final class GuardedDatabase implements BatchDatabase {
     }
 
     @Override
-    public VectorCollection collection(String name) {
+    public VectorCollection collection(String given) {
+      String name = inner.resolve(given);
       caller.require(Role.READ, name);
       return guarded(find(name, () -> inner.database().collection(name)));
     }
@@ -85,7 +88,8 @@ public final class GuardedDatabase implements BatchDatabase {
     }
 
     @Override
-    public VectorCollection restoreCollection(String snapshot, String name, Existing existing) {
+    public VectorCollection restoreCollection(String given, String name, Existing existing) {
+      String snapshot = inner.resolve(given);
       caller.require(Role.ADMIN, snapshot);
       caller.require(Role.ADMIN, name);
       return guarded(

@@ -83,6 +83,7 @@ public final class Vicinal implements Runnable {
         new SnapshotCommand(),
         new BackupCommand(),
         new KeysCommand(),
+        new AliasCommand(),
         new ClusterCommand(),
         new CheckCommand(),
         new BenchCommand());

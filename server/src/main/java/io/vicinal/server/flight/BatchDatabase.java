@@ -16,6 +16,11 @@ public interface BatchDatabase {
    */
   BatchCollection collection(String name);
 
+  /** A name, or the address of a snapshot, with the collection in the place of an alias. */
+  default String resolve(String name) {
+    return name;
+  }
+
   /** Any database, its batches taken apart into records and put together again. */
   static BatchDatabase ofRecords(VectorDatabase database) {
     return new BatchDatabase() {

@@ -26,6 +26,11 @@ public final class MeasuredDatabase implements BatchDatabase {
   }
 
   @Override
+  public String resolve(String name) {
+    return inner.resolve(name);
+  }
+
+  @Override
   public BatchCollection collection(String name) {
     return new MeasuredBatches(inner.collection(name), metrics);
   }

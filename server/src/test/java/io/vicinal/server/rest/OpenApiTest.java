@@ -8,6 +8,7 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.ApiKeys;
 import io.vicinal.cluster.ClusterChanges;
+import io.vicinal.protocol.AliasDocument;
 import io.vicinal.protocol.BackupDocument;
 import io.vicinal.protocol.BackupList;
 import io.vicinal.protocol.BackupReference;
@@ -141,6 +142,8 @@ class OpenApiTest {
             Map.entry("BackupReference", BackupReference.class),
             Map.entry("RestoreTarget", RestoreTarget.class),
             Map.entry("Key", KeyDocument.class),
+            Map.entry("Alias", AliasDocument.class),
+            Map.entry("AliasListing", AliasDocument.Listing.class),
             Map.entry("KeyList", KeyList.class),
             Map.entry("KeyReference", KeyReference.class),
             Map.entry("NewKey", NewKey.class),

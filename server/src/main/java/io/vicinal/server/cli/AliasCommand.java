@@ -1,0 +1,111 @@
+package io.vicinal.server.cli;
+
+import io.vicinal.protocol.AliasDocument;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Gives the collections of a running node other names. */
+@Command(
+    name = "alias",
+    description = "Gives collections other names, which can be switched in one step.",
+    mixinStandardHelpOptions = true,
+    versionProvider = Vicinal.Version.class,
+    synopsisSubcommandLabel = "COMMAND",
+    footerHeading = "%nExample:%n",
+    footer = "  vicinal alias set books books-v2",
+    subcommands = {AliasCommand.ListAll.class, AliasCommand.Assign.class, AliasCommand.Drop.class})
+final class AliasCommand implements Runnable {
+  private static final String ALIASES = "/v1/aliases";
+
+  @Spec
+  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+  private CommandSpec spec;
+
+  @Override
+  public void run() {
+    throw new ParameterException(
+        spec.commandLine(),
+        "no command; expected one of " + String.join(", ", spec.subcommands().keySet()));
+  }
+
+  private static String line(AliasDocument alias) {
+    return alias.alias() + " -> " + alias.collection();
+  }
+
+  /** Shows them. */
+  @Command(
+      name = "list",
+      description = "Shows the aliases.",
+      mixinStandardHelpOptions = true,
+      versionProvider = Vicinal.Version.class,
+      footerHeading = "%nExample:%n",
+      footer = "  vicinal alias list")
+  static final class ListAll implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+
+    @Override
+    public void run() {
+      target.print(
+          target.client().get(ALIASES, AliasDocument.Listing.class).aliases().stream()
+              .map(AliasCommand::line)
+              .toList());
+    }
+  }
+
+  /** Creates or switches one. */
+  @Command(
+      name = "set",
+      description = "Creates an alias, or switches it to another collection.",
+      mixinStandardHelpOptions = true,
+      versionProvider = Vicinal.Version.class,
+      footerHeading = "%nExample:%n",
+      footer = "  vicinal alias set books books-v2")
+  static final class Assign implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+
+    @Parameters(index = "0", paramLabel = "ALIAS", description = "The other name.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    private String alias;
+
+    @Parameters(index = "1", paramLabel = "COLLECTION", description = "What it stands for.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    private String collection;
+
+    @Override
+    public void run() {
+      target.print(
+          List.of(
+              line(
+                  target
+                      .client()
+                      .post(ALIASES, new AliasDocument(alias, collection), AliasDocument.class))));
+    }
+  }
+
+  /** Removes one. */
+  @Command(
+      name = "drop",
+      description = "Drops an alias; its collection stays.",
+      mixinStandardHelpOptions = true,
+      versionProvider = Vicinal.Version.class,
+      footerHeading = "%nExample:%n",
+      footer = "  vicinal alias drop books")
+  static final class Drop implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+
+    @Parameters(index = "0", paramLabel = "ALIAS", description = "The other name.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    private String alias;
+
+    @Override
+    public void run() {
+      target.client().delete(ALIASES + "/" + NodeTarget.encode(alias), AliasDocument.Listing.class);
+      target.print(List.of("dropped " + alias));
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package io.vicinal.server.rest;
+
+import io.vicinal.cluster.Aliases;
+import io.vicinal.core.access.Role;
+import io.vicinal.protocol.AliasDocument;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Other names of collections. To change one redirects others, and takes an admin of everything. */
+final class AliasRoutes {
+  private static final String ALIASES = "/v1/aliases";
+  private static final String ALIAS = "alias";
+
+  private final Supplier<Aliases> aliases;
+
+  AliasRoutes(Supplier<Aliases> aliases) {
+    this.aliases = aliases;
+  }
+
+  List<Route> routes() {
+    return List.of(
+        Route.get(ALIASES, this::list),
+        Route.post(ALIASES, this::set),
+        Route.delete(ALIASES + "/{" + ALIAS + "}", this::drop));
+  }
+
+  private void list(Exchange exchange) {
+    exchange.allowParameters();
+    exchange.answer(
+        200,
+        new AliasDocument.Listing(
+            aliases.get().list().entrySet().stream()
+                .filter(each -> exchange.caller().may(Role.READ, each.getValue()))
+                .map(each -> new AliasDocument(each.getKey(), each.getValue()))
+                .toList()));
+  }
+
+  private void set(Exchange exchange) {
+    exchange.allowParameters();
+    AliasDocument wanted = exchange.body(AliasDocument.class);
+    exchange.caller().requireEverything();
+    aliases.get().set(wanted.alias(), wanted.collection());
+    exchange.answer(200, wanted);
+  }
+
+  private void drop(Exchange exchange) {
+    exchange.allowParameters();
+    exchange.caller().requireEverything();
+    aliases.get().drop(exchange.pathParameter(ALIAS));
+    list(exchange);
+  }
+}

@@ -1,0 +1,70 @@
+package io.vicinal.server.cli;
+
+import static io.vicinal.testkit.Refusal.assertRefused;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Existing;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.client.RemoteDatabase;
+import io.vicinal.server.TestNode;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AliasCommandTest {
+  private String at = "";
+
+  @Test
+  void anAliasIsSwitchedOutlastsARestartAndGivesNoAccess(@TempDir Path data) {
+    try (TestNode node = TestNode.start(data);
+        RemoteDatabase client = node.connect()) {
+      at = " --node=" + node.node().restUri();
+      run("collections create open --vector=v:1:dot");
+      run("collections create secret --vector=v:1:dot");
+      run("alias set books open");
+      VectorCollection books = client.collection("books");
+      run("alias set books secret");
+      books.createSnapshot("monday", Optional.empty());
+
+      assertThat(client.collection("books@monday").spec().name()).isEqualTo("secret");
+      assertThat(outcome("alias set open secret").err()).contains("'open' exists");
+      assertThat(outcome("alias set other books").err()).contains("no collection 'books'");
+      assertRefused(
+          ErrorCode.INVALID_ARGUMENT, () -> client.dropCollection("books"), "is an alias");
+      assertRefused(
+          ErrorCode.INVALID_ARGUMENT,
+          () -> client.createCollection(books.spec().named("books")),
+          "is an alias");
+      client.restoreCollection("books@monday", "copy", Existing.KEPT);
+      run("alias set gone copy");
+      client.dropCollection("copy");
+    }
+    try (TestNode node = TestNode.start(data)) {
+      at = " --node=" + node.node().restUri();
+      assertThat(run("alias list")).isEqualTo("books -> secret");
+      String admin = " --api-key=" + run("keys create ops --role=admin");
+      String app = " --api-key=" + run("keys create app --role=admin --collection=*o*" + admin);
+
+      assertThat(outcome("snapshot list books" + app).err())
+          .contains("read for collection 'secret'");
+      assertThat(run("alias list" + app)).isEmpty();
+      assertThat(outcome("alias set books open" + app).err()).contains("admin for all");
+      run("alias set latest open" + admin);
+      run("snapshot list latest" + app);
+      run("alias drop latest" + admin);
+      assertThat(outcome("alias drop latest" + admin).err()).contains("no alias 'latest'");
+    }
+  }
+
+  private String run(String command) {
+    Outcome outcome = outcome(command);
+    assertThat(outcome.code()).as(outcome.err()).isZero();
+    return outcome.out().strip();
+  }
+
+  private Outcome outcome(String command) {
+    return Outcome.of((command + at).split(" ", -1));
+  }
+}
