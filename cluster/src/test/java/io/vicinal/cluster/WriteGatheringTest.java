@@ -2,6 +2,7 @@ package io.vicinal.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
@@ -70,6 +71,7 @@ class WriteGatheringTest {
             DROP_COLLECTION,
             CREATE_KEY,
             REVOKE_KEY,
+            SET_ALIAS,
             KEEP_SNAPSHOT,
             FORGET_SNAPSHOT,
             MOVE_SHARD,

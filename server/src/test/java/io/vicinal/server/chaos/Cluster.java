@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.awaitility.core.ConditionTimeoutException;
 
@@ -30,11 +31,17 @@ final class Cluster implements AutoCloseable {
 
   /** Starts nodes with new files below a folder, and returns when they are ready. */
   static Cluster start(int nodes, Path folder) throws IOException {
+    return start(nodes, folder, member -> {});
+  }
+
+  /** As above, with something done to each node before. */
+  static Cluster start(int nodes, Path folder, Consumer<Member> preparation) throws IOException {
     Cluster cluster = new Cluster(new Network(nodes));
     try {
       for (int node = 0; node < nodes; node++) {
         cluster.members.add(new Member(cluster.network, node, folder.resolve(Network.name(node))));
       }
+      cluster.members.forEach(preparation);
       cluster.start(cluster.members);
       return cluster;
     } catch (IOException | RuntimeException | Error e) {

@@ -34,6 +34,7 @@ final class Member implements AutoCloseable {
   private final int number;
   private final Path folder;
   private @Nullable Process process;
+  private String classPath = System.getProperty("java.class.path");
 
   /** A node that does not run; its files are in the folder, with what it logs. */
   Member(Network network, int number, Path folder) {
@@ -66,7 +67,7 @@ final class Member implements AutoCloseable {
         "-Dio.netty.noUnsafe=false",
         "-Djdk.net.hosts.file=" + hosts,
         "-cp",
-        System.getProperty("java.class.path"),
+        classPath,
         "io.vicinal.server.cli.Vicinal",
         "server",
         "--data=" + folder.resolve("data"),
@@ -119,6 +120,22 @@ final class Member implements AutoCloseable {
 
   private String address() {
     return Network.address(number, number);
+  }
+
+  /** Has it run another build from its next start on. */
+  void install(String build) {
+    classPath = build;
+  }
+
+  /**
+   * Waits for a process that is to refuse to start; returns everything that the node has logged.
+   */
+  String awaitRefusal() throws IOException, InterruptedException {
+    if (!running().waitFor(EXIT_SECONDS, TimeUnit.SECONDS) || running().exitValue() == 0) {
+      throw new AssertionError(this + " did not refuse to start; see " + log());
+    }
+    network.detach(number);
+    return Files.readString(log().toPath());
   }
 
   /** SIGKILL. */

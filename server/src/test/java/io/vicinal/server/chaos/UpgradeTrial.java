@@ -1,0 +1,140 @@
+package io.vicinal.server.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.vicinal.cluster.entry.EntryHeader;
+import io.vicinal.protocol.ClusterDocument;
+import io.vicinal.protocol.Json;
+import io.vicinal.testkit.Seed;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * What {@code bin/torture upgrade} runs: three processes of an older build are replaced one by one
+ * while clients use them. In the end everything must be as {@link Remains} says.
+ */
+final class UpgradeTrial {
+  private static final List<Integer> NODES = List.of(0, 1, 2);
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final String THIS_BUILD = System.getProperty("java.class.path");
+
+  /** How many writes each node acknowledges, one after the other, in each mixture of builds. */
+  private static final int WRITES = 40;
+
+  private final String olderBuild;
+  private final PrintStream output;
+  private final long seed = Seed.ofRun().value();
+  private final Progress progress = new Progress(NODES.size());
+  private final Queue<String> problems = new ConcurrentLinkedQueue<>();
+  private int olderVersion;
+
+  private UpgradeTrial(String olderBuild, PrintStream output) {
+    this.olderBuild = olderBuild;
+    this.output = output;
+  }
+
+  /** Takes the class path of the older build, and an empty directory. */
+  public static void main(String[] arguments) {
+    UpgradeTrial trial = new UpgradeTrial(arguments[0], System.out);
+    // What clients log would hide what is found.
+    System.setOut(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
+    try {
+      trial.run(Path.of(arguments[1]));
+      trial.output.println(trial.summary() + ": nothing lost");
+      System.exit(0);
+    } catch (Exception | AssertionError e) {
+      e.printStackTrace();
+      trial.output.println(trial.summary() + ": FAILED, as said above");
+      System.exit(1);
+    }
+  }
+
+  private void run(Path folder) throws IOException, InterruptedException {
+    try (Cluster cluster =
+            Cluster.start(NODES.size(), folder, member -> member.install(olderBuild));
+        Clients clients = new Clients(cluster.members(), seed, progress, problems)) {
+      List<Member> members = cluster.members();
+      Member first = members.get(0);
+      awaitWrites();
+      replace(first, THIS_BUILD, cluster, clients);
+      olderVersion = agreed(first);
+      replace(first, olderBuild, cluster, clients);
+      replace(first, THIS_BUILD, cluster, clients);
+      replace(members.get(1), THIS_BUILD, cluster, clients);
+      assertThat(agreed(first)).as("the version beside an older node").isEqualTo(olderVersion);
+      replace(members.get(2), THIS_BUILD, cluster, clients);
+      for (Member member : members) {
+        await("the version of " + member)
+            .atMost(PATIENCE)
+            .until(() -> agreed(member) == EntryHeader.NEWEST);
+      }
+      clients.stop();
+      // What processes had in mind is gone then: nothing changes any more.
+      for (Member member : members) {
+        member.kill();
+      }
+      if (olderVersion < EntryHeader.NEWEST) {
+        requireRefusal(first);
+      }
+      for (Member member : members) {
+        member.start();
+      }
+      cluster.awaitReady();
+      new Remains(clients).check(members);
+    }
+    assertThat(problems.stream().distinct()).as("what clients were told").isEmpty();
+  }
+
+  private void replace(Member member, String build, Cluster cluster, Clients clients)
+      throws IOException, InterruptedException {
+    output.println(
+        member + " gets " + (build.equals(THIS_BUILD) ? "this" : "the older") + " build");
+    clients.beginRound();
+    member.stop();
+    member.install(build);
+    member.start();
+    cluster.awaitReady();
+    awaitWrites();
+  }
+
+  private void requireRefusal(Member member) throws IOException, InterruptedException {
+    member.install(olderBuild);
+    member.start();
+    assertThat(member.awaitRefusal())
+        .as("why the older build ends")
+        .containsPattern("format version .*; upgrade");
+    member.install(THIS_BUILD);
+  }
+
+  private void awaitWrites() throws InterruptedException {
+    for (int i = 0; i < WRITES; i++) {
+      assertThat(progress.awaitWrites(NODES, System.nanoTime(), PATIENCE))
+          .as("nodes that take no writes")
+          .isEmpty();
+    }
+  }
+
+  private static int agreed(Member member) throws IOException {
+    try (InputStream answer = member.rest("/v1/cluster").toURL().openStream()) {
+      return Objects.requireNonNull(
+              Json.read(answer.readAllBytes(), ClusterDocument.class, "the status").versions())
+          .agreed();
+    }
+  }
+
+  private String summary() {
+    return "3 nodes from format version %s to %d, %s, seed %d"
+        .formatted(
+            olderVersion == 0 ? "unknown" : olderVersion, EntryHeader.NEWEST, progress, seed);
+  }
+}
