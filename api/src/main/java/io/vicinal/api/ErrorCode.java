@@ -33,7 +33,9 @@ public enum ErrorCode {
   SNAPSHOT_EXISTS(ErrorCategory.CONFLICT),
   /** The condition of a change is not met: nothing of the write had an effect. */
   CONDITION_FAILED(ErrorCategory.CONFLICT),
-  /** A newer stream of the same writer took over; what this one sent before was applied. */
+  /**
+   * A newer stream or claim of the same writer took over; what this one sent before was applied.
+   */
   WRITER_REPLACED(ErrorCategory.CONFLICT),
   /** Another process holds the data directory. */
   DIRECTORY_IN_USE(ErrorCategory.CONFLICT),

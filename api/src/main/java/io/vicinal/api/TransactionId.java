@@ -33,23 +33,4 @@ public record TransactionId(String writer, long number) {
   public static void checkWriter(String writer) {
     Names.checkWriter(writer);
   }
-
-  /**
-   * Refuses a collection that could not commit this whole or not at all.
-   *
-   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if it has several shards
-   */
-  public void check(CollectionSpec collection) {
-    if (collection.shards() > 1) {
-      throw new VicinalException(
-          ErrorCode.INVALID_ARGUMENT,
-          "a transaction of writer '"
-              + writer
-              + "' on collection '"
-              + collection.name()
-              + "', which has "
-              + collection.shards()
-              + " shards; expected one shard: a commit across shards would not be atomic");
-    }
-  }
 }

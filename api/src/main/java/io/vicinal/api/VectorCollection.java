@@ -45,12 +45,15 @@ public interface VectorCollection {
    * this number or a larger one, nothing changes, conditions are not looked at, and the result is
    * {@link WriteResult#replayed}. One that is refused does not use up its number.
    *
+   * <p>It is atomic across shards, too: a read sees all of the changes or none.
+   *
    * <p>A writer commits one transaction after the other. After {@link ErrorCode#UNKNOWN_OUTCOME} it
    * sends the same changes under the same number again before it goes on.
    *
    * @throws VicinalException as {@link #write} does; {@link ErrorCode#TOO_LARGE} if the collection
-   *     has {@value TransactionId#MAX_WRITERS} other writers; {@link ErrorCode#INVALID_ARGUMENT} if
-   *     it has several shards
+   *     has {@value TransactionId#MAX_WRITERS} other writers; {@link ErrorCode#INVALID_ARGUMENT}
+   *     for a condition, if it has several shards; {@link ErrorCode#WRITER_REPLACED} if the writer
+   *     has been {@linkplain Staging#claim claimed}
    */
   WriteResult commit(TransactionId transaction, List<Mutation> mutations);
 

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.BigIntVector;
 import org.apache.arrow.vector.BitVector;
@@ -296,5 +297,12 @@ public final class WriteBatches {
 
   private static VicinalException invalid(String message) {
     return new VicinalException(ErrorCode.INVALID_RECORD, message);
+  }
+
+  /** Whether any row of a batch has a condition. */
+  public static boolean hasCondition(VectorSchemaRoot batch) {
+    return isConditional(batch)
+        && IntStream.range(0, batch.getRowCount())
+            .anyMatch(row -> condition(batch, row).kind() != Condition.Kind.NONE);
   }
 }

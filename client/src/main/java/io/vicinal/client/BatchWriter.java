@@ -1,5 +1,6 @@
 package io.vicinal.client;
 
+import io.vicinal.protocol.PutAcknowledgement;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.TransactionId;
@@ -32,9 +33,9 @@ public final class BatchWriter implements AutoCloseable {
   private final Connection connection;
   private final WriteBatches layout;
   private final Schema schema;
-  private final PutCall call;
+  private final PutCall<WriteResult> call;
 
-  private BatchWriter(Connection connection, WriteBatches layout, Schema schema, PutCall call) {
+  private BatchWriter(Connection connection, WriteBatches layout, Schema schema, PutCall<WriteResult> call) {
     this.connection = connection;
     this.layout = layout;
     this.schema = schema;
@@ -44,7 +45,7 @@ public final class BatchWriter implements AutoCloseable {
   /** A stream of batches of one of the schemas of a layout. */
   static BatchWriter open(
       Connection connection, FlightDescriptor target, WriteBatches layout, Schema schema) {
-    PutCall call = PutCall.start(connection, target, schema);
+    PutCall<WriteResult> call = PutCall.start(connection, target, schema, json -> Optional.of(PutAcknowledgement.parse(json).result()));
     return new BatchWriter(connection, layout, schema, call);
   }
 

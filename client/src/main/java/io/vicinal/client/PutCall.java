@@ -1,5 +1,6 @@
 package io.vicinal.client;
 
+import java.util.function.Function;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
@@ -36,17 +37,21 @@ import org.jspecify.annotations.Nullable;
  * <p>No wait is for ever: the call fails when the node makes no progress for the request timeout
  * while it owes something, and an interrupted thread leaves.
  */
-final class PutCall {
+final class PutCall<A> {
   /** Between looks at whether gRPC takes more: it offers no event for it to a DoPut client. */
   private static final long READY_POLL_NANOS = 50_000;
 
   private final Connection connection;
   private final VectorSchemaRoot root;
   private final int maxInFlight;
+
+/** What an answer says of the oldest batch in flight; nothing, if it is a heartbeat. */
+private final Function<byte[], Optional<A>> answers;
+
   private final SilenceWatch.Stream silence;
   private final Object sending = new Object();
   private final Object state = new Object();
-  private final ArrayDeque<CompletableFuture<WriteResult>> pending = new ArrayDeque<>();
+  private final ArrayDeque<CompletableFuture<A>> pending = new ArrayDeque<>();
   private @Nullable VicinalException failure;
   private boolean failureThrown;
   private boolean ended;
@@ -54,16 +59,16 @@ final class PutCall {
   private boolean closed;
   private @Nullable ClientStreamListener stream;
 
-  private PutCall(Connection connection, VectorSchemaRoot root) {
+  private PutCall(Connection connection, VectorSchemaRoot root, Function<byte[], Optional<A>> answers) { this.answers = answers;
     this.connection = connection;
     this.root = root;
     this.maxInFlight = connection.options().maxInFlight();
     this.silence = connection.silence().watch(Effect.WRITE, this::giveUp);
   }
 
-  static PutCall start(Connection connection, FlightDescriptor target, Schema schema) {
+  static <A> PutCall<A> start(Connection connection, FlightDescriptor target, Schema schema, Function<byte[], Optional<A>> answers) {
     VectorSchemaRoot root = VectorSchemaRoot.create(schema, connection.allocator());
-    PutCall call = new PutCall(connection, root);
+    PutCall<A> call = new PutCall<>(connection, root, answers);
     try {
       call.stream =
           connection
@@ -77,8 +82,8 @@ final class PutCall {
     }
   }
 
-  CompletableFuture<WriteResult> send(VectorSchemaRoot batch, Optional<TransactionId> transaction) {
-    CompletableFuture<WriteResult> result = new CompletableFuture<>();
+  CompletableFuture<A> send(VectorSchemaRoot batch, Optional<TransactionId> transaction) {
+    CompletableFuture<A> result = new CompletableFuture<>();
     synchronized (sending) {
       awaitRoom();
       try {
@@ -103,7 +108,7 @@ final class PutCall {
   }
 
   void awaitAll() {
-    List<CompletableFuture<WriteResult>> sent;
+    List<CompletableFuture<A>> sent;
     synchronized (state) {
       throwIfFailed();
       sent = new ArrayList<>(pending);
@@ -283,7 +288,7 @@ final class PutCall {
 
   /** Ends the call with an error: the first one counts, for every batch without answer. */
   private void fail(VicinalException error) {
-    List<CompletableFuture<WriteResult>> failed;
+    List<CompletableFuture<A>> failed;
     VicinalException first;
     synchronized (state) {
       first = failure == null ? error : failure;
@@ -304,10 +309,10 @@ final class PutCall {
       ArrowBuf metadata = result.getApplicationMetadata();
       byte[] json = new byte[(int) metadata.readableBytes()];
       metadata.getBytes(metadata.readerIndex(), json);
-      PutAcknowledgement acknowledgement = PutAcknowledgement.parse(json);
-      CompletableFuture<WriteResult> acknowledged;
+      Optional<A> answer = answers.apply(json);
+      CompletableFuture<A> acknowledged;
       synchronized (state) {
-        acknowledged = pending.poll();
+        acknowledged = answer.isPresent() ? pending.poll() : null;
         silence.progress();
         if (pending.isEmpty() && !ending) {
           silence.rest();
@@ -315,7 +320,7 @@ final class PutCall {
         state.notifyAll();
       }
       if (acknowledged != null) {
-        acknowledged.complete(acknowledgement.result());
+        acknowledged.complete(answer.orElseThrow());
       }
     }
 

@@ -232,7 +232,10 @@ public final class RemoteCollection implements VectorCollection {
     action(Effect.WRITE, Actions.DELETE_SNAPSHOT, new SnapshotReference(name(), snapshot));
   }
 
-  /** Opens a stream of writes. */
+  /** Transactions in two phases, and bulk commits of segments. */
+public RemoteStaging staging() { return new RemoteStaging(connection, name, schema()); }
+
+/** Opens a stream of writes. */
   public BatchWriter openWriter() {
     return openWriter(writes.schema());
   }

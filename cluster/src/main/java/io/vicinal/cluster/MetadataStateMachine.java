@@ -89,7 +89,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
                   MetadataEntries.isManaged(entry, location));
           case MOVE_SHARD -> move(position, ShardMove.of(entry, location));
           case CHANGE_NODES -> changeNodes(position, NodesChange.of(entry, location));
-          case WRITE, SLICE, KEEP_SNAPSHOT, FORGET_SNAPSHOT ->
+          case WRITE, SLICE, KEEP_SNAPSHOT, FORGET_SNAPSHOT, STAGE, DECIDE, CLAIM, APPLY, FINISH ->
               throw new DamagedFileException(
                   location, 0, "a change of metadata", entry.type().name());
         };

@@ -1,5 +1,7 @@
 package io.vicinal.cluster;
 
+import io.vicinal.cluster.transaction.TransactionUpkeep;
+import io.vicinal.cluster.transaction.TwoPhaseCommit;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.catalog.CatalogEntry;
@@ -24,6 +26,7 @@ final class OpenCollection {
   private final ShardContext context;
   private final ShardedOptions options;
   private final Peers peers;
+private final TwoPhaseCommit commits;
   private final ShardedCollection collection;
 
   /** How each shard is used. */
@@ -36,7 +39,7 @@ final class OpenCollection {
   private volatile CatalogEntry entry;
   private boolean closed;
 
-  private record Replica(Shard shard, LogUpkeep upkeep) {}
+  private record Replica(Shard shard, LogUpkeep upkeep, TransactionUpkeep transactions) {}
 
   /**
    * A collection.
@@ -56,16 +59,20 @@ final class OpenCollection {
     this.context = context;
     this.options = options;
     this.peers = peers;
+this.commits = new TwoPhaseCommit(entry.spec().name(), accesses);
     this.seen = Stream.generate(SeenEntries::new).limit(entry.spec().shards()).toList();
     shards.forEach(this::put);
     homes().forEach(home -> accesses.add(access(home, null)));
-    this.collection = new ShardedCollection(entry.spec(), accesses, context);
+    ShardedStaging staging = new ShardedStaging(entry.spec(), commits, directory, context.memory());
+this.collection = new ShardedCollection(entry.spec(), accesses, staging, context);
   }
 
   private void put(int number, Shard shard) {
     shard.share(seen.get(number));
     shard.log().expectMembers(home(number).nodes().voters().size());
-    here.put(number, new Replica(shard, shard.upkeep(options, System.nanoTime())));
+    long now = System.nanoTime();
+TransactionUpkeep transactions = new TransactionUpkeep(home(number).name(), shard.engine(), () -> context.membership().isAlone() || shard.isLeader(), commits, now);
+here.put(number, new Replica(shard, shard.upkeep(options, now), transactions));
   }
 
   /** A shard, as the catalog has it now. */
@@ -117,7 +124,10 @@ final class OpenCollection {
     here.values().forEach(each -> each.upkeep().run(now));
   }
 
-  /** The shards of which this node is to keep the log, and has not opened it. */
+  /** Begins what committers have left undone. */
+void tendTransactions(long now) { here.values().forEach(each -> each.transactions().run(now)); }
+
+/** The shards of which this node is to keep the log, and has not opened it. */
   List<ShardHome> missing() {
     return homes().stream()
         .filter(home -> home.isWanted() && !here.containsKey(home.shard()))

@@ -1,5 +1,6 @@
 package io.vicinal.cluster;
 
+import io.vicinal.core.bulk.SegmentUpload;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
@@ -140,7 +141,10 @@ final class OpenCollections {
     open.values().forEach(each -> each.upkeep(now));
   }
 
-  /** Lets go of snapshots whose time is over. For one thread; it holds no lock. */
+  /** Begins what committers have left undone. For one thread; it holds no lock. */
+void tendTransactions(long now) { open.values().forEach(each -> each.tendTransactions(now)); }
+
+/** Lets go of snapshots whose time is over. For one thread; it holds no lock. */
   void forgetExpiredSnapshots() {
     shards().forEach(Shard::forgetExpiredSnapshots);
   }
@@ -271,10 +275,12 @@ final class OpenCollections {
 
   private OpenCollection opened(CatalogEntry entry, Map<Integer, Shard> shards, Peers peers) {
     StorageDirectory home = directory.subdirectory(entry.directory());
-    OpenCollection opened = new OpenCollection(entry, home, context, options, peers, shards);
+    SegmentUpload.deleteAll(home);
+OpenCollection opened = new OpenCollection(entry, home, context, options, peers, shards);
     if (context.membership().isAlone()) {
       // Another member may be about to complete them.
       opened.collection().deleteIncompleteSnapshots();
+opened.tendTransactions(System.nanoTime());
     }
     return opened;
   }

@@ -1,5 +1,6 @@
 package io.vicinal.cluster;
 
+import io.vicinal.core.segment.KeyShards;
 import io.vicinal.api.RecordId;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.segment.Keys;
@@ -15,22 +16,19 @@ import org.apache.arrow.vector.FieldVector;
  * Which records are on which shard, and which log a shard has. Fixed for ever: the files on disk
  * depend on it.
  *
- * <p>A record is on shard {@code mix(key) mod shards}, unsigned. The key is the value of an integer
- * id, or the hash of a string id that {@link Keys} describes; {@code mix} is the finalizer of
- * MurmurHash3 for 64 bits, without which consecutive integers, or those of one stride, would come
- * to few shards.
- */
+ * <p>{@link KeyShards} has the function of the former.
+*/
 final class Placement {
   private Placement() {}
 
   /** The shard, from 0 to {@code shards − 1}, of an id. */
   static int shard(RecordId id, int shards) {
-    return shard(Keys.of(id), shards);
+    return KeyShards.of(Keys.of(id), shards);
   }
 
   /** The shard of the id in a row of an id column. */
   static int shard(FieldVector ids, int row, int shards) {
-    return shard(Keys.of(ids, row), shards);
+    return KeyShards.of(Keys.of(ids, row), shards);
   }
 
   /**
@@ -67,13 +65,5 @@ final class Placement {
                     .anyMatch(shard -> group(entry.uuid(), shard).equals(group)));
   }
 
-  private static int shard(long key, int shards) {
-    return (int) Long.remainderUnsigned(mix(key), shards);
-  }
-
-  private static long mix(long key) {
-    long mixed = (key ^ (key >>> 33)) * 0xff51afd7ed558ccdL;
-    mixed = (mixed ^ (mixed >>> 33)) * 0xc4ceb9fe1a85ec53L;
-    return mixed ^ (mixed >>> 33);
-  }
+  
 }

@@ -1,5 +1,9 @@
 package io.vicinal.cluster;
 
+import io.vicinal.core.ledger.Step;
+import io.vicinal.core.ledger.CommitRange;
+import io.vicinal.cluster.shard.ReadPoint;
+import io.vicinal.core.ledger.StepOutcome;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
@@ -145,6 +149,18 @@ final class RemoteShard implements ShardAccess {
   }
 
   @Override
+public ShardReader reader(ReadPoint point) { return reads.reader(point); }
+
+@Override
+public CommitRange commits() { return reads.commits(); }
+
+@Override
+public CompletableFuture<CommitRange> askCommits(long atLeast) { return reads.askCommits(atLeast); }
+
+@Override
+public CompletableFuture<StepOutcome> step(Step step) { requireOpen(); return changes.step(step); }
+
+@Override
   public void awaitReady() {
     requireOpen();
   }

@@ -1,5 +1,10 @@
 package io.vicinal.cluster;
 
+import io.vicinal.core.ledger.Step;
+import io.vicinal.core.ledger.CommitRange;
+import io.vicinal.core.engine.FutureValue;
+import io.vicinal.cluster.shard.ReadPoint;
+import io.vicinal.core.ledger.StepOutcome;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
@@ -288,12 +293,30 @@ final class Shard implements ShardAccess {
   }
 
   @Override
+public CollectionReader reader(ReadPoint point) {
+if (commits().newest() < point.commit()) { FutureValue.of(askCommits(point.commit())); }
+return engine.commits().reader(point.commit());
+}
+
+@Override
   public CollectionReader reader(Snapshot snapshot) {
     awaitEntry(seen.dueHere());
     return engine.snapshotReader(snapshot);
   }
 
   @Override
+public CommitRange commits() { awaitEntry(seen.dueHere()); return engine.commits().range(); }
+
+@Override
+public CompletableFuture<CommitRange> askCommits(long atLeast) {
+awaitEntry(seen.dueHere());
+return Futures.inTime(engine.commits().reached(atLeast), "commit " + atLeast + " of " + name).thenApply(nothing -> engine.commits().range());
+}
+
+@Override
+public CompletableFuture<StepOutcome> step(Step step) { writes.requireOpen(); return changes.step(step); }
+
+@Override
   public long appliedSequence() {
     return engine.appliedSequence();
   }
@@ -341,7 +364,8 @@ final class Shard implements ShardAccess {
           writes
               .write(request.body(), request.kind() == Kind.WRITE_CONDITIONALLY)
               .thenApply(Shard::applied);
-      case READ -> log.confirm().thenApply(Shard::read);
+      case STEP -> writes.step(request.body());
+case READ -> log.confirm().thenApply(Shard::read);
       case OFFER_STATE,
           READ_STATE,
           END_OFFER,

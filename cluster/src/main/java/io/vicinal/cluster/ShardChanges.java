@@ -1,5 +1,8 @@
 package io.vicinal.cluster;
 
+import io.vicinal.core.ledger.Step;
+import io.vicinal.cluster.entry.StepEntries;
+import io.vicinal.core.ledger.StepOutcome;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
@@ -35,7 +38,14 @@ record ShardChanges(String name, UUID group, LeaderCalls leader, WriteBudget bud
         .thenApply(ShardChanges::written);
   }
 
-  private static Kind kind(EntryBatch batch) {
+  /** Logs a step of a transaction; it is copied at once. */
+CompletableFuture<StepOutcome> step(Step step) {
+PeerRequest request = new PeerRequest(Kind.STEP, group, StepEntries.encode(step).encode());
+int bytes = step instanceof Step.Stage ? request.body().remaining() : 0;
+return budget.during(name, bytes, () -> leader.call(request)).thenApply(applied -> StepEntries.outcome(applied.result()));
+}
+
+private static Kind kind(EntryBatch batch) {
     if (batch.transaction().isPresent()) {
       return Kind.COMMIT;
     }

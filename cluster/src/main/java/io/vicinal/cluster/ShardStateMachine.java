@@ -1,5 +1,6 @@
 package io.vicinal.cluster;
 
+import io.vicinal.cluster.entry.StepEntries;
 import io.vicinal.api.Snapshot;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.entry.EntrySlices;
@@ -63,7 +64,10 @@ final class ShardStateMachine implements ReplicatedStateMachine {
   public ByteBuffer apply(LogPosition position, ByteBuffer bytes) {
     appliedBytes.addAndGet(bytes.remaining());
     String location = name + ", entry " + position.sequenceNumber();
-    LogEntry entry = LogEntry.decode(bytes, location);
+    return apply(position, LogEntry.decode(bytes, location), location);
+}
+
+private ByteBuffer apply(LogPosition position, LogEntry entry, String location) {
     return switch (entry.type()) {
       case WRITE -> {
         slices.clear();
@@ -73,9 +77,13 @@ final class ShardStateMachine implements ReplicatedStateMachine {
         ByteBuffer whole = slices.add(entry, location);
         yield whole == null
             ? NO_RESULT
-            : write(position, LogEntry.decode(whole, location), location);
+            : apply(position, LogEntry.decode(whole, location), location);
       }
-      case KEEP_SNAPSHOT -> keep(SnapshotEntries.named(entry, location));
+      case STAGE, DECIDE, CLAIM, APPLY, FINISH -> {
+slices.clear();
+yield StepEntries.result(engine.applyStep(position, StepEntries.decode(entry, location)));
+}
+case KEEP_SNAPSHOT -> keep(SnapshotEntries.named(entry, location));
       case FORGET_SNAPSHOT -> forget(SnapshotEntries.named(entry, location));
       case CREATE_COLLECTION, DROP_COLLECTION, CREATE_KEY, REVOKE_KEY, MOVE_SHARD, CHANGE_NODES ->
           throw new DamagedFileException(location, 0, "a write", entry.type().name());

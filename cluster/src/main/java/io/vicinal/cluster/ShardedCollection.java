@@ -1,5 +1,6 @@
 package io.vicinal.cluster;
 
+import io.vicinal.cluster.transaction.AtomicRead;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.DenseVector;
@@ -46,7 +47,7 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  * A collection of a {@link ShardedDatabase}, or a snapshot of one, which also takes and gives Arrow
  * batches.
  *
- * <p>A record is on the shard that a hash of its id says. A write is atomic on each shard. The
+ * <p>A record is on the shard that a hash of its id says. A write is atomic on each shard, a transaction on all of them. The
  * sequence numbers of {@link WriteResult} and {@link CollectionStatistics} are the sum of the
  * positions in the logs of all shards: whatever shards they went to, of two writes one after the
  * other the later has the larger number. Of shards that are on other nodes a write counts what this
@@ -58,7 +59,8 @@ public final class ShardedCollection implements VectorCollection {
   private final List<ShardAccess> shards;
   private final Function<ShardAccess, ShardReader> view;
   private final ShardedSnapshots snapshots;
-  private final WriteBatches batches;
+  private final ShardedStaging staging;
+private final WriteBatches batches;
   private final BatchValidator validator;
   private final DatabaseMemory memory;
   private final Executor searchers;
@@ -68,13 +70,14 @@ public final class ShardedCollection implements VectorCollection {
    *
    * @param shards in their order; a shard may be replaced by another way to it at any time
    */
-  ShardedCollection(CollectionSpec spec, List<ShardAccess> shards, ShardContext context) {
+  ShardedCollection(CollectionSpec spec, List<ShardAccess> shards, ShardedStaging staging, ShardContext context) {
     this.spec = spec;
     this.snapshot = Optional.empty();
     this.shards = shards;
     this.view = ShardAccess::reader;
     this.snapshots = new ShardedSnapshots(this.shards, context);
-    this.batches = WriteBatches.of(spec.schema());
+    this.staging = staging;
+this.batches = WriteBatches.of(spec.schema());
     this.validator = new BatchValidator(spec.schema());
     this.memory = context.memory();
     this.searchers = context.searchers();
@@ -90,7 +93,8 @@ public final class ShardedCollection implements VectorCollection {
     this.shards = present.shards;
     this.view = view;
     this.snapshots = present.snapshots;
-    this.batches = present.batches;
+    this.staging = present.staging;
+this.batches = present.batches;
     this.validator = present.validator;
     this.memory = present.memory;
     this.searchers = present.searchers;
@@ -137,10 +141,19 @@ public final class ShardedCollection implements VectorCollection {
   public long lastCommitted(String writer) {
     TransactionId.checkWriter(writer);
     awaitLatest(shards);
-    return readers().stream().mapToLong(reader -> reader.lastCommitted(writer)).min().orElseThrow();
-  }
+    long number = reader(0).lastCommitted(writer);
+if (number > 0 && snapshot.isEmpty()) { AtomicRead.awaitDecided(shards); }
+return number;
+}
 
-  private WriteResult change(List<Mutation> mutations, Optional<TransactionId> transaction) {
+/**
+ * Transactions in two phases, and bulk commits.
+ *
+ * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} of a snapshot
+ */
+public ShardedStaging staging() { requireChangeable(); return staging; }
+
+private WriteResult change(List<Mutation> mutations, Optional<TransactionId> transaction) {
     requireChangeable();
     mutations.forEach(mutation -> mutation.check(spec.schema()));
     if (mutations.isEmpty() && transaction.isEmpty()) {
@@ -173,7 +186,7 @@ public final class ShardedCollection implements VectorCollection {
 
   private WriteResult submit(EntryBatch batch) {
     requireChangeable();
-    batch.transaction().ifPresent(transaction -> transaction.check(spec));
+    if (batch.transaction().isPresent() && shards.size() > 1) { return staging.commitAtOnce(batch.transaction().get(), batch.changes()); }
     validator.validate(batch.changes());
     if (batch.isEmpty()) {
       return new WriteResult(sequenceNumber(), 0, 0);
@@ -208,17 +221,20 @@ public final class ShardedCollection implements VectorCollection {
       int shard = Placement.shard(id, shards.size());
       byShard.computeIfAbsent(shard, each -> new ArrayList<>()).add(id);
     }
-    awaitLatest(byShard.keySet().stream().map(shards::get).toList());
-    Map<RecordId, VectorRecord> found = new HashMap<>();
-    byShard.forEach(
-        (shard, wanted) ->
-            reader(shard)
-                .get(wanted, projection)
-                .forEach(record -> found.put(record.id(), record)));
-    return ids.stream().filter(found::containsKey).map(found::get).toList();
-  }
+    List<ShardAccess> asked = byShard.keySet().stream().map(shards::get).toList();
+awaitLatest(asked);
+List<List<RecordId>> wanted = List.copyOf(byShard.values());
+Map<RecordId, VectorRecord> found = read(AtomicRead.LATEST, asked, readers -> get(readers, wanted, projection));
+return ids.stream().filter(found::containsKey).map(found::get).toList();
+}
 
-  @Override
+private static Map<RecordId, VectorRecord> get(List<ShardReader> readers, List<List<RecordId>> ids, Projection projection) {
+Map<RecordId, VectorRecord> found = new HashMap<>();
+for (int i = 0; i < readers.size(); i++) { readers.get(i).get(ids.get(i), projection).forEach(record -> found.put(record.id(), record)); }
+return found;
+}
+
+@Override
   public void awaitLatest() {
     awaitLatest(shards);
   }
@@ -235,32 +251,27 @@ public final class ShardedCollection implements VectorCollection {
   @Override
   public SearchResult search(SearchRequest request) {
     shards.forEach(ShardAccess::awaitReady);
-    return ShardedSearch.run(readers(), spec.schema(), request.resolve(this), searchers);
+    SearchRequest resolved = request.resolve(this);
+return read(readers -> ShardedSearch.run(readers, spec.schema(), resolved, searchers));
   }
 
   @Override
   public List<SearchResult> searchEach(SearchRequest request, List<DenseVector> queries) {
     shards.forEach(ShardAccess::awaitReady);
-    return BatchSearch.run(request, queries, spec.schema(), readers(), searchers);
+    return read(readers -> BatchSearch.run(request, queries, spec.schema(), readers, searchers));
   }
 
   @Override
   public FusedResult searchFused(FusedRequest request) {
     shards.forEach(ShardAccess::awaitReady);
-    return FusedSearch.run(request, spec.schema(), readers(), searchers);
+    return read(readers -> FusedSearch.run(request, spec.schema(), readers, searchers));
   }
 
   @Override
   public RecordCursor scan(ScanRequest request) {
     shards.forEach(ShardAccess::awaitReady);
-    List<RecordCursor> cursors = new ArrayList<>();
-    try {
-      readers().forEach(reader -> cursors.add(reader.scan(request)));
-    } catch (RuntimeException e) {
-      cursors.forEach(RecordCursor::close);
-      throw e;
-    }
-    return new ShardedScan(cursors, request.limit().orElse(Long.MAX_VALUE));
+    List<RecordCursor> cursors = read(readers -> ShardedScan.openAll(readers, reader -> reader.scan(request), RecordCursor::close));
+return new ShardedScan(cursors, request.limit().orElse(Long.MAX_VALUE));
   }
 
   /**
@@ -280,9 +291,15 @@ public final class ShardedCollection implements VectorCollection {
     return reader(shard).scanBatches(request, target);
   }
 
-  @Override
+  /** As above, of every shard, between the same transactions. A limit holds for each; the caller closes all. */
+public List<BatchScan> scanBatches(ScanRequest request, BufferAllocator target) {
+shards.forEach(ShardAccess::awaitReady);
+return read(readers -> ShardedScan.openAll(readers, reader -> reader.scanBatches(request, target), BatchScan::close));
+}
+
+@Override
   public CollectionStatistics statistics() {
-    List<CollectionStatistics> each = readers().stream().map(ShardReader::statistics).toList();
+    List<CollectionStatistics> each = read(readers -> readers.stream().map(ShardReader::statistics).toList());
     return new CollectionStatistics(
         each.stream().mapToLong(CollectionStatistics::records).sum(),
         each.stream().mapToLong(CollectionStatistics::deletedRows).sum(),
@@ -351,11 +368,13 @@ public final class ShardedCollection implements VectorCollection {
     snapshots.deleteIncomplete();
   }
 
-  private List<ShardReader> readers() {
-    return shards.stream().map(view).toList();
-  }
+  private <T> T read(Function<List<ShardReader>, T> read) { return read(AtomicRead.WITHOUT_WAITING, shards, read); }
 
-  private ShardReader reader(int shard) {
+private <T> T read(AtomicRead how, List<ShardAccess> some, Function<List<ShardReader>, T> read) {
+return snapshot.isPresent() ? read.apply(some.stream().map(view).toList()) : how.of(some, read);
+}
+
+private ShardReader reader(int shard) {
     return view.apply(shards.get(shard));
   }
 

@@ -1,5 +1,9 @@
 package io.vicinal.cluster;
 
+import java.util.ArrayList;
+import io.vicinal.core.engine.ShardReader;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.VectorRecord;
 import java.util.List;
@@ -16,7 +20,16 @@ final class ShardedScan implements RecordCursor {
     this.rest = limit;
   }
 
-  @Override
+  /** Opens a scan of each shard, or none. */
+static <T> List<T> openAll(List<ShardReader> readers, Function<ShardReader, T> open, Consumer<T> close) {
+List<T> scans = new ArrayList<>();
+try {
+readers.forEach(reader -> scans.add(open.apply(reader)));
+return scans;
+} catch (RuntimeException | Error e) { scans.forEach(close); throw e; }
+}
+
+@Override
   public boolean hasNext() {
     while (rest > 0 && current < shards.size()) {
       if (shards.get(current).hasNext()) {

@@ -50,14 +50,11 @@ record ShardedWrite(String collection, Map<Integer, CompletableFuture<WriteResul
   }
 
   private static void requireNoConditions(String collection, VectorSchemaRoot batch) {
-    for (int row = 0; row < batch.getRowCount(); row++) {
-      if (WriteBatches.condition(batch, row).kind() != Condition.Kind.NONE) {
-        throw new VicinalException(
+    if (WriteBatches.hasCondition(batch)) {throw new VicinalException(
             ErrorCode.INVALID_ARGUMENT,
             "a write with a condition to records on several shards of collection '"
                 + collection
                 + "'; expected records of one shard: write each record with a condition by itself");
-      }
     }
   }
 

@@ -25,7 +25,7 @@ final class WriteBudget {
    * @throws VicinalException {@link ErrorCode#OVERLOADED} when there are not so many
    */
   synchronized void take(String target, long bytes) {
-    if (taken > 0 && taken + bytes > maxBytes) {
+    if (bytes > 0 && taken > 0 && taken + bytes > maxBytes) {
       throw new VicinalException(
           ErrorCode.OVERLOADED,
           "a write of "

@@ -34,6 +34,8 @@ import org.slf4j.LoggerFactory;
  * <p>A write that is too large for an entry goes into the log in slices, with nothing between them:
  * it begins when no entry is on its way, and none begins before its last slice is applied.
  *
+ * <p>A step of a transaction is an entry by itself. It waits its turn, lest it come between slices.
+ *
  * <p>Thread safe. The monitor guards the queue and is never held while the log is called.
  */
 final class WriteGathering {
@@ -57,10 +59,19 @@ final class WriteGathering {
     private static final Group NONE = new Group(List.of(), false);
   }
 
-  private record Waiting(
-      ByteBuffer message, boolean isConditional, CompletableFuture<WriteResult> result) {}
+  private sealed interface Waiting {
+long bytes();
 
-  WriteGathering(String name, ReplicatedLog log, WriteBudget budget) {
+CompletableFuture<?> result();
+}
+
+private record Batch(ByteBuffer message, boolean isConditional, CompletableFuture<WriteResult> result) implements Waiting {
+@Override public long bytes() { return message.remaining(); }
+}
+
+private record WholeEntry(LogEntry entry, long bytes, CompletableFuture<Applied> result) implements Waiting {}
+
+WriteGathering(String name, ReplicatedLog log, WriteBudget budget) {
     this.name = name;
     this.log = log;
     this.budget = budget;
@@ -75,21 +86,30 @@ final class WriteGathering {
    * @return completes when the write is durable and applied, or with a {@link VicinalException}
    */
   CompletableFuture<WriteResult> write(ByteBuffer message, boolean isConditional) {
-    int bytes = message.remaining();
-    Waiting waiting = new Waiting(message, isConditional, new CompletableFuture<>());
-    synchronized (this) {
-      requireOpen();
-      budget.take(name, bytes);
-      queue.add(waiting);
-    }
-    // Before the caller is told: what it does next may be another write.
-    CompletableFuture<WriteResult> told =
-        waiting.result().whenComplete((result, failure) -> budget.giveBack(bytes));
-    submitWaiting();
-    return told;
-  }
+    CompletableFuture<WriteResult> result = new CompletableFuture<>();
+return enqueue(new Batch(message, isConditional, result), result, message.remaining());
+}
 
-  /** Refuses what comes after it was closed, and says why it was. */
+/** Submits a step of a transaction. Only staged bytes count for the budget: the other steps free some. */
+CompletableFuture<Applied> step(ByteBuffer bytes) {
+LogEntry entry = LogEntry.decode(bytes, name);
+CompletableFuture<Applied> result = new CompletableFuture<>();
+return enqueue(new WholeEntry(entry, bytes.remaining(), result), result, entry.type() == EntryType.STAGE ? bytes.remaining() : 0);
+}
+
+private <T> CompletableFuture<T> enqueue(Waiting waiting, CompletableFuture<T> result, int bytes) {
+synchronized (this) {
+requireOpen();
+budget.take(name, bytes);
+queue.add(waiting);
+}
+// Before the caller is told: what it does next may be another write.
+CompletableFuture<T> told = result.whenComplete((value, failure) -> budget.giveBack(bytes));
+submitWaiting();
+return told;
+}
+
+/** Refuses what comes after it was closed, and says why it was. */
   synchronized void requireOpen() {
     if (ending != null) {
       throw ending.error(name);
@@ -137,15 +157,15 @@ final class WriteGathering {
     if (underway >= WINDOW || slicing || queue.isEmpty()) {
       return Group.NONE;
     }
-    if (underway > 0 && isTooLarge(1, queue.element().message().remaining())) {
+    if (underway > 0 && isTooLarge(1, queue.element().bytes())) {
       // An entry that was taken may not have been submitted yet, and would come between the slices.
       return Group.NONE;
     }
     List<Waiting> group = new ArrayList<>();
     long bytes = 0;
     for (Waiting next = queue.peek(); next != null; next = queue.peek()) {
-      long more = bytes + next.message().remaining();
-      if (!group.isEmpty() && isTooLarge(group.size() + 1, more)) {
+      long more = bytes + next.bytes();
+      if (!group.isEmpty() && (next instanceof WholeEntry || group.get(0) instanceof WholeEntry || isTooLarge(group.size() + 1, more))) {
         break;
       }
       bytes = more;
@@ -173,12 +193,14 @@ final class WriteGathering {
         applied.whenComplete((outcome, failure) -> finish(group, outcome, failure));
   }
 
-  private static LogEntry entry(List<Waiting> writes) {
-    List<ByteBuffer> messages = writes.stream().map(Waiting::message).toList();
-    if (messages.stream().anyMatch(EntryBatchFormat::isTransaction)) {
+  private static LogEntry entry(List<Waiting> group) {
+if (group.get(0) instanceof WholeEntry whole) { return whole.entry(); }
+List<Batch> writes = group.stream().map(Batch.class::cast).toList();
+List<ByteBuffer> messages = writes.stream().map(Batch::message).toList();
+if (messages.stream().anyMatch(EntryBatchFormat::isTransaction)) {
       return LogEntry.ofTransactions(messages);
     }
-    return writes.stream().anyMatch(Waiting::isConditional)
+    return writes.stream().anyMatch(Batch::isConditional)
         ? LogEntry.ofConditionalWrites(messages)
         : new LogEntry(EntryType.WRITE, messages);
   }
@@ -208,7 +230,8 @@ final class WriteGathering {
       fail(group, failure);
       return;
     }
-    List<BatchOutcome> outcomes = WriteOutcomes.decode(outcome.sequenceNumber(), outcome.result());
+    if (group.get(0) instanceof WholeEntry whole && outcome.result().hasRemaining()) { whole.result().complete(outcome); return; }
+List<BatchOutcome> outcomes = WriteOutcomes.decode(outcome.sequenceNumber(), outcome.result());
     if (outcomes.size() != group.size()) {
       // The slices of an entry were separated, by the entry of another leader.
       fail(
@@ -218,7 +241,7 @@ final class WriteGathering {
       return;
     }
     for (int i = 0; i < group.size(); i++) {
-      complete(group.get(i).result(), outcomes.get(i));
+      complete(((Batch) group.get(i)).result(), outcomes.get(i));
     }
   }
 

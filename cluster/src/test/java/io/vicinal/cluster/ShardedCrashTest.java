@@ -37,7 +37,7 @@ class ShardedCrashTest {
 
     @Override
     public void live(FaultyDirectory disk) {
-      try (ShardedDatabase database = open(disk, logs)) {
+      try (ShardedDatabase database = SimulatedDatabase.openStill(disk, logs)) {
         ShardedCollection points = database.createCollection(Points.spec(1));
         created = true;
         for (int i = 0; i < WRITES; i++) {
@@ -62,7 +62,7 @@ class ShardedCrashTest {
       SimulatedReplicatedLogs restarted = logs;
       for (int opening = 1; opening <= 2; opening++) {
         restarted = restarted.restarted();
-        try (ShardedDatabase database = open(disk, restarted)) {
+        try (ShardedDatabase database = SimulatedDatabase.openStill(disk, restarted)) {
           assertThat(database.isReady()).as(where).isTrue();
           if (!database.collectionNames().contains("points")) {
             assertThat(dropping || !created).as(where).isTrue();
@@ -73,16 +73,6 @@ class ShardedCrashTest {
         }
       }
     }
-  }
-
-  private static ShardedDatabase open(FaultyDirectory disk, SimulatedReplicatedLogs logs) {
-    return ShardedDatabase.open(
-        disk,
-        ShardedOptions.DEFAULT.withThreads(1, 1),
-        Membership.ALONE,
-        new RootAllocator(),
-        DatabaseThreads.none(),
-        node -> logs);
   }
 
   private static List<Mutation> mutations(int write) {

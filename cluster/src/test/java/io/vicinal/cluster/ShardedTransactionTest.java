@@ -1,5 +1,6 @@
 package io.vicinal.cluster;
 
+import io.vicinal.core.ledger.Ledger;
 import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -31,21 +32,18 @@ class ShardedTransactionTest {
 
   /** Shards that had their part before a crash would drop what came under its number next. */
   @Test
-  void refusesATransactionOnSeveralShards() {
-    ShardedCollection points = database.createCollection(Points.spec(3));
+  void commitsOnSeveralShardsOnce() {
+ShardedCollection points = database.createCollection(Points.spec(3));
 
-    assertRefused(
-        ErrorCode.INVALID_ARGUMENT,
-        () -> points.commit(FIRST, CHANGES),
-        "'loader'",
-        "3 shards",
-        "expected one");
+assertThat(points.commit(FIRST, CHANGES).upserted()).isEqualTo(20);
+assertThat(points.commit(FIRST, Points.upserts(0, 30, 7)).replayed()).isTrue();
 
-    assertThat(Points.all(points)).isEmpty();
-    assertThat(points.lastCommitted("loader")).isZero();
-  }
+assertThat(Points.all(points).values()).containsExactlyElementsOf(Points.points(0, 20));
+assertThat(points.lastCommitted("loader")).isOne();
+assertThat(Points.ledgers(points)).allMatch(Ledger::isIdle);
+}
 
-  @Test
+@Test
   void aTransactionThatTheLogRefusesDoesNotUseUpItsNumber() {
     ShardedCollection points = database.createCollection(Points.spec(1));
     logs.of(((Shard) points.parts().get(0)).group()).next(Outcome.REFUSED);

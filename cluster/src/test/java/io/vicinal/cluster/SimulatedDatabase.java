@@ -19,4 +19,9 @@ final class SimulatedDatabase {
         DatabaseThreads.start(options),
         node -> logs);
   }
+
+/** One in which nothing happens in the background. */
+static ShardedDatabase openStill(FaultyDirectory disk, SimulatedReplicatedLogs logs) {
+return ShardedDatabase.open(disk, ShardedOptions.DEFAULT.withThreads(1, 1), Membership.ALONE, new RootAllocator(), DatabaseThreads.none(), node -> logs);
+}
 }

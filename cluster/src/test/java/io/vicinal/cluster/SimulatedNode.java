@@ -333,7 +333,7 @@ final class SimulatedNode {
       case SUBMIT,
           WRITE,
           WRITE_CONDITIONALLY,
-          COMMIT,
+          COMMIT, STEP,
           INTRODUCE,
           DATA_KEYS,
           READ_SHARD,

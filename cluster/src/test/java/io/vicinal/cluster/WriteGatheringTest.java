@@ -72,7 +72,7 @@ class WriteGatheringTest {
             REVOKE_KEY,
             KEEP_SNAPSHOT,
             FORGET_SNAPSHOT,
-            MOVE_SHARD,
+            STAGE, DECIDE, CLAIM, APPLY, FINISH, MOVE_SHARD,
             CHANGE_NODES ->
             throw new AssertionError(entry);
       };

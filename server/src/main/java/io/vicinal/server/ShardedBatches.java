@@ -1,5 +1,6 @@
 package io.vicinal.server;
 
+import io.vicinal.cluster.ShardedStaging;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
@@ -57,6 +58,10 @@ final class ShardedBatches implements BatchDatabase {
     public BatchSource scan(int shard, ScanRequest request, BufferAllocator allocator) {
       return new Scan(sharded.scanBatches(shard, request, allocator));
     }
+
+@Override public BatchSource scanAll(ScanRequest request, BufferAllocator allocator) { return new AllShardsScan(sharded.scanBatches(request, allocator), request.limit().orElse(Long.MAX_VALUE), allocator); }
+
+@Override public ShardedStaging staging() { return sharded.staging(); }
   }
 
   private record Scan(BatchScan rows) implements BatchSource {

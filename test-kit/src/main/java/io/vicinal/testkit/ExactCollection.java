@@ -106,7 +106,7 @@ public final class ExactCollection implements VectorCollection {
     requireOpen();
     requireChangeable();
     mutations.forEach(mutation -> mutation.check(schema()));
-    transaction.check(spec());
+
     String writer = transaction.writer();
     if (transaction.number() <= lastCommitted(writer)) {
       return WriteResult.ofReplay(++sequence);

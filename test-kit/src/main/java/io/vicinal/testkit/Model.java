@@ -162,10 +162,7 @@ final class Model {
   }
 
   void commit(SplittableRandom random) {
-    if (actual.spec().shards() > 1) {
-      // These take no transactions.
-      return;
-    }
+
     String writer = ValueGenerator.oneOf(WRITERS, random);
     long last = exact.lastCommitted(writer);
     TransactionId id = new TransactionId(writer, Math.max(1, last + random.nextInt(-1, 4)));

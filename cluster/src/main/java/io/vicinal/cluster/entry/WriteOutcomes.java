@@ -1,5 +1,7 @@
 package io.vicinal.cluster.entry;
 
+import java.util.Map;
+import io.vicinal.core.ledger.Conflict;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.WriteResult;
 import io.vicinal.core.engine.BatchOutcome;
@@ -13,13 +15,15 @@ import java.util.List;
  * What became of the batches of an entry, as the result of the entry: for each batch the number of
  * records upserted and of records deleted, little-endian int64. Where a condition was not met there
  * is −1 instead of the first, and instead of the second the length of the conflict, which follows
- * in UTF-8. The same with −2 is of one writer too many; −3 and 0 are of a replay.
+ * in UTF-8. The same with −2 is of one writer too many; −3 and 0 are of a replay; −4, with a conflict, is of a writer that has been claimed.
  */
 public final class WriteOutcomes {
   private static final int BATCH_BYTES = 2 * Long.BYTES;
   private static final long CONFLICT = -1;
   private static final long TOO_MANY_WRITERS = -2;
   private static final long REPLAY = -3;
+private static final long FENCED = -4;
+private static final Map<Long, ErrorCode> REFUSALS = Map.of(CONFLICT, ErrorCode.CONDITION_FAILED, TOO_MANY_WRITERS, ErrorCode.TOO_LARGE, FENCED, ErrorCode.WRITER_REPLACED);
 
   private WriteOutcomes() {}
 
@@ -27,7 +31,7 @@ public final class WriteOutcomes {
   public static ByteBuffer encode(List<BatchOutcome> outcomes) {
     List<byte[]> conflicts =
         outcomes.stream()
-            .map(outcome -> outcome.conflict().map(BatchOutcome.Conflict::message).orElse(""))
+            .map(outcome -> outcome.conflict().map(Conflict::message).orElse(""))
             .map(message -> message.getBytes(StandardCharsets.UTF_8))
             .toList();
     int bytes = conflicts.stream().mapToInt(conflict -> BATCH_BYTES + conflict.length).sum();
@@ -37,7 +41,7 @@ public final class WriteOutcomes {
       if (outcomes.get(i).conflict().isPresent()) {
         byte[] conflict = conflicts.get(i);
         ErrorCode code = outcomes.get(i).conflict().orElseThrow().code();
-        target.putLong(code == ErrorCode.TOO_LARGE ? TOO_MANY_WRITERS : CONFLICT);
+        target.putLong(marker(code));
         target.putLong(conflict.length).put(conflict);
       } else {
         target.putLong(counts.replayed() ? REPLAY : counts.upserted()).putLong(counts.deleted());
@@ -53,13 +57,14 @@ public final class WriteOutcomes {
     while (source.hasRemaining()) {
       long first = source.getLong();
       long second = source.getLong();
-      if (first == CONFLICT || first == TOO_MANY_WRITERS) {
+      ErrorCode code = REFUSALS.get(first);
+if (code != null) {
         byte[] conflict = new byte[(int) second];
         source.get(conflict);
-        ErrorCode code = first == CONFLICT ? ErrorCode.CONDITION_FAILED : ErrorCode.TOO_LARGE;
+        
         String message = new String(conflict, StandardCharsets.UTF_8);
         outcomes.add(
-            BatchOutcome.refused(sequenceNumber, new BatchOutcome.Conflict(code, message)));
+            BatchOutcome.refused(sequenceNumber, new Conflict(code, message)));
       } else if (first == REPLAY) {
         outcomes.add(BatchOutcome.of(WriteResult.ofReplay(sequenceNumber)));
       } else {
@@ -68,4 +73,6 @@ public final class WriteOutcomes {
     }
     return outcomes;
   }
+
+private static long marker(ErrorCode code) { return REFUSALS.keySet().stream().filter(each -> REFUSALS.get(each) == code).findAny().orElseThrow(); }
 }

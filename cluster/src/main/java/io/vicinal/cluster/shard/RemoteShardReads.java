@@ -1,5 +1,7 @@
 package io.vicinal.cluster.shard;
 
+import io.vicinal.core.ledger.CommitRange;
+import java.util.concurrent.CompletableFuture;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Snapshot;
 import io.vicinal.cluster.peer.Peers;
@@ -20,6 +22,7 @@ public final class RemoteShardReads {
   private final CollectionSchema schema;
   private final DatabaseMemory memory;
   private final LongSupplier seen;
+private volatile CommitRange commits = new CommitRange(0, 0, 0);
 
   /**
    * A shard.
@@ -51,8 +54,23 @@ public final class RemoteShardReads {
 
   /** Reads of a snapshot, or of the records as they are at each call. */
   public ShardReader reader(Optional<Snapshot> snapshot) {
-    return new RemoteReader(replicas, schema, memory, seen, snapshot);
-  }
+    return new RemoteReader(replicas, schema, memory, seen, snapshot, Optional.empty());
+}
+
+/** Reads at a commit number. */
+public ShardReader reader(ReadPoint point) { return new RemoteReader(replicas, schema, memory, seen, Optional.empty(), Optional.of(point)); }
+
+/** The last answer to {@link #askCommits}. */
+public CommitRange commits() { return commits; }
+
+/** Asks a node where it can read the shard, as soon as it has applied a commit. */
+public CompletableFuture<CommitRange> askCommits(long atLeast) {
+ShardCall call = ShardCall.of(Operation.COMMITS, seen.getAsLong(), Optional.empty(), null).at(atLeast);
+return replicas.ask(call, ShardMessage.NOTHING).thenApply(answer -> remember(answer.message().as(CommitRange.class)));
+}
+
+private CommitRange remember(CommitRange range) { commits = range; return range; }
+
 
   /** Has a node seal what it has in memory. */
   public void flush() {

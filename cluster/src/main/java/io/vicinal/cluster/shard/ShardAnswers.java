@@ -1,5 +1,6 @@
 package io.vicinal.cluster.shard;
 
+import java.util.Objects;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.SearchExplanation;
@@ -60,24 +61,28 @@ public final class ShardAnswers implements AutoCloseable {
   }
 
   private ShardMessage answer(ShardCall call, ByteBuffer rest, ShardAccess shard) {
-    Optional<Snapshot> snapshot =
-        Optional.ofNullable(call.snapshot()).map(SnapshotDocument::toSnapshot);
-    ShardReader reader = snapshot.map(shard::reader).orElseGet(shard::reader);
-    return switch (call.operation()) {
+    if (call.snapshot() != null) { return answer(call, rest, shard, shard.reader(call.snapshot().toSnapshot())); }
+long commit = call.commit() == null ? shard.commits().newest() : call.commit();
+return answer(call, rest, shard, shard.reader(new ReadPoint(commit, false))).at(commit);
+}
+
+private ShardMessage answer(ShardCall call, ByteBuffer rest, ShardAccess shard, ShardReader reader) {
+return switch (call.operation()) {
       case NEAREST -> nearest(call.arguments(Nearest.class), rest, shard.schema(), reader);
       case RECORDS -> records(call.arguments(ShardCall.Records.class), shard.schema(), reader);
       case SCAN ->
           scans.begin(
               reader.scanBatches(
                   call.arguments(ScanDocument.class).toRequest(), memory.allocator()));
-      case STATISTICS -> ShardMessage.of(reader.statistics(), ShardMessage.NOTHING);
+      case COMMITS -> ShardMessage.of(shard.commits(), ShardMessage.NOTHING);
+case STATISTICS -> ShardMessage.of(reader.statistics(), ShardMessage.NOTHING);
       case LAST_COMMITTED -> {
         long number = reader.lastCommitted(call.arguments(ShardCall.Committer.class).writer());
         yield ShardMessage.of(new ShardAnswer.LastCommitted(number), ShardMessage.NOTHING);
       }
       case SNAPSHOTS -> snapshots(shard);
       case VERIFY -> {
-        shard.verifySnapshot(snapshot.orElseThrow());
+        shard.verifySnapshot(Objects.requireNonNull(call.snapshot()).toSnapshot());
         yield count(0);
       }
       case FLUSH -> {

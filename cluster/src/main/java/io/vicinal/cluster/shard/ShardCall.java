@@ -1,5 +1,6 @@
 package io.vicinal.cluster.shard;
 
+import io.vicinal.core.ledger.CommitRange;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Projection;
@@ -23,12 +24,13 @@ import org.jspecify.annotations.Nullable;
  * @param atLeast the entry of the shard's log whose effect the answer has to have, 0 if any
  * @param snapshot that is read in place of the records as they are
  * @param arguments depend on the operation
+ * @param commit the commit number at which it is read; the latest if absent
  */
 record ShardCall(
     Operation operation,
     long atLeast,
     @Nullable SnapshotDocument snapshot,
-    @Nullable JsonNode arguments) {
+    @Nullable JsonNode arguments, @Nullable Long commit) {
   /** What can be asked. */
   enum Operation {
     /** For {@link Nearest} neighbours. */
@@ -41,7 +43,9 @@ record ShardCall(
     NEXT,
     /** To end a {@link Scan} before its last record. */
     END,
-    /** For the counts. */
+    /** For its {@link CommitRange}. */
+COMMITS,
+/** For the counts. */
     STATISTICS,
     /** For the number of the last transaction of a {@link Committer}. */
     LAST_COMMITTED,
@@ -58,7 +62,7 @@ record ShardCall(
     boolean isSmall() {
       return this == NEAREST
           || this == RECORDS
-          || this == STATISTICS
+          || this == STATISTICS || this == COMMITS
           || this == LAST_COMMITTED
           || this == SNAPSHOTS;
     }
@@ -110,8 +114,9 @@ record ShardCall(
         operation,
         atLeast,
         snapshot.map(SnapshotDocument::of).orElse(null),
-        arguments == null ? null : Json.writeTree(arguments));
-  }
+        arguments == null ? null : Json.writeTree(arguments), null); }
+
+ShardCall at(long number) { return new ShardCall(operation, atLeast, snapshot, arguments, number); }
 
   <T> T arguments(Class<T> type) {
     JsonNode present = arguments;

@@ -1,5 +1,6 @@
 package io.vicinal.cluster.log;
 
+import io.vicinal.core.io.PowerFailure;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.io.DamagedFileException;
@@ -27,7 +28,7 @@ public final class SimulatedReplicatedLog implements ReplicatedLog {
   private boolean lacking;
   private boolean draining;
   private boolean closed;
-  private @Nullable RuntimeException failure;
+  private @Nullable Throwable failure;
   private Outcome next = Outcome.APPLIED;
   private int left = Integer.MAX_VALUE;
 
@@ -271,8 +272,7 @@ public final class SimulatedReplicatedLog implements ReplicatedLog {
       ByteBuffer answer = machine.apply(stored.position(), stored.bytes().duplicate());
       checkedDurable();
       return new Applied(stored.position().sequenceNumber(), answer);
-    } catch (RuntimeException e) {
-      failure = e;
+    } catch (RuntimeException | PowerFailure e) { failure = e;
       return null;
     }
   }

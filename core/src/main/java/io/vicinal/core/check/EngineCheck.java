@@ -3,6 +3,7 @@ package io.vicinal.core.check;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.ledger.Piece;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.manifest.DeletesFile;
 import io.vicinal.core.manifest.Manifest;
@@ -111,10 +112,16 @@ public final class EngineCheck {
             .filter(manifest -> manifest.version() == newest)
             .findFirst();
     checkSegments(found, current);
+    current.ifPresent(manifest -> manifest.ledger().pieces().forEach(this::checkPiece));
     if (found.size() == kept + versions.size() && complete) {
       manifests = Optional.of(found);
     }
     return current.map(Manifest::position);
+  }
+
+  private void checkPiece(Piece piece) {
+    examination.count(directory, piece.file());
+    examination.verify(path(piece.file()), REMEDY, () -> piece.read(directory));
   }
 
   /** What snapshots are manifests of; they are as old as any. */

@@ -1,8 +1,8 @@
 package io.vicinal.core.engine;
 
-import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
+import io.vicinal.core.ledger.Conflict;
 import java.util.Optional;
 
 /**
@@ -12,15 +12,6 @@ import java.util.Optional;
  * @param conflict why it was refused, if it was
  */
 public record BatchOutcome(WriteResult counts, Optional<Conflict> conflict) {
-  /**
-   * Why a batch was refused when its turn came.
-   *
-   * @param code {@link ErrorCode#CONDITION_FAILED}, or {@link ErrorCode#TOO_LARGE} of one writer
-   *     too many
-   * @param message for whoever wrote the batch
-   */
-  public record Conflict(ErrorCode code, String message) {}
-
   /** A batch that was applied, now or before. */
   public static BatchOutcome of(WriteResult counts) {
     return new BatchOutcome(counts, Optional.empty());
@@ -38,7 +29,7 @@ public record BatchOutcome(WriteResult counts, Optional<Conflict> conflict) {
    */
   public WriteResult result() {
     if (conflict.isPresent()) {
-      throw new VicinalException(conflict.get().code(), conflict.get().message());
+      throw conflict.get().error();
     }
     return counts;
   }

@@ -34,14 +34,14 @@ import org.apache.arrow.vector.types.pojo.Schema;
 final class ChangeResolution {
   private final CollectionSchema schema;
   private final Schema columns;
-  private final EngineView before;
+  private final List<SegmentView> before;
   private final BufferAllocator allocator;
 
   /** What batches of the entry made of records; empty where they deleted one. */
   private final Map<RecordId, Optional<StoredRow>> changed = new HashMap<>();
 
-  /** A resolution against the records of a view, which stays the caller's. */
-  ChangeResolution(CollectionSchema schema, EngineView before, BufferAllocator allocator) {
+  /** A resolution against the records of some segments, which stay the caller's. */
+  ChangeResolution(CollectionSchema schema, List<SegmentView> before, BufferAllocator allocator) {
     this.schema = schema;
     this.columns = ArrowSchemas.writes(schema);
     this.before = before;
@@ -82,6 +82,12 @@ final class ChangeResolution {
     }
   }
 
+  /** Whether a whole record is older than the present one of its id. */
+  boolean isOutdated(StoredRow row) {
+    return schema.versionField().isPresent()
+        && present(row.id(), Map.of()).filter(present -> isOlder(row, present)).isPresent();
+  }
+
   /** Appends the record that a row makes, unless it makes none; says whether it did. */
   private boolean append(
       StoredRow change, boolean isPatch, Optional<StoredRow> present, ChunkBuilder plain) {
@@ -114,7 +120,7 @@ final class ChangeResolution {
       return here;
     }
     Optional<StoredRow> earlier = changed.get(id);
-    return earlier != null ? earlier : before.find(id);
+    return earlier != null ? earlier : StoredRow.find(before, id);
   }
 
   private Optional<String> conflict(RecordId id, Condition condition, Optional<StoredRow> present) {

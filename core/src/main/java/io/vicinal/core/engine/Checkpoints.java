@@ -71,7 +71,7 @@ final class Checkpoints {
   }
 
   /**
-   * Opens the segments that the newest manifest names.
+   * Opens the segments that the newest manifest names, and verifies its staged pieces.
    *
    * @throws DamagedFileException naming the file that is not what was written
    */
@@ -82,6 +82,7 @@ final class Checkpoints {
       BufferAllocator allocator,
       IndexBuilders readers) {
     Manifest manifest = manifests.current();
+    manifest.ledger().pieces().forEach(piece -> piece.read(directory));
     int count = manifest.segments().size();
     @Nullable SegmentView[] segments = new SegmentView[count];
     try {
@@ -99,7 +100,7 @@ final class Checkpoints {
       throw e;
     }
     return new SavedState(
-        manifest.position(), manifest.writers(), manifests.firstSegmentId(), List.of(segments));
+        manifest.position(), manifest.ledger(), manifests.firstSegmentId(), List.of(segments));
   }
 
   /** A segment with the deletes that a manifest names. */
@@ -157,7 +158,7 @@ final class Checkpoints {
     }
     List<SegmentView> before = saved.segments();
     publish(
-        new SavedState(captured.position(), captured.writers(), captured.nextSegmentId(), sealed));
+        new SavedState(captured.position(), captured.ledger(), captured.nextSegmentId(), sealed));
     release(before, sealed);
   }
 
@@ -204,7 +205,7 @@ final class Checkpoints {
     List<SegmentView> before = saved.segments();
     List<SegmentView> after = compaction.applyTo(before, merged);
     try {
-      publish(new SavedState(saved.position(), saved.writers(), state.nextSegmentId(), after));
+      publish(new SavedState(saved.position(), saved.ledger(), state.nextSegmentId(), after));
     } catch (VicinalException e) {
       if (e.code() != ErrorCode.UNKNOWN_OUTCOME) {
         discard(merged, e);
@@ -234,7 +235,7 @@ final class Checkpoints {
         segment.segment().release();
       }
     }
-    saved = new SavedState(saved.position(), saved.writers(), saved.nextSegmentId(), List.of());
+    saved = new SavedState(saved.position(), saved.ledger(), saved.nextSegmentId(), List.of());
     state.close(how);
   }
 
@@ -277,6 +278,9 @@ final class Checkpoints {
         present -> present.stream().filter(each -> each.segment() != dead.segment()).toList());
     if (saved.segments().stream().noneMatch(kept -> kept.segment() == dead.segment())) {
       dead.segment().release();
+      if (dead.segment() instanceof SealedSegment sealed) {
+        manifests.deleteIfUnnamed(sealed.id());
+      }
     }
   }
 
@@ -291,7 +295,7 @@ final class Checkpoints {
               segment.descriptorChecksum(),
               deletes(segment, view.deleted())));
     }
-    manifests.publish(next.position(), next.writers(), next.nextSegmentId(), segments);
+    manifests.publish(next.position(), next.ledger(), next.nextSegmentId(), segments);
     entries.clear();
     segments.forEach(segment -> entries.put(segment.id(), segment));
     saved = next;

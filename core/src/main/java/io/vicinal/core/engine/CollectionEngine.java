@@ -5,6 +5,9 @@ import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.hnsw.HnswIndex;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.ledger.Ledger;
+import io.vicinal.core.ledger.Step;
+import io.vicinal.core.ledger.StepOutcome;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.manifest.ManifestStore;
 import io.vicinal.core.segment.SegmentWriter;
@@ -16,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.slf4j.Logger;
@@ -55,6 +59,8 @@ public final class CollectionEngine implements AutoCloseable {
   private final Lifetime lifetime;
   private final FilterMemory.RowSets rowSets;
   private final CollectionReader reader;
+  private final StepApplication steps;
+  private final CommitReads commits;
   private final SnapshotReader snapshots;
   private final SnapshotViews snapshotViews;
   private final AtomicBoolean rotating = new AtomicBoolean();
@@ -62,14 +68,15 @@ public final class CollectionEngine implements AutoCloseable {
   private final AtomicBoolean trying = new AtomicBoolean();
 
   private CollectionEngine(
-      CollectionSchema schema,
+      StepApplication steps,
       EngineOptions options,
       EngineState state,
       Checkpoints checkpoints,
       SnapshotReader snapshots,
       Compactor compactor,
       Lifetime lifetime) {
-    this.schema = schema;
+    this.schema = state.schema();
+    this.steps = steps;
     this.options = options;
     this.location = checkpoints.location();
     this.validator = new BatchValidator(schema);
@@ -79,6 +86,7 @@ public final class CollectionEngine implements AutoCloseable {
     this.lifetime = lifetime;
     this.rowSets = options.filterMemory().open();
     this.reader = new CollectionReader(schema, state::acquire, this::tryLater, rowSets);
+    this.commits = new CommitReads(state, reader);
     this.snapshots = snapshots;
     this.snapshotViews = new SnapshotViews(options.snapshotMemory(), snapshots::open, state::has);
   }
@@ -127,8 +135,9 @@ public final class CollectionEngine implements AutoCloseable {
       StorageDirectory paced = options.mergePace().limit(directory, lifetime::requireOpen);
       SegmentWriter merger = new SegmentWriter(paced, schema, memory, lifetime::requireOpen);
       Compactor compactor = new Compactor(schema, state, checkpoints, merger, memory, lifetime);
+      StepApplication steps = new StepApplication(directory, schema, state, memory);
       return new CollectionEngine(
-          schema, options, state, checkpoints, snapshots, compactor, lifetime);
+          steps, options, state, checkpoints, snapshots, compactor, lifetime);
     } catch (RuntimeException | Error e) {
       memory.close();
       throw e;
@@ -180,14 +189,25 @@ public final class CollectionEngine implements AutoCloseable {
    *     applied again; {@link io.vicinal.api.ErrorCode#READ_ONLY} when an earlier entry failed
    */
   public List<BatchOutcome> apply(LogPosition position, List<EntryBatch> batches) {
+    return withinLimits(() -> state.apply(position, batches));
+  }
+
+  /** As {@link #apply(LogPosition, List)}, of an entry that is a step of a transaction. */
+  public StepOutcome applyStep(LogPosition position, Step step) {
+    StepOutcome outcome = withinLimits(() -> steps.apply(position, step));
+    commits.stepApplied();
+    return outcome;
+  }
+
+  private <T> T withinLimits(Supplier<T> entry) {
     if (isFull(BACK_PRESSURE)) {
       checkpoints.checkpoint();
     }
-    List<BatchOutcome> outcomes = state.apply(position, batches);
+    T outcome = entry.get();
     if (isFull(1) && rotating.compareAndSet(false, true)) {
       inBackground(options.sealExecutor(), "sealing a segment", this::checkpoint, rotating);
     }
-    return outcomes;
+    return outcome;
   }
 
   /**
@@ -195,6 +215,16 @@ public final class CollectionEngine implements AutoCloseable {
    */
   public List<BatchOutcome> apply(long sequenceNumber, List<VectorSchemaRoot> batches) {
     return apply(LogPosition.of(sequenceNumber), batches.stream().map(EntryBatch::of).toList());
+  }
+
+  /** What is known of transactions now. */
+  public Ledger ledger() {
+    return state.ledger();
+  }
+
+  /** Reads at a commit number. */
+  public CommitReads commits() {
+    return commits;
   }
 
   /** The last entry that reads see. */

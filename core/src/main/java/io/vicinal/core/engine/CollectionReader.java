@@ -63,6 +63,11 @@ public final class CollectionReader implements ShardReader {
     this.rowSets = rowSets;
   }
 
+  /** The same of other states. */
+  CollectionReader of(Supplier<EngineView> others) {
+    return new CollectionReader(schema, others, opened, rowSets);
+  }
+
   /** The schema of the collection. */
   public CollectionSchema schema() {
     return schema;
@@ -194,7 +199,7 @@ public final class CollectionReader implements ShardReader {
   @Override
   public long lastCommitted(String writer) {
     try (EngineView view = views.get()) {
-      return view.writers().lastCommitted(writer);
+      return view.ledger().writers().lastCommitted(writer);
     }
   }
 

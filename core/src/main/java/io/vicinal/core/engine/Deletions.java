@@ -1,5 +1,6 @@
 package io.vicinal.core.engine;
 
+import io.vicinal.api.RecordId;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -19,11 +20,20 @@ final class Deletions {
     segments.forEach(segment -> bitmaps.add(segment.deleted()));
   }
 
-  boolean contains(int segment, int row) {
-    return bitmaps.get(segment).contains(row);
+  /** Deletes the row that an id addresses; says whether there was one. */
+  boolean delete(RecordId id) {
+    for (int s = segments.size() - 1; s >= 0; s--) {
+      SegmentView segment = segments.get(s);
+      int row = segment.segment().find(id, segment.rows());
+      if (row >= 0 && !bitmaps.get(s).contains(row)) {
+        add(s, row);
+        return true;
+      }
+    }
+    return false;
   }
 
-  void add(int segment, int row) {
+  private void add(int segment, int row) {
     if (!copied.get(segment)) {
       copied.set(segment);
       bitmaps.set(segment, bitmaps.get(segment).clone());

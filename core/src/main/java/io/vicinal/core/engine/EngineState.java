@@ -2,10 +2,11 @@ package io.vicinal.core.engine;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
-import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.WriteResult;
+import io.vicinal.core.ledger.Decision;
+import io.vicinal.core.ledger.Ledger;
 import io.vicinal.core.log.LogPosition;
-import io.vicinal.core.manifest.Writers;
 import io.vicinal.core.segment.ReferenceCount;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.Segment;
@@ -13,12 +14,11 @@ import io.vicinal.core.segment.SegmentMemory;
 import io.vicinal.core.segment.SegmentSchema;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
-import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Schema;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
@@ -45,6 +45,7 @@ final class EngineState {
   private final BufferAllocator allocator;
   private final IndexBuilders builders;
   private final ReferenceCount memory;
+  private final CommitHistory history = new CommitHistory();
 
   private volatile EngineView view;
   private volatile long growingBytes;
@@ -75,7 +76,7 @@ final class EngineState {
     List<SegmentView> segments = new ArrayList<>(saved.segments());
     segments.add(empty(growing));
     memory.retain();
-    this.view = EngineView.of(saved.position(), saved.writers(), segments, memory::release);
+    this.view = EngineView.of(saved.position(), saved.ledger(), segments, memory::release);
   }
 
   /**
@@ -105,81 +106,78 @@ final class EngineState {
     }
   }
 
+  CollectionSchema schema() {
+    return schema;
+  }
+
   LogPosition applied() {
     return view.position();
   }
 
+  Ledger ledger() {
+    return view.ledger();
+  }
+
+  /** The states before the latest commits. */
+  CommitHistory history() {
+    return history;
+  }
+
   /** Applies one log entry; a failure leaves the view as it was and refuses every later entry. */
   synchronized List<BatchOutcome> apply(LogPosition position, List<EntryBatch> batches) {
+    requireNext(position);
+    return change(
+        position,
+        draft -> {
+          List<BatchOutcome> outcomes = draft.write(batches);
+          history.writtenAt(ledger().applied());
+          publish(position, ledger().with(draft.writers()), draft.finish());
+          return outcomes;
+        });
+  }
+
+  /**
+   * Applies a decision as {@link #apply} does an entry. An entry may have several, so the position
+   * stays until {@link #advance}; a manifest that is written between does no harm, since no
+   * decision is applied twice.
+   */
+  synchronized WriteResult commit(
+      LogPosition position, Decision decision, Consumer<ViewDraft> changes) {
+    requireNext(position);
+    return change(
+        position,
+        draft -> {
+          Ledger after = ledger().applying(decision);
+          changes.accept(draft);
+          history.keep(view.shared());
+          publish(view.position(), after, draft.finish());
+          return draft.counts();
+        });
+  }
+
+  /** Ends an entry that changes no more records. */
+  synchronized void advance(LogPosition position, Ledger ledger) {
+    requireNext(position);
+    publish(position, ledger, view.segments());
+  }
+
+  private void requireNext(LogPosition position) {
     requireUsable();
-    EngineView before = view;
-    if (!position.isAfter(before.position())) {
-      throw new IllegalArgumentException(position + " after " + before.position());
+    if (!position.isAfter(view.position())) {
+      throw new IllegalArgumentException(position + " after " + view.position());
     }
-    List<ResolvedBatch> resolved = new ArrayList<>();
-    try {
-      Writers writers = resolve(batches, before, resolved);
-      EntryApplication entry =
-          new EntryApplication(position.sequenceNumber(), before.segments(), growing);
-      entry.appendRows(
-          resolved.stream().flatMap(batch -> batch.changes().stream()).toList(),
-          schema,
-          columns,
-          allocator,
-          builders);
-      List<BatchOutcome> outcomes = new ArrayList<>();
-      for (ResolvedBatch batch : resolved) {
-        outcomes.add(entry.applyChanges(batch));
-      }
-      publish(position, writers, entry.outcome());
-      return outcomes;
+  }
+
+  private <T> T change(LogPosition position, Function<ViewDraft, T> work) {
+    try (ViewDraft draft =
+        new ViewDraft(
+            position.sequenceNumber(), view, growing, schema, columns, allocator, builders)) {
+      return work.apply(draft);
     } catch (RuntimeException | Error e) {
       // Rows may have been appended that no key addresses: only a replay gets this right again.
       failure = e;
       throw e;
-    } finally {
-      resolved.forEach(ResolvedBatch::release);
     }
-  }
-
-  /** Adds what each batch comes to after those before it; returns the writers after the last. */
-  private Writers resolve(
-      List<EntryBatch> batches, EngineView before, List<ResolvedBatch> resolved) {
-    Function<VectorSchemaRoot, ResolvedBatch> resolution =
-        ChangeResolution.isNeeded(schema, batches.stream().map(EntryBatch::changes).toList())
-            ? new ChangeResolution(schema, before, allocator)::resolve
-            : ResolvedBatch::plain;
-    Writers writers = before.writers();
-    for (EntryBatch batch : batches) {
-      ResolvedBatch next =
-          leftOut(batch, writers).orElseGet(() -> resolution.apply(batch.changes()));
-      resolved.add(next);
-      if (next.changes().isPresent() && batch.transaction().isPresent()) {
-        writers = writers.after(batch.transaction().get());
-      }
-    }
-    return writers;
-  }
-
-  /** What becomes of a batch whose changes are not even looked at. */
-  private static Optional<ResolvedBatch> leftOut(EntryBatch batch, Writers writers) {
-    if (batch.transaction().isEmpty()) {
-      return Optional.empty();
-    }
-    TransactionId transaction = batch.transaction().get();
-    if (!writers.hasRoomFor(transaction.writer())) {
-      return Optional.of(
-          ResolvedBatch.refused(
-              ErrorCode.TOO_LARGE,
-              "writer '"
-                  + transaction.writer()
-                  + "' is one more than the "
-                  + TransactionId.MAX_WRITERS
-                  + " that a collection can have; expected one that has committed before"));
-    }
-    return transaction.number() <= writers.lastCommitted(transaction.writer())
-        ? Optional.of(ResolvedBatch.REPLAY)
-        : Optional.empty();
   }
 
   /** Rows in memory: of the growing segment and of those that are not sealed yet. */
@@ -223,13 +221,13 @@ final class EngineState {
     List<SegmentView> segments = new ArrayList<>(view.segments());
     if (growing.rows().count() == 0) {
       segments.remove(segments.size() - 1);
-      return new SavedState(view.position(), view.writers(), nextSegmentId, segments);
+      return new SavedState(view.position(), view.ledger(), nextSegmentId, segments);
     }
     List<SegmentView> frozen = List.copyOf(segments);
     growing = GrowingSegment.create(nextSegmentId++, schema, allocator);
     segments.add(empty(growing));
-    publish(view.position(), view.writers(), segments);
-    return new SavedState(view.position(), view.writers(), nextSegmentId, frozen);
+    publish(view.position(), view.ledger(), segments);
+    return new SavedState(view.position(), view.ledger(), nextSegmentId, frozen);
   }
 
   /** A segment number that no other segment has had or will have. */
@@ -248,11 +246,11 @@ final class EngineState {
    */
   synchronized void replace(UnaryOperator<List<SegmentView>> replacement) {
     requireOpen();
-    publish(view.position(), view.writers(), replacement.apply(view.segments()));
+    publish(view.position(), view.ledger(), replacement.apply(view.segments()));
   }
 
   /**
-   * Refuses readers and writers from now on and lets go of its segments; those that are reading
+   * Refuses readers and ledger from now on and lets go of its segments; those that are reading
    * finish.
    */
   synchronized void close(Ending how) {
@@ -260,23 +258,23 @@ final class EngineState {
       return;
     }
     ending = how;
+    history.forgetBefore(Long.MAX_VALUE);
     view.segments().forEach(segment -> segment.segment().release());
     view.close();
     memory.release();
   }
 
   /** A view of other segments, which its user closes; it holds the same memory. */
-  synchronized EngineView viewOf(
-      LogPosition position, Writers writers, List<SegmentView> segments) {
+  synchronized EngineView viewOf(LogPosition position, Ledger ledger, List<SegmentView> segments) {
     requireOpen();
     memory.retain();
-    return EngineView.of(position, writers, segments, memory::release);
+    return EngineView.of(position, ledger, segments, memory::release);
   }
 
-  private void publish(LogPosition position, Writers writers, List<SegmentView> segments) {
+  private void publish(LogPosition position, Ledger ledger, List<SegmentView> segments) {
     EngineView before = view;
     memory.retain();
-    view = EngineView.of(position, writers, segments, memory::release);
+    view = EngineView.of(position, ledger, segments, memory::release);
     growingBytes = growing().mapToLong(GrowingSegment::bytes).sum();
     before.close();
   }

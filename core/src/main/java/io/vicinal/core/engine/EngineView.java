@@ -1,8 +1,8 @@
 package io.vicinal.core.engine;
 
 import io.vicinal.api.RecordId;
+import io.vicinal.core.ledger.Ledger;
 import io.vicinal.core.log.LogPosition;
-import io.vicinal.core.manifest.Writers;
 import io.vicinal.core.segment.ReferenceCount;
 import java.util.List;
 import java.util.Optional;
@@ -13,14 +13,14 @@ import java.util.Optional;
  */
 final class EngineView implements AutoCloseable {
   private final LogPosition position;
-  private final Writers writers;
+  private final Ledger ledger;
   private final List<SegmentView> segments;
   private final ReferenceCount users;
 
   private EngineView(
-      LogPosition position, Writers writers, List<SegmentView> segments, Runnable freed) {
+      LogPosition position, Ledger ledger, List<SegmentView> segments, Runnable freed) {
     this.position = position;
-    this.writers = writers;
+    this.ledger = ledger;
     this.segments = List.copyOf(segments);
     this.users =
         new ReferenceCount(
@@ -32,9 +32,9 @@ final class EngineView implements AutoCloseable {
 
   /** A view with one user, the caller; {@code freed} runs after the last has gone. */
   static EngineView of(
-      LogPosition position, Writers writers, List<SegmentView> segments, Runnable freed) {
+      LogPosition position, Ledger ledger, List<SegmentView> segments, Runnable freed) {
     segments.forEach(segment -> segment.rows().retain());
-    return new EngineView(position, writers, segments, freed);
+    return new EngineView(position, ledger, segments, freed);
   }
 
   /** The last entry that it contains. */
@@ -47,9 +47,9 @@ final class EngineView implements AutoCloseable {
     return position.sequenceNumber();
   }
 
-  /** Their last transactions up to that entry. */
-  Writers writers() {
-    return writers;
+  /** What is known of transactions up to that entry. */
+  Ledger ledger() {
+    return ledger;
   }
 
   /** The segments, the oldest first. */
@@ -76,14 +76,7 @@ final class EngineView implements AutoCloseable {
 
   /** The row that an id addresses, if there is one. */
   Optional<StoredRow> find(RecordId id) {
-    for (int s = segments.size() - 1; s >= 0; s--) {
-      SegmentView segment = segments.get(s);
-      int row = segment.segment().find(id, segment.rows());
-      if (row >= 0 && segment.isLive(row)) {
-        return Optional.of(StoredRow.of(segment.rows(), row));
-      }
-    }
-    return Optional.empty();
+    return StoredRow.find(segments, id);
   }
 
   long liveRows() {

@@ -77,7 +77,7 @@ final class EntryApplication {
     long deleted = 0;
     for (int i = 0; i < batch.getRowCount(); i++) {
       RecordId id = Keys.id(ids, i);
-      boolean existed = deletePresent(id);
+      boolean existed = deletions.delete(id);
       if (!changes.isDelete(i)) {
         growing.put(id, nextRow++);
         upserted++;
@@ -91,18 +91,5 @@ final class EntryApplication {
   /** The segments after the changes. */
   List<SegmentView> outcome() {
     return deletions.applied();
-  }
-
-  /** Deletes the row that the id addresses, of which there is at most one. */
-  private boolean deletePresent(RecordId id) {
-    for (int s = segments.size() - 1; s >= 0; s--) {
-      SegmentView segment = segments.get(s);
-      int row = segment.segment().find(id, segment.rows());
-      if (row >= 0 && !deletions.contains(s, row)) {
-        deletions.add(s, row);
-        return true;
-      }
-    }
-    return false;
   }
 }

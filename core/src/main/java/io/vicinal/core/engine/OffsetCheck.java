@@ -12,7 +12,7 @@ import org.apache.arrow.vector.complex.ListVector;
  * Refuses columns whose offsets do not ascend within their data. Arrow takes them as they come, and
  * every later reader relies on them: what is checked by value must be what is copied.
  */
-final class OffsetCheck {
+public final class OffsetCheck {
   private OffsetCheck() {}
 
   /**
@@ -20,7 +20,7 @@ final class OffsetCheck {
    *
    * @throws VicinalException {@link ErrorCode#INVALID_RECORD}, naming column and row
    */
-  static void check(VectorSchemaRoot batch) {
+  public static void check(VectorSchemaRoot batch) {
     batch.getFieldVectors().forEach(column -> check(column, column.getName()));
   }
 

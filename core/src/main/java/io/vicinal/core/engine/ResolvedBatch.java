@@ -1,6 +1,7 @@
 package io.vicinal.core.engine;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.core.ledger.Conflict;
 import io.vicinal.core.segment.RowChunk;
 import java.util.Optional;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -14,9 +15,7 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  * @param conflict why it is refused
  */
 record ResolvedBatch(
-    Optional<VectorSchemaRoot> changes,
-    Optional<RowChunk> memory,
-    Optional<BatchOutcome.Conflict> conflict) {
+    Optional<VectorSchemaRoot> changes, Optional<RowChunk> memory, Optional<Conflict> conflict) {
   /** A transaction that was committed before: neither changes nor a conflict. */
   static final ResolvedBatch REPLAY =
       new ResolvedBatch(Optional.empty(), Optional.empty(), Optional.empty());
@@ -33,7 +32,7 @@ record ResolvedBatch(
 
   static ResolvedBatch refused(ErrorCode code, String message) {
     return new ResolvedBatch(
-        Optional.empty(), Optional.empty(), Optional.of(new BatchOutcome.Conflict(code, message)));
+        Optional.empty(), Optional.empty(), Optional.of(new Conflict(code, message)));
   }
 
   void release() {

@@ -1,7 +1,9 @@
 package io.vicinal.core.engine;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.core.segment.ChunkBuilder;
 import io.vicinal.core.segment.RowChunk;
+import io.vicinal.core.segment.SegmentSchema;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.arrow.memory.BufferAllocator;
@@ -10,13 +12,18 @@ import org.apache.arrow.vector.types.pojo.Schema;
 import org.jspecify.annotations.Nullable;
 
 /** Gathers rows from many batches into as few chunks as they fit in. For one thread. */
-final class RowGathering implements AutoCloseable {
+public final class RowGathering implements AutoCloseable {
   private final Schema columns;
   private final ChunkLimits limits;
   private final BufferAllocator allocator;
   private final List<RowChunk> chunks = new ArrayList<>();
   private @Nullable ChunkBuilder builder;
   private long builderBytes;
+
+  /** For the rows of a segment of a collection. */
+  public RowGathering(CollectionSchema schema, BufferAllocator allocator) {
+    this(SegmentSchema.of(schema), ChunkLimits.of(schema), allocator);
+  }
 
   RowGathering(Schema columns, ChunkLimits limits, BufferAllocator allocator) {
     this.columns = columns;
@@ -25,7 +32,7 @@ final class RowGathering implements AutoCloseable {
   }
 
   /** Adds the rows of the batch that are records. */
-  void addRecords(VectorSchemaRoot batch, long sequenceNumber) {
+  public void addRecords(VectorSchemaRoot batch, long sequenceNumber) {
     ChangeColumn changes = ChangeColumn.of(batch);
     int rows = batch.getRowCount();
     for (int row = 0; row < rows; ) {
@@ -52,7 +59,7 @@ final class RowGathering implements AutoCloseable {
   }
 
   /** The chunks of all rows, of each of which the caller becomes the user. */
-  List<RowChunk> finish() {
+  public List<RowChunk> finish() {
     seal();
     List<RowChunk> finished = List.copyOf(chunks);
     chunks.clear();

@@ -1,7 +1,7 @@
 package io.vicinal.core.engine;
 
+import io.vicinal.core.ledger.Ledger;
 import io.vicinal.core.log.LogPosition;
-import io.vicinal.core.manifest.Writers;
 import java.util.List;
 
 /**
@@ -9,12 +9,12 @@ import java.util.List;
  * records.
  *
  * @param position the last entry that they contain
- * @param writers their last transactions up to that entry
+ * @param ledger what is known of transactions up to that entry
  * @param nextSegmentId larger than the number of every segment
  * @param segments the oldest first
  */
 record SavedState(
-    LogPosition position, Writers writers, long nextSegmentId, List<SegmentView> segments) {
+    LogPosition position, Ledger ledger, long nextSegmentId, List<SegmentView> segments) {
   SavedState {
     segments = List.copyOf(segments);
   }

@@ -25,4 +25,9 @@ record SegmentView(Segment segment, Rows rows, RoaringBitmap deleted) {
   SegmentView with(Segment otherSegment, Rows otherRows) {
     return new SegmentView(otherSegment, otherRows, deleted);
   }
+
+  /** With every row deleted. */
+  SegmentView emptied() {
+    return new SegmentView(segment, rows, RoaringBitmap.bitmapOfRange(0, rows.count()));
+  }
 }

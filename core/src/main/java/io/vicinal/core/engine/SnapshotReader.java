@@ -100,7 +100,7 @@ final class SnapshotReader {
         }
         segments.add(Checkpoints.withDeletes(directory, manifest.version(), entry, segment));
       }
-      return state.viewOf(manifest.position(), manifest.writers(), segments);
+      return state.viewOf(manifest.position(), manifest.ledger(), segments);
     } catch (VicinalException e) {
       // It may have been deleted meanwhile, and its files with it.
       saved(snapshot);

@@ -1,6 +1,11 @@
 package io.vicinal.core.engine;
 
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.RecordId;
+import io.vicinal.core.segment.Keys;
 import io.vicinal.core.segment.Rows;
+import java.util.List;
+import java.util.Optional;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
 /**
@@ -14,5 +19,21 @@ record StoredRow(VectorSchemaRoot columns, int row) {
   static StoredRow of(Rows rows, int row) {
     int chunk = rows.chunkOf(row);
     return new StoredRow(rows.chunks().get(chunk).columns(), row - rows.start(chunk));
+  }
+
+  /** The row that an id addresses, if there is one. */
+  static Optional<StoredRow> find(List<SegmentView> segments, RecordId id) {
+    for (int s = segments.size() - 1; s >= 0; s--) {
+      SegmentView segment = segments.get(s);
+      int row = segment.segment().find(id, segment.rows());
+      if (row >= 0 && segment.isLive(row)) {
+        return Optional.of(of(segment.rows(), row));
+      }
+    }
+    return Optional.empty();
+  }
+
+  RecordId id() {
+    return Keys.id(columns.getVector(CollectionSchema.ID), row);
   }
 }

@@ -22,7 +22,9 @@ public enum FileKind {
   /** The rows of a sealed segment by primary key. */
   KEYS("KEYS"),
   /** The deleted rows of a sealed segment. */
-  DELETES("DELS");
+  DELETES("DELS"),
+  /** A piece of a staged part of a transaction. */
+  STAGED("STGD");
 
   private final String letters;
   private final int code;

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * An object of a JSON document on disk. A field that is missing, or not of the kind that is asked
@@ -110,6 +111,25 @@ public final class StoredJson {
     JsonNode value = node.path(field);
     require(value.isTextual(), field, "a string", value);
     return value.textValue();
+  }
+
+  /** A string, if there is one. */
+  public Optional<String> findText(String field) {
+    return node.has(field) ? Optional.of(text(field)) : Optional.empty();
+  }
+
+  /** True or false. */
+  public boolean flag(String field) {
+    JsonNode value = node.path(field);
+    require(value.isBoolean(), field, "true or false", value);
+    return value.booleanValue();
+  }
+
+  /** The constant of an enum, by its name. */
+  public <E extends Enum<E>> E constant(String field, Class<E> type) {
+    List<String> names = Stream.of(type.getEnumConstants()).map(Enum::name).toList();
+    require(names.contains(text(field)), field, "one of " + names, node.path(field));
+    return Enum.valueOf(type, text(field));
   }
 
   /** A UUID in its usual form. */

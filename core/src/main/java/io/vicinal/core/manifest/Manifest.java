@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.FormatVersions;
 import io.vicinal.core.io.StoredJson;
+import io.vicinal.core.ledger.Ledger;
+import io.vicinal.core.ledger.LedgerJson;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.segment.SegmentDescriptor;
 import java.util.ArrayList;
@@ -18,20 +20,23 @@ import java.util.Set;
  *
  * @param version 1 for the first manifest of a new collection; each later one has a larger
  * @param position the last log entry whose effect is in the files
- * @param writers their last transactions up to that entry
+ * @param ledger what is known of transactions up to that entry
  * @param nextSegmentId larger than the number of every segment there ever was
  * @param segments those that were merged first
  */
 public record Manifest(
     long version,
     LogPosition position,
-    Writers writers,
+    Ledger ledger,
     long nextSegmentId,
     List<ManifestSegment> segments) {
   /** A release that would forget the writers must refuse it; without any, it may go on. */
   private static final int WITH_WRITERS = 2;
 
-  private static final FormatVersions VERSIONS = new FormatVersions(1, WITH_WRITERS);
+  /** The same of claims, staged parts and commit numbers. */
+  private static final int WITH_STAGING = 3;
+
+  private static final FormatVersions VERSIONS = new FormatVersions(1, WITH_STAGING);
 
   /**
    * A segment of a manifest.
@@ -60,14 +65,15 @@ public record Manifest(
 
   ObjectNode toJson() {
     ObjectNode json = ChecksummedJson.create();
-    boolean hasWriters = !writers.numbers().isEmpty();
-    json.put("formatVersion", hasWriters ? WITH_WRITERS : VERSIONS.oldest());
+    int format = format();
+    json.put("formatVersion", format);
     json.put("version", version);
     json.put("sequenceNumber", position.sequenceNumber());
     json.put("term", position.term());
-    if (hasWriters) {
-      ObjectNode numbers = json.putObject("writers");
-      writers.numbers().forEach(numbers::put);
+    if (format >= WITH_STAGING) {
+      LedgerJson.write(ledger, json);
+    } else if (format == WITH_WRITERS) {
+      LedgerJson.writeNumbers(ledger, json);
     }
     json.put("nextSegmentId", nextSegmentId);
     ArrayNode list = json.putArray("segments");
@@ -102,11 +108,24 @@ public record Manifest(
         json.number("version"),
         // Manifests from before there were terms have none.
         new LogPosition(json.numberOr("term", 0), json.number("sequenceNumber")),
-        json.integer("formatVersion") < WITH_WRITERS
-            ? Writers.NONE
-            : Writers.ofJson(json.object("writers")),
+        ledger(json),
         json.number("nextSegmentId"),
         segments);
+  }
+
+  private int format() {
+    if (!LedgerJson.hasNumbersOnly(ledger)) {
+      return WITH_STAGING;
+    }
+    return ledger.equals(Ledger.NONE) ? VERSIONS.oldest() : WITH_WRITERS;
+  }
+
+  private static Ledger ledger(StoredJson json) {
+    int format = json.integer("formatVersion");
+    if (format >= WITH_STAGING) {
+      return LedgerJson.read(json);
+    }
+    return format == WITH_WRITERS ? LedgerJson.readNumbers(json) : Ledger.NONE;
   }
 
   private static ManifestDeletes deletes(StoredJson json) {

@@ -7,6 +7,8 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.io.StoredJson;
+import io.vicinal.core.ledger.Ledger;
+import io.vicinal.core.ledger.Piece;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.manifest.Manifest.ManifestSegment;
 import io.vicinal.core.segment.SegmentDescriptor;
@@ -123,7 +125,7 @@ public final class ManifestStore {
 
   private static ManifestStore create(StorageDirectory directory, int kept) {
     requireNoSegments(directory);
-    Manifest first = new Manifest(1, LogPosition.START, Writers.NONE, 1, List.of());
+    Manifest first = new Manifest(1, LogPosition.START, Ledger.NONE, 1, List.of());
     ChecksummedJson.write(directory, name(1), first.toJson());
     return new ManifestStore(directory, kept, first, SavedSnapshots.open(directory));
   }
@@ -145,6 +147,7 @@ public final class ManifestStore {
    */
   public void deleteOrphans() {
     attempt(directory, () -> deleteUnneeded(orphans));
+    attempt(directory, this::deleteSpentPieces);
   }
 
   /** The name of the file with the deletes of a segment that the next manifest will name. */
@@ -160,13 +163,30 @@ public final class ManifestStore {
    *     version and the names of its files are not used again
    */
   public void publish(
-      LogPosition position, Writers writers, long nextSegmentId, List<ManifestSegment> segments) {
-    Manifest next = new Manifest(nextVersion++, position, writers, nextSegmentId, segments);
+      LogPosition position, Ledger ledger, long nextSegmentId, List<ManifestSegment> segments) {
+    Manifest next = new Manifest(nextVersion++, position, ledger, nextSegmentId, segments);
     // The names of the files of deletes, before the manifest that needs them.
     directory.sync();
     ChecksummedJson.write(directory, name(next.version()), next.toJson());
     current = next;
     attempt(directory, this::deleteOldManifests);
+    attempt(directory, this::deleteSpentPieces);
+  }
+
+  /** Only the newest manifest keeps pieces. Those of later entries are not its to judge. */
+  private void deleteSpentPieces() {
+    Set<String> held =
+        current.ledger().pieces().stream().map(Piece::file).collect(Collectors.toSet());
+    for (String file : directory.list()) {
+      if (Piece.isUpTo(file, current.position().sequenceNumber()) && !held.contains(file)) {
+        directory.delete(file);
+      }
+    }
+  }
+
+  /** Deletes a segment that is of no use any more, unless a manifest has come to name it. */
+  public void deleteIfUnnamed(long segmentId) {
+    attempt(directory, () -> deleteUnneeded(Set.of(SegmentDescriptor.directory(segmentId))));
   }
 
   /** What could not be deleted changes nothing, and is deleted after the next opening. */

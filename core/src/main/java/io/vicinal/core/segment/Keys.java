@@ -66,8 +66,12 @@ public final class Keys {
     for (byte b : bytes) {
       hash = (hash ^ (b & 0xff)) * FNV_PRIME;
     }
-    hash = (hash ^ (hash >>> 33)) * 0xff51afd7ed558ccdL;
-    hash = (hash ^ (hash >>> 33)) * 0xc4ceb9fe1a85ec53L;
-    return hash ^ (hash >>> 33);
+    return mix(hash);
+  }
+
+  static long mix(long key) {
+    long mixed = (key ^ (key >>> 33)) * 0xff51afd7ed558ccdL;
+    mixed = (mixed ^ (mixed >>> 33)) * 0xc4ceb9fe1a85ec53L;
+    return mixed ^ (mixed >>> 33);
   }
 }

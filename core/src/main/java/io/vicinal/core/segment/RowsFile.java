@@ -90,7 +90,7 @@ final class RowsFile {
       ArrowFooter footer = footer(file);
       if (!footer.getSchema().getFields().equals(schema.getFields())) {
         throw new DamagedFileException(
-            file.location(), 0, "the columns " + schema, "" + footer.getSchema());
+            file.location(), 0, "the columns " + describe(schema), describe(footer.getSchema()));
       }
       for (ArrowBlock block : footer.getRecordBatches()) {
         chunks.add(mapBatch(file, block, schema, allocator));
@@ -100,6 +100,14 @@ final class RowsFile {
       chunks.forEach(RowChunk::release);
       throw e;
     }
+  }
+
+  /** With what Arrow leaves out, such as the metric of a vector field. */
+  private static String describe(Schema schema) {
+    return schema.getFields().stream()
+        .map(field -> field + (field.getMetadata().isEmpty() ? "" : " " + field.getMetadata()))
+        .toList()
+        .toString();
   }
 
   private static ArrowFooter footer(ReadableFile file) {

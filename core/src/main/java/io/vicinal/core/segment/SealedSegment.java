@@ -164,7 +164,8 @@ public final class SealedSegment implements Segment {
     rows.release();
   }
 
-  private boolean holds(int row, RecordId recordId) {
+  /** Whether a row has that id. */
+  public boolean holds(int row, RecordId recordId) {
     int chunk = rows.chunkOf(row);
     FieldVector ids = rows.chunks().get(chunk).column(CollectionSchema.ID);
     return Keys.holds(ids, row - rows.start(chunk), recordId);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vicinal.api.CommitMode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.TransactionId;
 import io.vicinal.core.io.FaultyDirectory;
@@ -14,10 +15,18 @@ import io.vicinal.core.io.FormatPage;
 import io.vicinal.core.io.FormatPage.Field;
 import io.vicinal.core.io.GoldenFile;
 import io.vicinal.core.io.StoredJson;
+import io.vicinal.core.ledger.HeldPart;
+import io.vicinal.core.ledger.Ledger;
+import io.vicinal.core.ledger.PartHeader;
+import io.vicinal.core.ledger.Piece;
+import io.vicinal.core.ledger.Step;
+import io.vicinal.core.ledger.Writers;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.manifest.Manifest.ManifestDeletes;
 import io.vicinal.core.manifest.Manifest.ManifestSegment;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -83,12 +92,29 @@ class ManifestFormatTest {
 
   @Test
   void writesAndReadsManifestsAsTheyWereReleased() {
-    assertReleased("v1", manifest(Writers.NONE));
+    assertReleased("v1", manifest(Ledger.NONE));
   }
 
   @Test
   void writesAndReadsManifestsWithWritersAsTheyWereReleased() {
     assertReleased("v2", manifest());
+  }
+
+  @Test
+  void writesAndReadsStagedPartsAsTheyWereReleased() {
+    PartHeader header = new PartHeader(OWNER, Duration.ofHours(1), 0, true);
+    ByteBuffer bytes = ByteBuffer.wrap(new byte[] {1, 2, 3});
+    Piece piece = Piece.write(directory, 7, new Step.Stage(header, Optional.of("keys.idx"), bytes));
+    Ledger claimed =
+        new Step.Claim("loader")
+            .against(Ledger.NONE.holding(new HeldPart(header, List.of(piece))))
+            .ledger();
+    Step.Commit commit =
+        new Step.Commit(new TransactionId("loader", 17), 1, CommitMode.REPLACE, List.of(OWNER));
+
+    assertThat(directory.bytes(piece.file())).isEqualTo(GoldenFile.read("staged/v1/staged-7.bin"));
+    assertThat(piece.read(directory)).isEqualTo(bytes);
+    assertReleased("v3", manifest(commit.against(claimed).ledger()));
   }
 
   @Test
@@ -116,16 +142,16 @@ class ManifestFormatTest {
   }
 
   private static Manifest manifest() {
-    return manifest(Writers.NONE.after(new TransactionId("loader", 17)));
+    return manifest(Ledger.NONE.with(Writers.NONE.after(new TransactionId("loader", 17))));
   }
 
-  private static Manifest manifest(Writers writers) {
+  private static Manifest manifest(Ledger ledger) {
     ManifestDeletes deletes =
         new ManifestDeletes("deletes-3-2.bin", 1, new FileChecksum(90, 0x01234567));
     return new Manifest(
         2,
         new LogPosition(5, 1234),
-        writers,
+        ledger,
         4,
         List.of(
             new ManifestSegment(3, 10, new FileChecksum(612, 0x89abcdef), Optional.of(deletes))));

@@ -6,6 +6,7 @@ import io.vicinal.api.Snapshot;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.FormatPage;
 import io.vicinal.core.io.GoldenFile;
+import io.vicinal.core.ledger.Ledger;
 import io.vicinal.core.log.LogPosition;
 import java.time.Instant;
 import java.util.List;
@@ -24,7 +25,7 @@ class SnapshotFormatTest {
               Optional.of(Instant.parse("2026-12-14T08:00:00Z")),
               0,
               1234),
-          new Manifest(2, new LogPosition(5, 1234), Writers.NONE, 4, List.of()));
+          new Manifest(2, new LogPosition(5, 1234), Ledger.NONE, 4, List.of()));
 
   private final FaultyDirectory directory = FaultyDirectory.create();
 

@@ -1,5 +1,7 @@
 package io.vicinal.server.access;
 
+import io.vicinal.protocol.CommitDocument;
+import io.vicinal.cluster.ShardedStaging;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
@@ -43,4 +45,10 @@ record GuardedBatches(BatchCollection inner, Caller caller) implements BatchColl
   public BatchSource scan(int shard, ScanRequest request, BufferAllocator allocator) {
     return inner.scan(shard, request, allocator);
   }
+
+@Override public BatchSource scanAll(ScanRequest request, BufferAllocator allocator) { return inner.scanAll(request, allocator); }
+
+@Override public ShardedStaging staging() { requireWritable(); return inner.staging(); }
+
+@Override public WriteResult commitParts(CommitDocument commit) { requireWritable(); return inner.commitParts(commit); }
 }

@@ -1,5 +1,6 @@
 package io.vicinal.server.flight;
 
+import io.vicinal.protocol.StageCommand;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
@@ -133,7 +134,12 @@ final class VicinalFlightProducer implements FlightProducer {
             BatchDatabase batches = batches(context);
             ClientBatches sent = clientBatches(stream, context, call);
             FlightDescriptor descriptor = sent.descriptor();
-            BatchCollection target = batches.collection(writtenTo(descriptor));
+            if (descriptor.isCommand()) {
+StageCommand command = Json.read(descriptor.getCommand(), StageCommand.class, "command");
+new StageStream(batches.collection(command.collection()), sent, acknowledgements, limits, watch).run(command);
+return true;
+}
+BatchCollection target = batches.collection(writtenTo(descriptor));
             // A fence ends the stream of the writer who had the name before.
             target.requireWritable();
             try (WriterFences.Fence fence = fence(descriptor)) {
@@ -169,7 +175,7 @@ final class VicinalFlightProducer implements FlightProducer {
         context,
         FlightMethod.DO_ACTION,
         () -> {
-          FlightActions actions = new FlightActions(batches(context).database());
+          FlightActions actions = new FlightActions(batches(context));
           listener.onNext(new Result(Json.write(actions.run(action.getType(), action.getBody()))));
           listener.onCompleted();
         });
@@ -205,7 +211,7 @@ final class VicinalFlightProducer implements FlightProducer {
     Integer shard = scan.shard();
     checkShard(scan, collection);
     if (shard == null && collection.shards() > 1) {
-      return () -> new AllShardsScan(collection, scan.toRequest(), limits.allocator());
+      return () -> collection.scanAll( scan.toRequest(), limits.allocator());
     }
     int one = shard == null ? 0 : shard;
     return () -> collection.scan(one, scan.toRequest(), limits.allocator());
@@ -299,8 +305,7 @@ final class VicinalFlightProducer implements FlightProducer {
 
   /** The collection that a stream of writes is for. */
   private static String writtenTo(FlightDescriptor descriptor) {
-    if (descriptor.isCommand()
-        || descriptor.getPath().isEmpty()
+    if (descriptor.getPath().isEmpty()
         || descriptor.getPath().size() > 2) {
       throw invalid(
           "descriptor "

@@ -1,5 +1,8 @@
 package io.vicinal.server.metrics;
 
+import java.util.function.Supplier;
+import io.vicinal.protocol.CommitDocument;
+import io.vicinal.cluster.ShardedStaging;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
@@ -31,23 +34,32 @@ final class MeasuredBatches implements BatchCollection {
 
   @Override
   public WriteResult write(VectorSchemaRoot batch) {
-    WriteResult result = metrics.measure(Operation.WRITE, () -> inner.write(batch));
-    metrics.written(result);
-    return result;
-  }
+    return written(() -> inner.write(batch)); }
 
-  @Override
+@Override
   public WriteResult commit(TransactionId transaction, VectorSchemaRoot batch) {
-    WriteResult result = metrics.measure(Operation.WRITE, () -> inner.commit(transaction, batch));
+    return written(() -> inner.commit(transaction, batch)); }
+
+@Override public ShardedStaging staging() { return inner.staging(); }
+
+@Override public WriteResult commitParts(CommitDocument commit) { return written(() -> inner.commitParts(commit)); }
+
+private WriteResult written(Supplier<WriteResult> write) {
+WriteResult result = metrics.measure(Operation.WRITE, write);
     metrics.written(result);
     return result;
   }
 
   @Override
   public BatchSource scan(int shard, ScanRequest request, BufferAllocator allocator) {
-    OngoingOperation scan = metrics.begin(Operation.SCAN);
+    return scanned(() -> inner.scan(shard, request, allocator)); }
+
+@Override public BatchSource scanAll(ScanRequest request, BufferAllocator allocator) { return scanned(() -> inner.scanAll(request, allocator)); }
+
+private BatchSource scanned(Supplier<BatchSource> open) {
+OngoingOperation scan = metrics.begin(Operation.SCAN);
     try {
-      return new MeasuredScan(inner.scan(shard, request, allocator), scan);
+      return new MeasuredScan(open.get(), scan);
     } catch (RuntimeException | Error e) {
       scan.failed(e);
       scan.end();

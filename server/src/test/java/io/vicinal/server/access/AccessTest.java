@@ -1,5 +1,8 @@
 package io.vicinal.server.access;
 
+import io.vicinal.api.Staging;
+import io.vicinal.api.WriterClaim;
+import io.vicinal.api.CommitMode;
 import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -73,7 +76,7 @@ class AccessTest {
   void letsReadersReadAndNothingElse() {
     String reader = create(admin, "reader", "read", "books");
     try (VectorDatabase all = connect(admin);
-        VectorDatabase database = connect(reader)) {
+        RemoteDatabase database = connect(reader)) {
       all.createCollection(spec("books")).upsert(List.of(RECORD));
       all.createCollection(spec("films"));
       VectorCollection books = database.collection("books");
@@ -89,6 +92,10 @@ class AccessTest {
       assertRefused(ErrorCode.FORBIDDEN, () -> database.collection("films"), "'films'");
       assertRefused(ErrorCode.FORBIDDEN, () -> database.dropCollection("books"), "role admin");
       assertRefused(ErrorCode.FORBIDDEN, books::flush, "role write");
+Staging staging = database.collection("books").staging();
+assertRefused(ErrorCode.FORBIDDEN, () -> staging.claim("w"), "role write");
+assertRefused(ErrorCode.FORBIDDEN, () -> staging.stage(List.of(), Staging.MAX_KEEP), "role write");
+assertRefused(ErrorCode.FORBIDDEN, () -> staging.commit(new WriterClaim("w", 1), 1, List.of(), CommitMode.REPLACE), "role write");
       assertRefused(
           ErrorCode.FORBIDDEN, () -> books.createSnapshot("s", Optional.empty()), "role admin");
       assertThat(get(reader, "/v1/collections/books").status()).isEqualTo(200);
@@ -215,7 +222,7 @@ class AccessTest {
             IdType.INT64, List.of(VectorField.of("v", 2, Metric.EUCLIDEAN)), List.of()));
   }
 
-  private VectorDatabase connect(String key) {
+  private RemoteDatabase connect(String key) {
     return RemoteDatabase.connect(ConnectionOptions.of(node.node().flightUri()).withApiKey(key));
   }
 

@@ -76,34 +76,6 @@ class ScanStreamTest {
     assertThat(client.completed).isTrue();
   }
 
-  @Test
-  void freesTheScanOfAllShardsThatCannotBeOpened() {
-    BatchCollection failing =
-        new BatchCollection() {
-          @Override
-          public VectorCollection collection() {
-            return points;
-          }
-
-          @Override
-          public int shards() {
-            return 2;
-          }
-
-          @Override
-          public WriteResult write(VectorSchemaRoot batch) {
-            throw new UnsupportedOperationException();
-          }
-
-          @Override
-          public BatchSource scan(int shard, ScanRequest request, BufferAllocator allocator) {
-            throw new IllegalStateException("on purpose");
-          }
-        };
-    assertThatThrownBy(() -> new AllShardsScan(failing, ScanRequest.ALL, memory))
-        .hasMessage("on purpose");
-  }
-
   private void start() {
     ScanStream.send(
         () -> {

@@ -1,0 +1,118 @@
+package io.vicinal.core.bulk;
+
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.Staging;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VicinalException;
+import io.vicinal.arrow.WriteBatches;
+import io.vicinal.core.engine.RowGathering;
+import io.vicinal.core.hnsw.HnswIndex;
+import io.vicinal.core.io.FileSystemDirectory;
+import io.vicinal.core.segment.KeyShards;
+import io.vicinal.core.segment.Keys;
+import io.vicinal.core.segment.RowChunk;
+import io.vicinal.core.segment.RowVectors;
+import io.vicinal.core.segment.Rows;
+import io.vicinal.core.segment.SegmentDescriptor;
+import io.vicinal.core.segment.SegmentWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.vector.VectorSchemaRoot;
+
+/**
+ * Builds one sealed segment of a shard without a database, for {@link Staging#stageSegment}. The
+ * records are in memory until they are sealed. For one thread.
+ */
+public final class SegmentBuilder implements AutoCloseable {
+  /** A database gives the segment a number of its own. */
+  private static final long ID = 1;
+
+  private final CollectionSpec spec;
+  private final BufferAllocator allocator;
+  private final RowGathering rows;
+  private final SegmentRecords records;
+
+  /**
+   * A builder without records.
+   *
+   * @param spec as the collection has it
+   * @param allocator for the records, and for the mapped file of them
+   */
+  public SegmentBuilder(CollectionSpec spec, BufferAllocator allocator) {
+    this.spec = spec;
+    this.allocator = allocator;
+    this.rows = new RowGathering(spec.schema(), allocator);
+    this.records = new SegmentRecords(spec);
+  }
+
+  /** The shard of a record, from 0 on: those of different shards need different segments. */
+  public static int shard(RecordId id, CollectionSpec spec) {
+    return KeyShards.of(Keys.of(id), spec.shards());
+  }
+
+  /** Adds records; see {@link #add(VectorSchemaRoot)}. */
+  public void add(List<VectorRecord> added) {
+    List<Mutation> upserts = added.stream().<Mutation>map(Mutation.Upsert::new).toList();
+    upserts.forEach(upsert -> upsert.check(spec.schema()));
+    try (VectorSchemaRoot batch = WriteBatches.of(spec.schema()).encode(upserts, allocator)) {
+      add(batch);
+    }
+  }
+
+  /**
+   * Adds the records of a batch, which are copied, or none of them.
+   *
+   * @param batch upserts, in the columns of {@link WriteBatches#schema()}
+   * @throws VicinalException as a write does; {@link ErrorCode#INVALID_RECORD} for an id that the
+   *     segment has, or one of another shard than the first
+   */
+  public void add(VectorSchemaRoot batch) {
+    records.admit(batch);
+    rows.addRecords(batch, 0);
+  }
+
+  /**
+   * Indexes the records and writes the segment; once.
+   *
+   * @param parent below which it gets a directory of its own
+   * @param executor has {@code threads − 1} free threads
+   * @param threads how many build the graphs, the caller included
+   * @return the directory with its files
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if there are no records; {@link
+   *     ErrorCode#STORAGE_FAILURE}
+   */
+  public Path seal(Path parent, Executor executor, int threads) {
+    List<RowChunk> chunks = rows.finish();
+    if (chunks.isEmpty()) {
+      throw SegmentRecords.none();
+    }
+    try {
+      Path home = parent.resolve("shard-" + records.shard() + "-" + UUID.randomUUID());
+      new SegmentWriter(FileSystemDirectory.open(home), spec.schema(), allocator, () -> {})
+          .write(
+              ID, chunks, row -> true, (field, written) -> index(field, written, executor, threads))
+          .release();
+      return home.resolve(SegmentDescriptor.directory(ID));
+    } finally {
+      chunks.forEach(RowChunk::release);
+    }
+  }
+
+  private static HnswIndex index(VectorField field, Rows rows, Executor executor, int threads) {
+    HnswIndex index = HnswIndex.create(field, ID, rows.count());
+    index.addAll(new RowVectors(rows, field)::read, rows.count(), executor, threads);
+    return index;
+  }
+
+  @Override
+  public void close() {
+    rows.close();
+  }
+}

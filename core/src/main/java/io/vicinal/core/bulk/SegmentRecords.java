@@ -1,0 +1,87 @@
+package io.vicinal.core.bulk;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.VicinalException;
+import io.vicinal.arrow.WriteBatches;
+import io.vicinal.core.engine.BatchValidator;
+import io.vicinal.core.segment.KeyShards;
+import io.vicinal.core.segment.Keys;
+import java.util.HashSet;
+import java.util.Set;
+import org.apache.arrow.vector.TinyIntVector;
+import org.apache.arrow.vector.VectorSchemaRoot;
+
+/**
+ * The rules for the records of one segment, for who builds it and for who receives it: legal
+ * upserts, of one shard, each id once. For one thread.
+ */
+final class SegmentRecords {
+  private static final int NO_SHARD = -1;
+
+  private final CollectionSpec spec;
+  private final BatchValidator validator;
+  private final Set<RecordId> ids = new HashSet<>();
+  private int shard = NO_SHARD;
+
+  SegmentRecords(CollectionSpec spec) {
+    this.spec = spec;
+    this.validator = new BatchValidator(spec.schema());
+  }
+
+  /** Takes note of the records of a write batch, or refuses all of them. */
+  void admit(VectorSchemaRoot batch) {
+    validator.validate(batch);
+    TinyIntVector operations = (TinyIntVector) batch.getVector(WriteBatches.OPERATION);
+    boolean isConditional = WriteBatches.isConditional(batch);
+    Set<RecordId> added = new HashSet<>();
+    int expected = shard;
+    for (int row = 0; row < batch.getRowCount(); row++) {
+      RecordId id = Keys.id(batch.getVector(CollectionSchema.ID), row);
+      int found = KeyShards.of(Keys.of(id), spec.shards());
+      if (isConditional || operations.get(row) != WriteBatches.UPSERT) {
+        throw invalid(id, "is no plain upsert; expected whole records without conditions");
+      }
+      if (expected != NO_SHARD && found != expected) {
+        throw invalid(
+            id,
+            "belongs to shard "
+                + found
+                + " of "
+                + spec.shards()
+                + "; expected shard "
+                + expected
+                + ", as the records before it");
+      }
+      if (ids.contains(id) || !added.add(id)) {
+        throw invalid(id, "comes twice; expected each id once");
+      }
+      expected = found;
+    }
+    ids.addAll(added);
+    shard = expected;
+  }
+
+  /** The shard of the records, of which there must be some. */
+  int shard() {
+    if (shard == NO_SHARD) {
+      throw none();
+    }
+    return shard;
+  }
+
+  Set<RecordId> ids() {
+    return ids;
+  }
+
+  static VicinalException none() {
+    return new VicinalException(
+        ErrorCode.INVALID_ARGUMENT, "a segment without records; expected at least one");
+  }
+
+  private static VicinalException invalid(RecordId id, String what) {
+    return new VicinalException(ErrorCode.INVALID_RECORD, "record " + id + " of a segment " + what);
+  }
+}

@@ -1,0 +1,129 @@
+package io.vicinal.core.bulk;
+
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.ErrorCategory;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.segment.SegmentAssembly;
+import io.vicinal.core.segment.SegmentDescriptor;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.UUID;
+import org.apache.arrow.memory.BufferAllocator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A segment that arrives from outside, in a directory of its own until it is closed. For one
+ * thread.
+ */
+public final class SegmentUpload implements AutoCloseable {
+  private static final Logger logger = LoggerFactory.getLogger(SegmentUpload.class);
+  private static final String PREFIX = "uploaded-";
+  private static final long ID = 1;
+  private static final long MAX_BYTES = 4L << 30;
+  private static final long MAX_DESCRIPTOR_BYTES = 16 << 20;
+  private static final int MAX_FILES = 1024;
+
+  private final StorageDirectory parent;
+  private final String name;
+  private final SegmentAssembly assembly;
+  private final Set<String> received = new HashSet<>();
+  private long bytes;
+  private long descriptorBytes;
+
+  /**
+   * A segment that a collection can take.
+   *
+   * @param shard of its records
+   * @param directory which has its files and no others
+   */
+  public record Verified(int shard, StorageDirectory directory) {}
+
+  private SegmentUpload(StorageDirectory parent, String name, SegmentAssembly assembly) {
+    this.parent = parent;
+    this.name = name;
+    this.assembly = assembly;
+  }
+
+  /** An upload without files, below a directory. */
+  public static SegmentUpload begin(StorageDirectory parent) {
+    String name = PREFIX + UUID.randomUUID();
+    return new SegmentUpload(parent, name, SegmentAssembly.begin(parent.subdirectory(name), ID));
+  }
+
+  /** Deletes what a crash left of uploads; before any begins. */
+  public static void deleteAll(StorageDirectory parent) {
+    try {
+      parent.subdirectories().stream()
+          .filter(each -> each.startsWith(PREFIX))
+          .forEach(parent::deleteSubdirectory);
+    } catch (VicinalException e) {
+      logger.warn("uploaded files may stay in {} until the next start", parent.location(), e);
+    }
+  }
+
+  /**
+   * As {@link SegmentAssembly#append}.
+   *
+   * @throws VicinalException {@link ErrorCode#TOO_LARGE} beyond 4 GiB
+   */
+  public void append(String file, ByteBuffer content) {
+    bytes += content.remaining();
+    descriptorBytes += file.equals(SegmentDescriptor.FILE) ? content.remaining() : 0;
+    received.add(file);
+    requireAtMost(MAX_BYTES, bytes, "bytes");
+    requireAtMost(MAX_DESCRIPTOR_BYTES, descriptorBytes, "bytes in " + SegmentDescriptor.FILE);
+    requireAtMost(MAX_FILES, received.size(), "files");
+    assembly.append(file, content);
+  }
+
+  private static void requireAtMost(long limit, long found, String what) {
+    if (found > limit) {
+      throw new VicinalException(
+          ErrorCode.TOO_LARGE,
+          "a segment with " + found + " " + what + " or more; expected at most " + limit);
+    }
+  }
+
+  /**
+   * Reads all of it, after the last file.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} saying what is wrong
+   */
+  public Verified verify(CollectionSpec spec, BufferAllocator allocator) {
+    StorageDirectory home = parent.subdirectory(name);
+    try {
+      int shard = SegmentVerification.shardOf(home, ID, assembly.finish(), spec, allocator);
+      return new Verified(shard, home.subdirectory(SegmentDescriptor.directory(ID)));
+    } catch (VicinalException e) {
+      throw e.category() == ErrorCategory.UNAVAILABLE ? e : refusal(spec, home, e);
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      // Arrow's ways to say that bytes are none of its.
+      throw refusal(spec, home, e);
+    }
+  }
+
+  private static VicinalException refusal(
+      CollectionSpec spec, StorageDirectory home, RuntimeException cause) {
+    String place = home.location() + "/" + SegmentDescriptor.directory(ID) + "/";
+    return new VicinalException(
+        ErrorCode.INVALID_ARGUMENT,
+        "collection '"
+            + spec.name()
+            + "' cannot take the segment: "
+            + String.valueOf(cause.getMessage()).replace(place, ""),
+        cause);
+  }
+
+  @Override
+  public void close() {
+    try {
+      assembly.close();
+    } finally {
+      parent.deleteSubdirectory(name);
+    }
+  }
+}

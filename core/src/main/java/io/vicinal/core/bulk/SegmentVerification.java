@@ -1,0 +1,132 @@
+package io.vicinal.core.bulk;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.SparseField;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.VicinalException;
+import io.vicinal.arrow.WriteBatches;
+import io.vicinal.core.hnsw.HnswIndex;
+import io.vicinal.core.hnsw.IndexFaults;
+import io.vicinal.core.io.FileChecksum;
+import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.segment.KeyIndex;
+import io.vicinal.core.segment.RowChunk;
+import io.vicinal.core.segment.Rows;
+import io.vicinal.core.segment.SealedSegment;
+import io.vicinal.core.segment.SegmentDescriptor;
+import io.vicinal.core.segment.SegmentFiles;
+import io.vicinal.core.segment.SegmentSchema;
+import io.vicinal.core.segment.SparseColumn;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.arrow.vector.util.ValueVectorUtility;
+import org.apache.arrow.vector.validate.ValidateUtil;
+
+/**
+ * Checks a segment from outside before it is logged. Checksums say nothing about who computed them:
+ * so its records are checked as those of a write are, and its indexes against them.
+ */
+final class SegmentVerification {
+  private static final int CODED_SAMPLE = 100;
+
+  private SegmentVerification() {}
+
+  /** Reads all of a segment, and says which shard its records are of. */
+  static int shardOf(
+      StorageDirectory home,
+      long id,
+      FileChecksum descriptor,
+      CollectionSpec spec,
+      BufferAllocator allocator) {
+    SegmentFiles files = SegmentFiles.open(home, id, descriptor, spec.schema());
+    for (String file : files.directory().list()) {
+      require(
+          file.equals(SegmentDescriptor.FILE) || files.names().contains(file),
+          "'" + file + "' is none of its files; expected " + files.names());
+    }
+    // The rows first: indexes are read on the understanding that these are sound.
+    SegmentRecords records = records(files, spec, allocator);
+    int shard = records.shard();
+    SealedSegment segment = SealedSegment.open(home, id, descriptor, spec.schema(), allocator);
+    try {
+      requireKeys(files.keys(), segment, records);
+      requireIndexes(files, segment, spec.schema());
+      return shard;
+    } finally {
+      segment.release();
+    }
+  }
+
+  private static SegmentRecords records(
+      SegmentFiles files, CollectionSpec spec, BufferAllocator allocator) {
+    files.verify(SegmentFiles.ROWS);
+    SegmentRecords records = new SegmentRecords(spec);
+    Rows rows = files.rows(allocator);
+    try {
+      for (RowChunk chunk : rows.chunks()) {
+        require(chunk.rowCount() > 0, "a batch of " + SegmentFiles.ROWS + " has no rows");
+        ValueVectorUtility.validate(chunk.columns());
+        require(
+            chunk.column(SegmentSchema.SEQUENCE).getNullCount() == 0,
+            "a row has no " + SegmentSchema.SEQUENCE);
+        try (VectorSchemaRoot batch =
+            WriteBatches.of(spec.schema()).conform(chunk.columns().removeVector(0), allocator)) {
+          records.admit(batch);
+        }
+      }
+      return records;
+    } catch (ValidateUtil.ValidateException e) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT, SegmentFiles.ROWS + ": " + e.getMessage(), e);
+    } finally {
+      rows.release();
+    }
+  }
+
+  private static void requireKeys(KeyIndex keys, SealedSegment segment, SegmentRecords records) {
+    Rows rows = segment.rows();
+    require(keys.size() == rows.count(), keys.size() + " keys for " + rows.count() + " rows");
+    for (RecordId id : records.ids()) {
+      int row = segment.find(id, rows);
+      if (row < 0 || !segment.holds(row, id)) {
+        throw fault("no key leads to record " + id);
+      }
+    }
+  }
+
+  private static void requireIndexes(
+      SegmentFiles files, SealedSegment segment, CollectionSchema schema) {
+    List<String> faults = new ArrayList<>();
+    for (VectorField field : schema.vectorFields()) {
+      HnswIndex index = segment.index(field.name());
+      faults.addAll(IndexFaults.ofGraph(index));
+      if (files.hasCodes(field)) {
+        faults.addAll(IndexFaults.ofCodes(index, CODED_SAMPLE));
+      }
+    }
+    for (SparseField field : schema.sparseFields()) {
+      faults.addAll(
+          files
+              .postings(field, segment.rows().count())
+              .faults(SparseColumn.of(segment.rows(), field)));
+    }
+    if (!faults.isEmpty()) {
+      throw fault(faults.get(0));
+    }
+  }
+
+  private static void require(boolean legal, String fault) {
+    if (!legal) {
+      throw fault(fault);
+    }
+  }
+
+  private static VicinalException fault(String what) {
+    return new VicinalException(ErrorCode.INVALID_ARGUMENT, what);
+  }
+}

@@ -1,0 +1,128 @@
+package io.vicinal.core.engine;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.WriteResult;
+import io.vicinal.arrow.BatchMessages;
+import io.vicinal.arrow.WriteBatches;
+import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.ledger.Conflict;
+import io.vicinal.core.ledger.Decision;
+import io.vicinal.core.ledger.HeldPart;
+import io.vicinal.core.ledger.Ledger;
+import io.vicinal.core.ledger.Piece;
+import io.vicinal.core.ledger.Ruling;
+import io.vicinal.core.ledger.Step;
+import io.vicinal.core.ledger.StepOutcome;
+import io.vicinal.core.log.LogPosition;
+import io.vicinal.core.segment.SealedSegment;
+import io.vicinal.core.segment.SegmentAssembly;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.arrow.vector.types.pojo.Schema;
+
+/** Applies the steps of transactions to a shard. For the thread that applies its entries. */
+final class StepApplication {
+  /** Far more commits than are under way at a time. */
+  private static final int REMEMBERED = 1024;
+
+  private final StorageDirectory directory;
+  private final CollectionSchema schema;
+  private final EngineState state;
+  private final BufferAllocator allocator;
+  private final List<Schema> layouts;
+
+  /** What the latest commits did, for a committer whose decision somebody else brought here. */
+  private final Map<Long, WriteResult> counts = new HashMap<>();
+
+  StepApplication(
+      StorageDirectory directory,
+      CollectionSchema schema,
+      EngineState state,
+      BufferAllocator allocator) {
+    this.directory = directory;
+    this.schema = schema;
+    this.state = state;
+    this.allocator = allocator;
+    this.layouts = WriteBatches.of(schema).schemas();
+  }
+
+  StepOutcome apply(LogPosition position, Step step) {
+    Ruling ruling;
+    if (step instanceof Step.Stage stage) {
+      ruling = hold(position, stage);
+    } else if (step instanceof Step.Apply apply) {
+      ruling = follow(position, apply.decisions());
+    } else {
+      ruling = ((Step.Request) step).against(state.ledger());
+    }
+    state.advance(position, ruling.ledger());
+    return ruling.outcome();
+  }
+
+  private Ruling hold(LogPosition position, Step.Stage stage) {
+    Ledger ledger = state.ledger();
+    Optional<Conflict> conflict = ledger.conflict(stage.header());
+    if (conflict.isPresent()) {
+      return new Ruling(ledger, StepOutcome.refused(conflict.get()));
+    }
+    List<Piece> pieces =
+        stage.content().hasRemaining()
+            ? List.of(Piece.write(directory, position.sequenceNumber(), stage))
+            : List.of();
+    return new Ruling(ledger.holding(new HeldPart(stage.header(), pieces)), StepOutcome.DONE);
+  }
+
+  private Ruling follow(LogPosition position, List<Decision> decisions) {
+    WriteResult last = null;
+    for (Decision decision : decisions) {
+      if (decision.number() > state.ledger().applied()) {
+        counts.put(
+            decision.number(), state.commit(position, decision, draft -> change(draft, decision)));
+        counts.remove(decision.number() - REMEMBERED);
+      }
+      last = counts.get(decision.number());
+    }
+    return new Ruling(state.ledger(), new StepOutcome(null, List.of(), null, last));
+  }
+
+  private void change(ViewDraft draft, Decision decision) {
+    if (decision.action() == Decision.Action.DISCARD) {
+      return;
+    }
+    if (decision.action() == Decision.Action.REPLACE) {
+      draft.clear();
+    }
+    for (UUID id : decision.parts()) {
+      HeldPart part = state.ledger().parts().get(id);
+      if (part != null && part.isSegment()) {
+        draft.add(assemble(part));
+      } else if (part != null) {
+        part.pieces().forEach(piece -> write(draft, piece));
+      }
+    }
+  }
+
+  private void write(ViewDraft draft, Piece piece) {
+    String location = directory.location() + "/" + piece.file();
+    try (VectorSchemaRoot batch =
+        BatchMessages.decode(piece.read(directory), layouts, allocator, location)) {
+      draft.write(List.of(EntryBatch.of(batch)));
+    }
+  }
+
+  /** Until a manifest names the segment the pieces stay, and a replay makes it again. */
+  private SealedSegment assemble(HeldPart part) {
+    long id = state.takeSegmentId();
+    try (SegmentAssembly assembly = SegmentAssembly.begin(directory, id)) {
+      part.pieces()
+          .forEach(
+              piece -> assembly.append(piece.segmentFile().orElseThrow(), piece.read(directory)));
+      return SealedSegment.open(directory, id, assembly.finish(), schema, allocator);
+    }
+  }
+}

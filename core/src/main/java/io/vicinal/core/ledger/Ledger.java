@@ -1,0 +1,120 @@
+package io.vicinal.core.ledger;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Staging;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * What a shard knows of transactions, as of an entry of its log. It becomes durable in the
+ * manifest, in one step with the records. Immutable.
+ *
+ * <ol>
+ *   <li>A part is registered on the first shard before any other holds a piece of it, and its id is
+ *       told to nobody before all hold theirs.
+ *   <li>A shard lets go of a part only by a decision. So a part that the first shard holds, and
+ *       that no decision names, is whole.
+ *   <li>The first shard forgets a decision only when every shard has applied it.
+ * </ol>
+ *
+ * @param writers of the collection; known to the first shard
+ * @param applied the commit number of the last decision that this shard has applied
+ * @param unfinished of the first shard: decisions that some shard may lack, without gaps
+ * @param parts that this shard holds, by their ids
+ */
+public record Ledger(
+    Writers writers, long applied, List<Decision> unfinished, SortedMap<UUID, HeldPart> parts) {
+  /** Before the first transaction. */
+  public static final Ledger NONE = new Ledger(Writers.NONE, 0, List.of(), new TreeMap<>());
+
+  /** Copies decisions and parts. */
+  public Ledger {
+    unfinished = List.copyOf(unfinished);
+    parts = Collections.unmodifiableSortedMap(new TreeMap<>(parts));
+  }
+
+  /** Of the first shard: the commit number of the last decision. */
+  public long decided() {
+    return unfinished.isEmpty() ? applied : unfinished.get(unfinished.size() - 1).number();
+  }
+
+  /** Of the first shard: whether nothing can be committed, and every shard has every commit. */
+  public boolean isIdle() {
+    return parts.isEmpty() && unfinished.isEmpty();
+  }
+
+  /** The ledger that a new log begins with: the writers, and nothing that was under way. */
+  public Ledger inherited() {
+    return NONE.with(writers);
+  }
+
+  /** The pieces of all parts. */
+  public List<Piece> pieces() {
+    return parts.values().stream().flatMap(part -> part.pieces().stream()).toList();
+  }
+
+  /** With other writers. */
+  public Ledger with(Writers others) {
+    return others.equals(writers) ? this : new Ledger(others, applied, unfinished, parts);
+  }
+
+  /** Why a part cannot be held, if it cannot. */
+  public Optional<Conflict> conflict(PartHeader header) {
+    return header.isRegistration() && parts.size() >= Staging.MAX_PARTS
+        ? Conflict.of(
+            ErrorCode.TOO_LARGE,
+            "one staged part more than the "
+                + Staging.MAX_PARTS
+                + " that a collection can hold; commit or discard some, and stage larger ones")
+        : Optional.empty();
+  }
+
+  /** With a part, or with more pieces of one. */
+  public Ledger holding(HeldPart part) {
+    SortedMap<UUID, HeldPart> more = new TreeMap<>(parts);
+    more.merge(part.header().id(), part, HeldPart::followedBy);
+    return new Ledger(writers, applied, unfinished, more);
+  }
+
+  /**
+   * After the next decision was applied.
+   *
+   * @throws IllegalStateException if it is another: this shard would differ from the others
+   */
+  public Ledger applying(Decision decision) {
+    if (decision.number() != applied + 1) {
+      throw new IllegalStateException("commit " + decision.number() + " after commit " + applied);
+    }
+    SortedMap<UUID, HeldPart> fewer = new TreeMap<>(parts);
+    decision.parts().forEach(fewer::remove);
+    return new Ledger(writers, decision.number(), unfinished, fewer);
+  }
+
+  Ledger deciding(Decision.Action action, List<UUID> named) {
+    List<Decision> more = new ArrayList<>(unfinished);
+    more.add(new Decision(decided() + 1, action, named));
+    return new Ledger(writers, applied, more, parts);
+  }
+
+  Ledger finishing(long commit) {
+    return new Ledger(
+        writers,
+        applied,
+        unfinished.stream().filter(each -> each.number() > commit).toList(),
+        parts);
+  }
+
+  /** The parts that no decision names, in a map that is the caller's. */
+  Map<UUID, HeldPart> undecidedParts() {
+    Map<UUID, HeldPart> free = new HashMap<>(parts);
+    unfinished.forEach(decision -> decision.parts().forEach(free::remove));
+    return free;
+  }
+}

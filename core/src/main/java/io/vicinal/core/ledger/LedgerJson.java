@@ -1,0 +1,134 @@
+package io.vicinal.core.ledger;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vicinal.core.io.DamagedFileException;
+import io.vicinal.core.io.StoredJson;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * A ledger, and what it consists of, in manifests and in entries of a log; {@code
+ * docs/format/staging.md} has the fields. What cannot be read is a {@link DamagedFileException}.
+ */
+public final class LedgerJson {
+  private static final String SEGMENT_FILE = "segmentFile";
+
+  private LedgerJson() {}
+
+  /** Whether the numbers of the writers are all that a ledger has. */
+  public static boolean hasNumbersOnly(Ledger ledger) {
+    return ledger.applied() == 0 && ledger.isIdle() && ledger.writers().epochs().isEmpty();
+  }
+
+  /** Writes the numbers of the writers. */
+  public static void writeNumbers(Ledger ledger, ObjectNode json) {
+    ledger.writers().numbers().forEach(json.putObject("writers")::put);
+  }
+
+  /** The inverse of {@link #writeNumbers}. */
+  public static Ledger readNumbers(StoredJson json) {
+    return Ledger.NONE.with(new Writers(numbers(json.object("writers")), new TreeMap<>()));
+  }
+
+  /** Writes all of a ledger. */
+  public static void write(Ledger ledger, ObjectNode json) {
+    writeNumbers(ledger, json);
+    ledger.writers().epochs().forEach(json.putObject("epochs")::put);
+    json.put("commit", ledger.applied());
+    writeDecisions(ledger.unfinished(), json);
+    ArrayNode parts = json.putArray("staged");
+    for (HeldPart part : ledger.parts().values()) {
+      ObjectNode held = parts.addObject();
+      writeHeader(part.header(), held);
+      ArrayNode pieces = held.putArray("pieces");
+      part.pieces().forEach(piece -> writePiece(piece, pieces.addObject()));
+    }
+  }
+
+  /** The inverse of {@link #write}. */
+  public static Ledger read(StoredJson json) {
+    SortedMap<UUID, HeldPart> parts = new TreeMap<>();
+    for (StoredJson held : json.list("staged")) {
+      PartHeader header = readHeader(held);
+      parts.put(
+          header.id(),
+          new HeldPart(header, held.list("pieces").stream().map(LedgerJson::readPiece).toList()));
+    }
+    Writers writers = new Writers(numbers(json.object("writers")), numbers(json.object("epochs")));
+    return new Ledger(writers, json.number("commit"), readDecisions(json), parts);
+  }
+
+  /** Writes decisions. */
+  public static void writeDecisions(List<Decision> decisions, ObjectNode json) {
+    ArrayNode list = json.putArray("decisions");
+    for (Decision each : decisions) {
+      writeParts(
+          each.parts(),
+          list.addObject().put("commit", each.number()).put("action", each.action().name()));
+    }
+  }
+
+  /** The inverse of {@link #writeDecisions}. */
+  public static List<Decision> readDecisions(StoredJson json) {
+    return json.list("decisions").stream().map(LedgerJson::readDecision).toList();
+  }
+
+  private static Decision readDecision(StoredJson json) {
+    return new Decision(
+        json.number("commit"), json.constant("action", Decision.Action.class), readParts(json));
+  }
+
+  /** Writes the ids of parts. */
+  public static void writeParts(List<UUID> parts, ObjectNode json) {
+    ArrayNode list = json.putArray("parts");
+    parts.forEach(part -> list.addObject().put("id", part.toString()));
+  }
+
+  /** The inverse of {@link #writeParts}. */
+  public static List<UUID> readParts(StoredJson json) {
+    return json.list("parts").stream().map(part -> part.uuid("id")).toList();
+  }
+
+  /** Writes the header of a part. */
+  public static void writeHeader(PartHeader header, ObjectNode json) {
+    json.put("id", header.id().toString()).put("keepForMillis", header.keepFor().toMillis());
+    json.put("changeBytes", header.changeBytes()).put("registration", header.isRegistration());
+  }
+
+  /** The inverse of {@link #writeHeader}. */
+  public static PartHeader readHeader(StoredJson json) {
+    return new PartHeader(
+        json.uuid("id"),
+        Duration.ofMillis(json.number("keepForMillis")),
+        json.number("changeBytes"),
+        json.flag("registration"));
+  }
+
+  private static void writePiece(Piece piece, ObjectNode json) {
+    json.put("entry", piece.entry());
+    piece.segmentFile().ifPresent(file -> json.put(SEGMENT_FILE, file));
+    json.put("length", piece.checksum().length()).put("crc32c", piece.checksum().hex());
+  }
+
+  private static Piece readPiece(StoredJson json) {
+    return new Piece(json.number("entry"), json.findText(SEGMENT_FILE), json.checksum());
+  }
+
+  private static SortedMap<String, Long> numbers(StoredJson json) {
+    SortedMap<String, Long> numbers = new TreeMap<>();
+    json.node().fieldNames().forEachRemaining(writer -> numbers.put(writer, number(json, writer)));
+    return numbers;
+  }
+
+  private static long number(StoredJson json, String writer) {
+    long number = json.number(writer);
+    if (number < 1) {
+      throw json.damaged("a number of 1 or more of '" + writer + "'", Long.toString(number));
+    }
+    return number;
+  }
+}

@@ -1,0 +1,91 @@
+package io.vicinal.core.ledger;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Staging;
+import io.vicinal.api.TransactionId;
+import io.vicinal.api.WriteResult;
+import io.vicinal.api.WriterClaim;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * What the first shard makes of a request. It depends on the ledger alone, so that every replica
+ * comes to the same.
+ *
+ * @param ledger after the request
+ * @param outcome the answer
+ */
+public record Ruling(Ledger ledger, StepOutcome outcome) {
+  static Ruling done(Ledger after) {
+    return new Ruling(after, new StepOutcome(null, after.unfinished(), null, null));
+  }
+
+  static Ruling of(Step.Claim request, Ledger ledger) {
+    Writers writers = ledger.writers();
+    long epoch = writers.epoch(request.writer());
+    Optional<Conflict> conflict = writers.conflict(request.writer(), epoch);
+    if (conflict.isPresent()) {
+      return new Ruling(ledger, StepOutcome.refused(conflict.get()));
+    }
+    WriterClaim claim = new WriterClaim(request.writer(), epoch + 1);
+    return new Ruling(
+        ledger.with(writers.after(claim)), new StepOutcome(null, ledger.unfinished(), claim, null));
+  }
+
+  static Ruling of(Step.Commit request, Ledger ledger) {
+    TransactionId transaction = request.transaction();
+    boolean isReplay = ledger.writers().haveCommitted(transaction);
+    Optional<Conflict> conflict =
+        ledger
+            .writers()
+            .conflict(transaction.writer(), request.epoch())
+            .or(() -> isReplay ? Optional.empty() : conflict(request.parts(), ledger));
+    if (conflict.isPresent()) {
+      return new Ruling(ledger, StepOutcome.refused(conflict.get()));
+    }
+    if (isReplay) {
+      return replay(request.parts(), ledger);
+    }
+    Decision.Action action =
+        switch (request.mode()) {
+          case APPEND -> Decision.Action.APPEND;
+          case REPLACE -> Decision.Action.REPLACE;
+        };
+    return done(ledger.with(ledger.writers().after(transaction)).deciding(action, request.parts()));
+  }
+
+  private static Ruling replay(List<UUID> parts, Ledger ledger) {
+    List<UUID> left = parts.stream().filter(ledger.undecidedParts()::containsKey).toList();
+    Ledger after = left.isEmpty() ? ledger : ledger.deciding(Decision.Action.DISCARD, left);
+    return new Ruling(
+        after, new StepOutcome(null, after.unfinished(), null, WriteResult.ofReplay(0)));
+  }
+
+  private static Optional<Conflict> conflict(List<UUID> parts, Ledger ledger) {
+    Map<UUID, HeldPart> free = ledger.undecidedParts();
+    long bytes = 0;
+    for (UUID id : parts) {
+      HeldPart part = free.remove(id);
+      if (part == null || !part.header().isRegistration()) {
+        return Conflict.of(
+            ErrorCode.CONDITION_FAILED,
+            "part "
+                + id
+                + " is not staged in this collection; expected each part once, and none that was"
+                + " committed, discarded, kept beyond its time or staged before a restore");
+      }
+      bytes += part.header().changeBytes();
+    }
+    return bytes <= Staging.MAX_CHANGE_BYTES
+        ? Optional.empty()
+        : Conflict.of(
+            ErrorCode.TOO_LARGE,
+            "a commit of "
+                + bytes
+                + " bytes of changes; expected at most "
+                + Staging.MAX_CHANGE_BYTES
+                + ": commit more often, or stage segments");
+  }
+}

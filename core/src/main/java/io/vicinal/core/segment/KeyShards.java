@@ -1,0 +1,17 @@
+package io.vicinal.core.segment;
+
+/**
+ * Which records are on which shard. Fixed for ever: the files on disk depend on it.
+ *
+ * <p>A record is on shard {@code mix(key) mod shards}, unsigned. The key is that of {@link Keys};
+ * {@code mix} is the finalizer of MurmurHash3 for 64 bits, without which consecutive integers, or
+ * those of one stride, would come to few shards.
+ */
+public final class KeyShards {
+  private KeyShards() {}
+
+  /** The shard, from 0 to {@code shards − 1}, of a key. */
+  public static int of(long key, int shards) {
+    return (int) Long.remainderUnsigned(Keys.mix(key), shards);
+  }
+}

@@ -1,0 +1,90 @@
+package io.vicinal.core.segment;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.core.io.AppendableFile;
+import io.vicinal.core.io.DamagedFileException;
+import io.vicinal.core.io.FileChecksum;
+import io.vicinal.core.io.StorageDirectory;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Puts the files of a segment that was sealed elsewhere together, under a new number. For one
+ * thread.
+ */
+public final class SegmentAssembly implements AutoCloseable {
+  private final StorageDirectory directory;
+  private final long id;
+  private @Nullable AppendableFile output;
+  private @Nullable String name;
+
+  private SegmentAssembly(StorageDirectory directory, long id) {
+    this.directory = directory;
+    this.id = id;
+  }
+
+  /** Makes the directory of the segment of that number. */
+  public static SegmentAssembly begin(StorageDirectory parent, long id) {
+    return new SegmentAssembly(parent.subdirectory(SegmentDescriptor.directory(id)), id);
+  }
+
+  /**
+   * Adds bytes to the end of a file.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if that is no name of a file, or
+   *     the files do not come one after the other
+   */
+  public void append(String file, ByteBuffer bytes) {
+    AppendableFile target = output;
+    if (target == null || !file.equals(name)) {
+      endFile();
+      if (directory.exists(StorageDirectory.requireName(file))) {
+        throw new VicinalException(
+            ErrorCode.INVALID_ARGUMENT,
+            "more of file '" + file + "' after '" + name + "'; expected one file after the other");
+      }
+      target = directory.create(file);
+      output = target;
+      name = file;
+    }
+    target.write(bytes);
+  }
+
+  /**
+   * Makes the segment durable, which verifies none of its files.
+   *
+   * @return length and checksum of its descriptor
+   * @throws DamagedFileException if there is no descriptor
+   */
+  public FileChecksum finish() {
+    endFile();
+    SegmentDescriptor found = SegmentDescriptor.read(directory);
+    new SegmentDescriptor(
+            id,
+            found.uuid(),
+            found.rows(),
+            found.keys(),
+            found.sequences(),
+            found.files(),
+            found.trials())
+        .write(directory);
+    directory.sync();
+    return FileChecksum.of(directory, SegmentDescriptor.FILE);
+  }
+
+  private void endFile() {
+    if (output != null) {
+      output.sync();
+    }
+    close();
+  }
+
+  @Override
+  public void close() {
+    if (output != null) {
+      output.close();
+      output = null;
+    }
+  }
+}
