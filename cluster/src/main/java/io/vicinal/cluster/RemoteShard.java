@@ -5,15 +5,20 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
+import io.vicinal.cluster.entry.StepEntries;
 import io.vicinal.cluster.log.Applied;
 import io.vicinal.cluster.peer.CutStep;
 import io.vicinal.cluster.peer.Peers;
+import io.vicinal.cluster.shard.ReadPoint;
 import io.vicinal.cluster.shard.RemoteShardReads;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.engine.Ending;
 import io.vicinal.core.engine.EntryBatch;
 import io.vicinal.core.engine.ShardReader;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.ledger.CommitRange;
+import io.vicinal.core.ledger.Step;
+import io.vicinal.core.ledger.StepOutcome;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -144,6 +149,32 @@ final class RemoteShard implements ShardAccess {
   @Override
   public ShardReader reader(Snapshot snapshot) {
     return reads.reader(Optional.of(snapshot));
+  }
+
+  @Override
+  public ShardReader reader(ReadPoint point) {
+    return reads.reader(point);
+  }
+
+  @Override
+  public CommitRange commits() {
+    return reads.commits();
+  }
+
+  @Override
+  public CompletableFuture<CommitRange> askCommits(
+      long
+          atLeast) { // An older node does not know the question, and beside one no commit was ever
+                     // decided.
+    return atLeast == 0 && !peers.allKnow(StepEntries.VERSION)
+        ? CompletableFuture.completedFuture(reads.commits())
+        : reads.askCommits(atLeast);
+  }
+
+  @Override
+  public CompletableFuture<StepOutcome> step(Step step) {
+    requireOpen();
+    return changes.step(step);
   }
 
   @Override

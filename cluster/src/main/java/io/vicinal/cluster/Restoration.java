@@ -11,6 +11,7 @@ import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.cluster.upgrade.RestoredFormats;
 import io.vicinal.core.backup.Backup;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.catalog.CatalogEntry;
@@ -143,6 +144,9 @@ final class Restoration {
     backups.restore(backup, preparedFiles.directory(files));
     // Before anything makes room for it.
     collections.requireReadable(backup.spec(), preparedFiles.directory(files));
+    peers.requireAllKnow(
+        RestoredFormats.versionOf(preparedFiles.directory(files)),
+        "backup '" + backup.address() + "'");
   }
 
   /**

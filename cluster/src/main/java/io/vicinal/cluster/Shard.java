@@ -17,13 +17,18 @@ import io.vicinal.cluster.peer.CutStep;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
+import io.vicinal.cluster.shard.ReadPoint;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.engine.BatchOutcome;
 import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.CollectionReader;
 import io.vicinal.core.engine.Ending;
 import io.vicinal.core.engine.EntryBatch;
+import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.ledger.CommitRange;
+import io.vicinal.core.ledger.Step;
+import io.vicinal.core.ledger.StepOutcome;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -307,9 +312,36 @@ final class Shard implements ShardAccess {
   }
 
   @Override
+  public CollectionReader reader(ReadPoint point) {
+    if (commits().newest() < point.commit()) {
+      FutureValue.of(askCommits(point.commit()));
+    }
+    return engine.commits().reader(point.commit());
+  }
+
+  @Override
   public CollectionReader reader(Snapshot snapshot) {
     awaitEntry(seen.dueHere());
     return engine.snapshotReader(snapshot);
+  }
+
+  @Override
+  public CommitRange commits() {
+    awaitEntry(seen.dueHere());
+    return engine.commits().range();
+  }
+
+  @Override
+  public CompletableFuture<CommitRange> askCommits(long atLeast) {
+    awaitEntry(seen.dueHere());
+    return Futures.inTime(engine.commits().reached(atLeast), "commit " + atLeast + " of " + name)
+        .thenApply(nothing -> engine.commits().range());
+  }
+
+  @Override
+  public CompletableFuture<StepOutcome> step(Step step) {
+    writes.requireOpen();
+    return changes.step(step);
   }
 
   @Override
@@ -364,6 +396,7 @@ final class Shard implements ShardAccess {
                       .thenApply(Shard::applied));
       case CUT -> cuts.answer(CutStep.decode(request.body()));
       case READ -> log.confirm().thenApply(Shard::read);
+      case STEP -> cuts.admitStep(request.body(), writes::step);
       case OFFER_STATE,
           READ_STATE,
           END_OFFER,

@@ -52,7 +52,8 @@ final class ShardedSnapshots {
    * for that.
    */
   Snapshot create(String name, Optional<Duration> keepFor) {
-    return shards.size() > 1 && shards.get(0).canCut()
+    // Also of one shard, which may have decided a commit that it has not applied yet.
+    return shards.get(0).canCut()
         ? createTogether(List.of(this), name, keepFor).get(0)
         : locking(List.of(this), () -> createInTurn(prepare(name, keepFor)));
   }

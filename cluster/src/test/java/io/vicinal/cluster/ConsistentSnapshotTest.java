@@ -3,17 +3,25 @@ package io.vicinal.cluster;
 import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.api.CommitMode;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Mutation;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.TransactionId;
 import io.vicinal.cluster.cut.Cut;
 import io.vicinal.cluster.log.SimulatedReplicatedLogs;
 import io.vicinal.cluster.peer.CutStep;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.core.ledger.Step;
+import io.vicinal.core.ledger.StepOutcome;
+import io.vicinal.core.ledger.Writers;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +49,26 @@ class ConsistentSnapshotTest {
         CountingWriter.assertWithoutGap(before, database.collection("points@s" + i));
       }
     }
+  }
+
+  @Test
+  void waitsForACommitThatItsCommitterLeftOnSomeShards() {
+    List<Mutation> changes =
+        Points.points(0, 20).stream().<Mutation>map(Mutation.Upsert::new).toList();
+    UUID part = points.staging().stage(changes, Duration.ofHours(1)).id();
+    ShardAccess first = points.parts().get(0);
+    StepOutcome decided =
+        first
+            .step(
+                new Step.Commit(
+                    new TransactionId("writer", 1),
+                    Writers.UNCLAIMED,
+                    CommitMode.APPEND,
+                    List.of(part)))
+            .join();
+    first.step(new Step.Apply(decided.unfinished())).join();
+
+    assertThat(points.createSnapshot("s", Optional.empty()).records()).isEqualTo(20);
   }
 
   @Test

@@ -5,13 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Existing;
 import io.vicinal.api.Snapshot;
 import io.vicinal.cluster.entry.EntryHeader;
 import io.vicinal.cluster.log.ForwardingLogs;
 import io.vicinal.cluster.log.ReplicatedLogs;
+import io.vicinal.cluster.log.SimulatedReplicatedLogs;
 import io.vicinal.cluster.peer.PeerHandler;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.Peers;
+import io.vicinal.core.backup.BackupStore;
+import io.vicinal.core.backup.Compression;
+import io.vicinal.core.encryption.Encryption;
+import io.vicinal.core.io.FaultyDirectory;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,6 +53,13 @@ class RollingUpgradeIT {
           () -> aliases.set("current", "points"),
           "needs format version 12");
 
+      assertRefused(
+          ErrorCode.INVALID_ARGUMENT, () -> points.staging().claim("writer"), "the nodes [c]");
+      assertRefused(
+          ErrorCode.INVALID_ARGUMENT,
+          () -> restoreNewerBackup(database),
+          "backup 'points@newer' needs");
+
       cluster.stop("c");
       old = "";
       cluster.start("c");
@@ -61,6 +74,17 @@ class RollingUpgradeIT {
           .isEqualTo("points");
       assertThat(cut(points).records()).isEqualTo(10);
       assertThat(Points.all(cluster.node("c").collection("points@mixed"))).hasSize(10);
+    }
+  }
+
+  private static void restoreNewerBackup(ShardedDatabase target) {
+    try (ShardedDatabase source =
+            SimulatedDatabase.open(SimulatedDatabase.OPTIONS, SimulatedReplicatedLogs.create());
+        BackupStore store =
+            BackupStore.open(FaultyDirectory.create(), Compression.NONE, Encryption.NONE)) {
+      source.createCollection(Points.spec(1)).staging().claim("writer");
+      source.clusterBackups(store).create("newer");
+      target.restoreBackup(store, "points@newer", "copy", Existing.KEPT);
     }
   }
 

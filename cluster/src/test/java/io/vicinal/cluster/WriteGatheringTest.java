@@ -74,7 +74,7 @@ class WriteGatheringTest {
             SET_ALIAS,
             KEEP_SNAPSHOT,
             FORGET_SNAPSHOT,
-            MOVE_SHARD,
+            STAGE, DECIDE, CLAIM, APPLY, FINISH, MOVE_SHARD,
             CHANGE_NODES ->
             throw new AssertionError(entry);
       };

@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -43,6 +45,7 @@ public final class Cut {
   private static final long FIRST_LEASE_MILLIS = 2000;
 
   private static final int ATTEMPTS = 5;
+  private static final Executor SOON = CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS);
 
   private final UUID id = UUID.randomUUID();
   private final long leaseMillis;
@@ -61,7 +64,7 @@ public final class Cut {
   private static final class Part {
     final ShardAccess shard;
     final Snapshot wanted;
-    Position position = new Position(0);
+    Position position = new Position(0, 0, 0);
     Optional<Snapshot> kept = Optional.empty();
     boolean mayExist;
 
@@ -98,7 +101,7 @@ public final class Cut {
         ErrorCode.UNAVAILABLE,
         "no snapshot was made: in each of "
             + ATTEMPTS
-            + " attempts a shard changed before all had kept their part; try again");
+            + " attempts a shard lacked a commit, or changed too early; try again");
   }
 
   private static List<Part> partsOf(Subject subject) {
@@ -126,13 +129,32 @@ public final class Cut {
 
   private boolean holdAndKeep() {
     try {
-      ask(parts, Action.HOLD, (part, result) -> part.position = Position.decode(result));
+
       // The first shard decides between nodes that want the same name: their parts never mix.
-      return keep(collections.stream().map(each -> each.get(0)).toList())
+      return hold()
+          && keep(collections.stream().map(each -> each.get(0)).toList())
           && keep(collections.stream().flatMap(each -> each.stream().skip(1)).toList());
     } finally {
       parts.stream().filter(part -> part.kept.isEmpty()).forEach(this::release);
     }
+  }
+
+  /** Collects positions until no commit is on some shards only; says whether that came in time. */
+  private boolean hold() {
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(leaseMillis);
+    do {
+      ask(parts, Action.HOLD, (part, result) -> part.position = Position.decode(result));
+      if (collections.stream().allMatch(Cut::hasEveryCommit)) {
+        return true;
+      }
+      CompletableFuture.runAsync(() -> {}, SOON).join();
+    } while (System.nanoTime() - end < 0);
+    return false;
+  }
+
+  private static boolean hasEveryCommit(List<Part> collection) {
+    long decided = collection.get(0).position.decided();
+    return collection.stream().allMatch(part -> part.position.applied() == decided);
   }
 
   private boolean keep(List<Part> some) {

@@ -2,15 +2,19 @@ package io.vicinal.cluster.cut;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
+import io.vicinal.cluster.entry.EntryHeader;
+import io.vicinal.cluster.entry.EntryType;
 import io.vicinal.cluster.entry.SnapshotEntries;
 import io.vicinal.cluster.log.Applied;
 import io.vicinal.cluster.log.ReplicatedLog;
 import io.vicinal.cluster.peer.CutStep;
 import io.vicinal.core.engine.CollectionEngine;
+import io.vicinal.core.ledger.Ledger;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Takes the steps of a {@link Cut} on the node that leads a shard. Thread safe. */
@@ -41,6 +45,16 @@ public final class CutAnswers {
   /** Starts a change of the shard now, or when no cut holds it back any more. */
   public CompletableFuture<Applied> admit(Supplier<CompletableFuture<Applied>> change) {
     return writes.admit(change);
+  }
+
+  /**
+   * The same of a step of a transaction. Commits that are decided are applied in spite of a hold.
+   */
+  public CompletableFuture<Applied> admitStep(
+      ByteBuffer entry, Function<ByteBuffer, CompletableFuture<Applied>> submission) {
+    return EntryHeader.of(entry).type() == EntryType.APPLY
+        ? submission.apply(entry)
+        : admit(() -> submission.apply(entry));
   }
 
   /**
@@ -83,7 +97,10 @@ public final class CutAnswers {
   }
 
   private CutStep.Position position() {
-    return new CutStep.Position(engine.appliedSequence());
+    // The entry first: if the ledger is of a later one, the shard has moved and keeps nothing.
+    long entry = engine.appliedSequence();
+    Ledger ledger = engine.ledger();
+    return new CutStep.Position(entry, ledger.applied(), ledger.decided());
   }
 
   private CompletableFuture<Applied> keep(Snapshot wanted) {

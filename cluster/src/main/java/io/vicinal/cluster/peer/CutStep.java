@@ -32,8 +32,10 @@ public record CutStep(
    * Where a shard is.
    *
    * @param entry the last one that changed its state
+   * @param applied the number of the last commit that it has applied
+   * @param decided of the first shard: the number of the last commit of its collection
    */
-  public record Position(long entry) {
+  public record Position(long entry, long applied, long decided) {
     /** The result of {@link Action#HOLD}. */
     public ByteBuffer encode() {
       return PeerJson.encode(this);

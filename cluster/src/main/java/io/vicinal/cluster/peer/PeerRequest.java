@@ -63,6 +63,8 @@ public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
     DISCARD_PREPARED(12),
     /** As {@link #WRITE}, of a transaction, which a leader that cannot apply it must not log. */
     COMMIT(13),
+    /** To submit a step of a transaction, in turn with writes; the body is its entry. */
+    STEP(14),
     /** Which versions of entries the node applies: {@link VersionMessage}, as is the answer. */
     VERSIONS(23),
     /** To take a step of a snapshot of several shards, as the leader: {@link CutStep}. */

@@ -31,4 +31,13 @@ public interface Peers {
   default boolean allKnow(int version) {
     return true;
   }
+
+  /**
+   * Refuses something unless {@link #allKnow} holds.
+   *
+   * @throws VicinalException naming the nodes to upgrade
+   */
+  default void requireAllKnow(int version, String what) {
+    // Without an agreement to ask, all nodes are of this release.
+  }
 }

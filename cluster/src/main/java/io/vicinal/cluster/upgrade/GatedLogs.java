@@ -81,5 +81,12 @@ public final class GatedLogs extends ForwardingLogs {
     public boolean allKnow(int version) {
       return agreement.allows(version);
     }
+
+    @Override
+    public void requireAllKnow(int version, String what) {
+      if (!allKnow(version)) {
+        throw agreement.refusal(what, version);
+      }
+    }
   }
 }

@@ -25,7 +25,9 @@ public final class StateVerifier {
   public static void verify(StorageDirectory state, String manifest) {
     StoredJson json =
         StoredJson.of(ChecksummedJson.read(state, manifest), state.location() + "/" + manifest);
-    Set<ManifestSegment> segments = new LinkedHashSet<>(Manifest.ofJson(json).segments());
+    Manifest newest = Manifest.ofJson(json);
+    newest.ledger().pieces().forEach(piece -> piece.checksum().verifyFramed(state, piece.file()));
+    Set<ManifestSegment> segments = new LinkedHashSet<>(newest.segments());
     for (String file : state.list()) {
       if (SavedSnapshot.isName(file)) {
         segments.addAll(SavedSnapshot.read(state, file).manifest().segments());

@@ -1,0 +1,33 @@
+package io.vicinal.cluster.upgrade;
+
+import io.vicinal.cluster.entry.EntryHeader;
+import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.manifest.ChecksummedJson;
+import io.vicinal.core.manifest.ManifestStore;
+
+/** Which nodes can read restored files, the only ones that no entry of this cluster has caused. */
+public final class RestoredFormats {
+  /** The newest manifest that releases before the agreement on versions read. */
+  private static final int BASE_MANIFEST = 2;
+
+  private RestoredFormats() {}
+
+  /**
+   * The version of entries that a node must know to read the shards in a directory. Thread safe.
+   */
+  public static int versionOf(StorageDirectory collection) {
+    return collection.subdirectories().stream()
+            .map(collection::subdirectory)
+            .anyMatch(RestoredFormats::isNewer)
+        ? EntryHeader.NEWEST
+        : MembersFile.BASE_VERSION;
+  }
+
+  private static boolean isNewer(StorageDirectory shard) {
+    return shard.list().stream()
+        .filter(ManifestStore::isName)
+        .anyMatch(
+            file ->
+                ChecksummedJson.read(shard, file).path("formatVersion").asInt() > BASE_MANIFEST);
+  }
+}
