@@ -1,12 +1,12 @@
 package io.vicinal.client;
 
-import io.vicinal.protocol.PutAcknowledgement;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.protocol.PutAcknowledgement;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +35,8 @@ public final class BatchWriter implements AutoCloseable {
   private final Schema schema;
   private final PutCall<WriteResult> call;
 
-  private BatchWriter(Connection connection, WriteBatches layout, Schema schema, PutCall<WriteResult> call) {
+  private BatchWriter(
+      Connection connection, WriteBatches layout, Schema schema, PutCall<WriteResult> call) {
     this.connection = connection;
     this.layout = layout;
     this.schema = schema;
@@ -45,7 +46,12 @@ public final class BatchWriter implements AutoCloseable {
   /** A stream of batches of one of the schemas of a layout. */
   static BatchWriter open(
       Connection connection, FlightDescriptor target, WriteBatches layout, Schema schema) {
-    PutCall<WriteResult> call = PutCall.start(connection, target, schema, json -> Optional.of(PutAcknowledgement.parse(json).result()));
+    PutCall<WriteResult> call =
+        PutCall.start(
+            connection,
+            target,
+            schema,
+            json -> Optional.of(PutAcknowledgement.parse(json).result()));
     return new BatchWriter(connection, layout, schema, call);
   }
 

@@ -1,13 +1,10 @@
 package io.vicinal.client;
 
-import java.util.function.Function;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.WriteResult;
 import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.protocol.Json;
-import io.vicinal.protocol.PutAcknowledgement;
 import io.vicinal.protocol.TransactionDocument;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.apache.arrow.flight.FlightClient.ClientStreamListener;
 import org.apache.arrow.flight.FlightClient.PutListener;
 import org.apache.arrow.flight.FlightDescriptor;
@@ -45,8 +43,8 @@ final class PutCall<A> {
   private final VectorSchemaRoot root;
   private final int maxInFlight;
 
-/** What an answer says of the oldest batch in flight; nothing, if it is a heartbeat. */
-private final Function<byte[], Optional<A>> answers;
+  /** What an answer says of the oldest batch in flight; nothing, if it is a heartbeat. */
+  private final Function<byte[], Optional<A>> answers;
 
   private final SilenceWatch.Stream silence;
   private final Object sending = new Object();
@@ -59,14 +57,20 @@ private final Function<byte[], Optional<A>> answers;
   private boolean closed;
   private @Nullable ClientStreamListener stream;
 
-  private PutCall(Connection connection, VectorSchemaRoot root, Function<byte[], Optional<A>> answers) { this.answers = answers;
+  private PutCall(
+      Connection connection, VectorSchemaRoot root, Function<byte[], Optional<A>> answers) {
+    this.answers = answers;
     this.connection = connection;
     this.root = root;
     this.maxInFlight = connection.options().maxInFlight();
     this.silence = connection.silence().watch(Effect.WRITE, this::giveUp);
   }
 
-  static <A> PutCall<A> start(Connection connection, FlightDescriptor target, Schema schema, Function<byte[], Optional<A>> answers) {
+  static <A> PutCall<A> start(
+      Connection connection,
+      FlightDescriptor target,
+      Schema schema,
+      Function<byte[], Optional<A>> answers) {
     VectorSchemaRoot root = VectorSchemaRoot.create(schema, connection.allocator());
     PutCall<A> call = new PutCall<>(connection, root, answers);
     try {

@@ -233,9 +233,11 @@ public final class RemoteCollection implements VectorCollection {
   }
 
   /** Transactions in two phases, and bulk commits of segments. */
-public RemoteStaging staging() { return new RemoteStaging(connection, name, schema()); }
+  public RemoteStaging staging() {
+    return new RemoteStaging(connection, name, schema());
+  }
 
-/** Opens a stream of writes. */
+  /** Opens a stream of writes. */
   public BatchWriter openWriter() {
     return openWriter(writes.schema());
   }

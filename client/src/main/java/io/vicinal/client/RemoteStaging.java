@@ -1,126 +1,188 @@
 package io.vicinal.client;
+
 import io.vicinal.api.CollectionSchema;
-import java.util.concurrent.CompletableFuture;
-import java.nio.file.Path;
-import io.vicinal.protocol.Json;
-import io.vicinal.api.WriteResult;
-import org.slf4j.Logger;
-import java.util.List;
-import org.apache.arrow.vector.VectorSchemaRoot;
-import java.util.Optional;
-import java.util.Objects;
-import io.vicinal.protocol.StageCommand;
+import io.vicinal.api.CommitMode;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.StagedPart;
+import io.vicinal.api.Staging;
 import io.vicinal.api.VicinalException;
-import java.time.Duration;
+import io.vicinal.api.WriteResult;
+import io.vicinal.api.WriterClaim;
+import io.vicinal.arrow.WriteBatches;
+import io.vicinal.client.RemoteErrors.Effect;
+import io.vicinal.protocol.Actions;
+import io.vicinal.protocol.CommitDocument;
+import io.vicinal.protocol.Json;
 import io.vicinal.protocol.PartsReference;
 import io.vicinal.protocol.PutAcknowledgement;
-import java.nio.file.Files;
-import java.io.IOException;
-import io.vicinal.api.Mutation;
-import org.apache.arrow.vector.types.pojo.Schema;
-import io.vicinal.api.CommitMode;
-import io.vicinal.protocol.CommitDocument;
-import io.vicinal.api.StagedPart;
-import java.io.InputStream;
-import java.util.UUID;
-import io.vicinal.arrow.WriteBatches;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import io.vicinal.protocol.WriterReference;
 import io.vicinal.protocol.StageAcknowledgement;
-import org.slf4j.LoggerFactory;
-import io.vicinal.api.WriterClaim;
-import io.vicinal.api.Staging;
-import org.apache.arrow.vector.VarCharVector;
-import io.vicinal.api.ErrorCode;
+import io.vicinal.protocol.StageCommand;
+import io.vicinal.protocol.WriterReference;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.arrow.flight.FlightDescriptor;
-import io.vicinal.protocol.Actions;
-import io.vicinal.client.RemoteErrors.Effect;
 import org.apache.arrow.vector.VarBinaryVector;
+import org.apache.arrow.vector.VarCharVector;
+import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.arrow.vector.types.pojo.Schema;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-
-/** Transactions in two phases on a collection of a node. Calls are repeated as the connection's policy says. */
+/**
+ * Transactions in two phases on a collection of a node. Calls are repeated as the connection's
+ * policy says.
+ */
 public final class RemoteStaging implements Staging {
-private static final Logger logger = LoggerFactory.getLogger(RemoteStaging.class);
-private static final int PIECE_BYTES = 1 << 20;
+  private static final Logger logger = LoggerFactory.getLogger(RemoteStaging.class);
+  private static final int PIECE_BYTES = 1 << 20;
 
-private final Connection connection;
-private final String collection;
-private final CollectionSchema schema;
+  private final Connection connection;
+  private final String collection;
+  private final CollectionSchema schema;
 
-/** Sends the batches of a part. */
-private interface Sender {
-/** The answer to the last of them. */
-CompletableFuture<StageAcknowledgement> sendTo(PutCall<StageAcknowledgement> call);
-}
+  /** Sends the batches of a part. */
+  private interface Sender {
+    /** The answer to the last of them. */
+    CompletableFuture<StageAcknowledgement> sendTo(PutCall<StageAcknowledgement> call);
+  }
 
-RemoteStaging(Connection connection, String collection, CollectionSchema schema) { this.connection = connection; this.collection = collection; this.schema = schema; }
+  RemoteStaging(Connection connection, String collection, CollectionSchema schema) {
+    this.connection = connection;
+    this.collection = collection;
+    this.schema = schema;
+  }
 
-@Override public WriterClaim claim(String writer) { return action(Actions.CLAIM_WRITER, new WriterReference(collection, writer), WriterClaim.class); }
+  @Override
+  public WriterClaim claim(String writer) {
+    return action(Actions.CLAIM_WRITER, new WriterReference(collection, writer), WriterClaim.class);
+  }
 
-@Override public StagedPart stage(List<Mutation> mutations, Duration keepFor) {
-mutations.forEach(mutation -> mutation.check(schema));
-try (VectorSchemaRoot batch = WriteBatches.of(schema).encode(mutations, connection.allocator())) { return stageBatch(batch, keepFor); }
-}
+  @Override
+  public StagedPart stage(List<Mutation> mutations, Duration keepFor) {
+    mutations.forEach(mutation -> mutation.check(schema));
+    try (VectorSchemaRoot batch =
+        WriteBatches.of(schema).encode(mutations, connection.allocator())) {
+      return stageBatch(batch, keepFor);
+    }
+  }
 
-/** As {@link #stage}, of a batch with the columns of writes; it stays the caller's. */
-public StagedPart stageBatch(VectorSchemaRoot batch, Duration keepFor) { return put(StageCommand.Content.CHANGES, batch.getSchema(), keepFor, call -> call.send(batch, Optional.empty())); }
+  /** As {@link #stage}, of a batch with the columns of writes; it stays the caller's. */
+  public StagedPart stageBatch(VectorSchemaRoot batch, Duration keepFor) {
+    return put(
+        StageCommand.Content.CHANGES,
+        batch.getSchema(),
+        keepFor,
+        call -> call.send(batch, Optional.empty()));
+  }
 
-@Override public StagedPart stageSegment(Path directory, Duration keepFor) { return put(StageCommand.Content.SEGMENT, StageCommand.SEGMENT_COLUMNS, keepFor, call -> sendFiles(directory, call)); }
+  @Override
+  public StagedPart stageSegment(Path directory, Duration keepFor) {
+    return put(
+        StageCommand.Content.SEGMENT,
+        StageCommand.SEGMENT_COLUMNS,
+        keepFor,
+        call -> sendFiles(directory, call));
+  }
 
-private CompletableFuture<StageAcknowledgement> sendFiles(Path directory, PutCall<StageAcknowledgement> call) {
-try (Stream<Path> files = Files.list(directory); VectorSchemaRoot piece = VectorSchemaRoot.create(StageCommand.SEGMENT_COLUMNS, connection.allocator())) {
-for (Path file : files.sorted().toList()) { sendFile(file, piece, call); }
-piece.allocateNew();
-piece.setRowCount(0);
-return call.send(piece, Optional.empty());
-} catch (IOException e) {
-throw new VicinalException(ErrorCode.INVALID_ARGUMENT, "cannot read " + directory + "; expected the directory of a segment: " + e, e);
-}
-}
+  private CompletableFuture<StageAcknowledgement> sendFiles(
+      Path directory, PutCall<StageAcknowledgement> call) {
+    try (Stream<Path> files = Files.list(directory);
+        VectorSchemaRoot piece =
+            VectorSchemaRoot.create(StageCommand.SEGMENT_COLUMNS, connection.allocator())) {
+      for (Path file : files.sorted().toList()) {
+        sendFile(file, piece, call);
+      }
+      piece.allocateNew();
+      piece.setRowCount(0);
+      return call.send(piece, Optional.empty());
+    } catch (IOException e) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "cannot read " + directory + "; expected the directory of a segment: " + e,
+          e);
+    }
+  }
 
-private static void sendFile(Path file, VectorSchemaRoot piece, PutCall<StageAcknowledgement> call) throws IOException {
-byte[] name = file.getFileName().toString().getBytes(StandardCharsets.UTF_8);
-try (InputStream input = Files.newInputStream(file)) {
-for (byte[] bytes = input.readNBytes(PIECE_BYTES); bytes.length > 0; bytes = input.readNBytes(PIECE_BYTES)) {
-// New memory each time: that of the piece before may still be on its way.
-piece.allocateNew();
-((VarCharVector) piece.getVector(StageCommand.FILE)).setSafe(0, name);
-((VarBinaryVector) piece.getVector(StageCommand.CONTENT)).setSafe(0, bytes);
-piece.setRowCount(1);
-// When a piece fails, so do all after it.
-CompletableFuture<?> unused = call.send(piece, Optional.empty());
-}
-}
-}
+  private static void sendFile(
+      Path file, VectorSchemaRoot piece, PutCall<StageAcknowledgement> call) throws IOException {
+    byte[] name = file.getFileName().toString().getBytes(StandardCharsets.UTF_8);
+    try (InputStream input = Files.newInputStream(file)) {
+      for (byte[] bytes = input.readNBytes(PIECE_BYTES);
+          bytes.length > 0;
+          bytes = input.readNBytes(PIECE_BYTES)) {
+        // New memory each time: that of the piece before may still be on its way.
+        piece.allocateNew();
+        ((VarCharVector) piece.getVector(StageCommand.FILE)).setSafe(0, name);
+        ((VarBinaryVector) piece.getVector(StageCommand.CONTENT)).setSafe(0, bytes);
+        piece.setRowCount(1);
+        // When a piece fails, so do all after it.
+        CompletableFuture<?> unused = call.send(piece, Optional.empty());
+      }
+    }
+  }
 
-private StagedPart put(StageCommand.Content content, Schema columns, Duration keepFor, Sender sender) {
-FlightDescriptor command = FlightDescriptor.command(Json.write(new StageCommand(content, collection, keepFor.toString())));
-return connection.attempt(Effect.NONE, () -> putOnce(PutCall.start(connection, command, columns, RemoteStaging::answer), sender));
-}
+  private StagedPart put(
+      StageCommand.Content content, Schema columns, Duration keepFor, Sender sender) {
+    FlightDescriptor command =
+        FlightDescriptor.command(
+            Json.write(new StageCommand(content, collection, keepFor.toString())));
+    return connection.attempt(
+        Effect.NONE,
+        () -> putOnce(PutCall.start(connection, command, columns, RemoteStaging::answer), sender));
+  }
 
-private static StagedPart putOnce(PutCall<StageAcknowledgement> call, Sender sender) {
-StagedPart part;
-try { part = new StagedPart(Objects.requireNonNull(call.await(sender.sendTo(call)).part())); } catch (RuntimeException | Error e) { call.abort(); throw e; }
-try { call.close(); } catch (VicinalException e) { logger.debug("a stream failed after its part was staged", e); }
-return part;
-}
+  private static StagedPart putOnce(PutCall<StageAcknowledgement> call, Sender sender) {
+    StagedPart part;
+    try {
+      part = new StagedPart(Objects.requireNonNull(call.await(sender.sendTo(call)).part()));
+    } catch (RuntimeException | Error e) {
+      call.abort();
+      throw e;
+    }
+    try {
+      call.close();
+    } catch (VicinalException e) {
+      logger.debug("a stream failed after its part was staged", e);
+    }
+    return part;
+  }
 
-private static Optional<StageAcknowledgement> answer(byte[] json) {
-return Optional.of(Json.read(json, StageAcknowledgement.class, "acknowledgement")).filter(answer -> answer.batch() != null);
-}
+  private static Optional<StageAcknowledgement> answer(byte[] json) {
+    return Optional.of(Json.read(json, StageAcknowledgement.class, "acknowledgement"))
+        .filter(answer -> answer.batch() != null);
+  }
 
-@Override public WriteResult commit(WriterClaim claim, long number, List<StagedPart> parts, CommitMode mode) {
-CommitDocument commit = new CommitDocument(collection, claim.writer(), claim.epoch(), number, ids(parts), mode);
-return action(Actions.COMMIT_PARTS, commit, PutAcknowledgement.class).result();
-}
+  @Override
+  public WriteResult commit(
+      WriterClaim claim, long number, List<StagedPart> parts, CommitMode mode) {
+    CommitDocument commit =
+        new CommitDocument(collection, claim.writer(), claim.epoch(), number, ids(parts), mode);
+    return action(Actions.COMMIT_PARTS, commit, PutAcknowledgement.class).result();
+  }
 
-@Override public void discard(List<StagedPart> parts) { action(Actions.DISCARD_PARTS, new PartsReference(collection, ids(parts)), PartsReference.class); }
+  @Override
+  public void discard(List<StagedPart> parts) {
+    action(Actions.DISCARD_PARTS, new PartsReference(collection, ids(parts)), PartsReference.class);
+  }
 
-private static List<UUID> ids(List<StagedPart> parts) { return parts.stream().map(StagedPart::id).toList(); }
+  private static List<UUID> ids(List<StagedPart> parts) {
+    return parts.stream().map(StagedPart::id).toList();
+  }
 
-private <T> T action(String type, Object document, Class<T> answer) {
-byte[] body = Json.write(document);
-return Json.read(connection.attempt(Effect.WRITE, () -> connection.action(type, body)), answer, "answer");
-}
+  private <T> T action(String type, Object document, Class<T> answer) {
+    byte[] body = Json.write(document);
+    return Json.read(
+        connection.attempt(Effect.WRITE, () -> connection.action(type, body)), answer, "answer");
+  }
 }

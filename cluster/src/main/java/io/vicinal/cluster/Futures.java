@@ -51,14 +51,24 @@ final class Futures {
     }
   }
 
-  /** Completes as something does that cannot fail, or with {@link ErrorCode#UNAVAILABLE} after as long as {@link #require} waits. */
-static CompletableFuture<Void> inTime(CompletableFuture<Void> event, String what) {
-return event.copy().orTimeout(AGREEMENT_SECONDS, TimeUnit.SECONDS).exceptionally(timeout -> {
-throw new VicinalException(ErrorCode.UNAVAILABLE, what + " has not been applied within " + AGREEMENT_SECONDS + " s; try again", timeout);
-});
-}
+  /**
+   * Completes as something does that cannot fail, or with {@link ErrorCode#UNAVAILABLE} after as
+   * long as {@link #require} waits.
+   */
+  static CompletableFuture<Void> inTime(CompletableFuture<Void> event, String what) {
+    return event
+        .copy()
+        .orTimeout(AGREEMENT_SECONDS, TimeUnit.SECONDS)
+        .exceptionally(
+            timeout -> {
+              throw new VicinalException(
+                  ErrorCode.UNAVAILABLE,
+                  what + " has not been applied within " + AGREEMENT_SECONDS + " s; try again",
+                  timeout);
+            });
+  }
 
-/** Waits as long as it takes, and says from time to time what for. */
+  /** Waits as long as it takes, and says from time to time what for. */
   static void await(CompletableFuture<Void> future, String what) {
     long start = System.nanoTime();
     for (boolean done = false; !done; ) {

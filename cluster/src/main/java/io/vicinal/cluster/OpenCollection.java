@@ -1,9 +1,9 @@
 package io.vicinal.cluster;
 
-import io.vicinal.cluster.transaction.TransactionUpkeep;
-import io.vicinal.cluster.transaction.TwoPhaseCommit;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.cluster.transaction.TransactionUpkeep;
+import io.vicinal.cluster.transaction.TwoPhaseCommit;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.engine.Ending;
 import io.vicinal.core.io.StorageDirectory;
@@ -26,7 +26,7 @@ final class OpenCollection {
   private final ShardContext context;
   private final ShardedOptions options;
   private final Peers peers;
-private final TwoPhaseCommit commits;
+  private final TwoPhaseCommit commits;
   private final ShardedCollection collection;
 
   /** How each shard is used. */
@@ -59,20 +59,26 @@ private final TwoPhaseCommit commits;
     this.context = context;
     this.options = options;
     this.peers = peers;
-this.commits = new TwoPhaseCommit(entry.spec().name(), accesses);
+    this.commits = new TwoPhaseCommit(entry.spec().name(), accesses);
     this.seen = Stream.generate(SeenEntries::new).limit(entry.spec().shards()).toList();
     shards.forEach(this::put);
     homes().forEach(home -> accesses.add(access(home, null)));
     ShardedStaging staging = new ShardedStaging(entry.spec(), commits, directory, context.memory());
-this.collection = new ShardedCollection(entry.spec(), accesses, staging, context);
+    this.collection = new ShardedCollection(entry.spec(), accesses, staging, context);
   }
 
   private void put(int number, Shard shard) {
     shard.share(seen.get(number));
     shard.log().expectMembers(home(number).nodes().voters().size());
     long now = System.nanoTime();
-TransactionUpkeep transactions = new TransactionUpkeep(home(number).name(), shard.engine(), () -> context.membership().isAlone() || shard.isLeader(), commits, now);
-here.put(number, new Replica(shard, shard.upkeep(options, now), transactions));
+    TransactionUpkeep transactions =
+        new TransactionUpkeep(
+            home(number).name(),
+            shard.engine(),
+            () -> context.membership().isAlone() || shard.isLeader(),
+            commits,
+            now);
+    here.put(number, new Replica(shard, shard.upkeep(options, now), transactions));
   }
 
   /** A shard, as the catalog has it now. */
@@ -125,9 +131,11 @@ here.put(number, new Replica(shard, shard.upkeep(options, now), transactions));
   }
 
   /** Begins what committers have left undone. */
-void tendTransactions(long now) { here.values().forEach(each -> each.transactions().run(now)); }
+  void tendTransactions(long now) {
+    here.values().forEach(each -> each.transactions().run(now));
+  }
 
-/** The shards of which this node is to keep the log, and has not opened it. */
+  /** The shards of which this node is to keep the log, and has not opened it. */
   List<ShardHome> missing() {
     return homes().stream()
         .filter(home -> home.isWanted() && !here.containsKey(home.shard()))

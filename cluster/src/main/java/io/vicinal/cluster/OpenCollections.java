@@ -1,6 +1,5 @@
 package io.vicinal.cluster;
 
-import io.vicinal.core.bulk.SegmentUpload;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
@@ -9,6 +8,7 @@ import io.vicinal.cluster.log.LogStorage;
 import io.vicinal.cluster.log.ReplicatedLogs;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.core.bulk.SegmentUpload;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.UnopenedCollection;
 import io.vicinal.core.engine.Ending;
@@ -142,9 +142,11 @@ final class OpenCollections {
   }
 
   /** Begins what committers have left undone. For one thread; it holds no lock. */
-void tendTransactions(long now) { open.values().forEach(each -> each.tendTransactions(now)); }
+  void tendTransactions(long now) {
+    open.values().forEach(each -> each.tendTransactions(now));
+  }
 
-/** Lets go of snapshots whose time is over. For one thread; it holds no lock. */
+  /** Lets go of snapshots whose time is over. For one thread; it holds no lock. */
   void forgetExpiredSnapshots() {
     shards().forEach(Shard::forgetExpiredSnapshots);
   }
@@ -276,11 +278,11 @@ void tendTransactions(long now) { open.values().forEach(each -> each.tendTransac
   private OpenCollection opened(CatalogEntry entry, Map<Integer, Shard> shards, Peers peers) {
     StorageDirectory home = directory.subdirectory(entry.directory());
     SegmentUpload.deleteAll(home);
-OpenCollection opened = new OpenCollection(entry, home, context, options, peers, shards);
+    OpenCollection opened = new OpenCollection(entry, home, context, options, peers, shards);
     if (context.membership().isAlone()) {
       // Another member may be about to complete them.
       opened.collection().deleteIncompleteSnapshots();
-opened.tendTransactions(System.nanoTime());
+      opened.tendTransactions(System.nanoTime());
     }
     return opened;
   }

@@ -1,8 +1,8 @@
 package io.vicinal.cluster;
 
-import io.vicinal.core.segment.KeyShards;
 import io.vicinal.api.RecordId;
 import io.vicinal.core.catalog.CatalogEntry;
+import io.vicinal.core.segment.KeyShards;
 import io.vicinal.core.segment.Keys;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -17,7 +17,7 @@ import org.apache.arrow.vector.FieldVector;
  * depend on it.
  *
  * <p>{@link KeyShards} has the function of the former.
-*/
+ */
 final class Placement {
   private Placement() {}
 
@@ -64,6 +64,4 @@ final class Placement {
                 IntStream.range(0, entry.spec().shards())
                     .anyMatch(shard -> group(entry.uuid(), shard).equals(group)));
   }
-
-  
 }

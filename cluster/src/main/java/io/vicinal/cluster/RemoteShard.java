@@ -1,21 +1,21 @@
 package io.vicinal.cluster;
 
-import io.vicinal.core.ledger.Step;
-import io.vicinal.core.ledger.CommitRange;
-import io.vicinal.cluster.shard.ReadPoint;
-import io.vicinal.core.ledger.StepOutcome;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.cluster.peer.Peers;
+import io.vicinal.cluster.shard.ReadPoint;
 import io.vicinal.cluster.shard.RemoteShardReads;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.engine.Ending;
 import io.vicinal.core.engine.EntryBatch;
 import io.vicinal.core.engine.ShardReader;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.ledger.CommitRange;
+import io.vicinal.core.ledger.Step;
+import io.vicinal.core.ledger.StepOutcome;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -149,18 +149,27 @@ final class RemoteShard implements ShardAccess {
   }
 
   @Override
-public ShardReader reader(ReadPoint point) { return reads.reader(point); }
+  public ShardReader reader(ReadPoint point) {
+    return reads.reader(point);
+  }
 
-@Override
-public CommitRange commits() { return reads.commits(); }
+  @Override
+  public CommitRange commits() {
+    return reads.commits();
+  }
 
-@Override
-public CompletableFuture<CommitRange> askCommits(long atLeast) { return reads.askCommits(atLeast); }
+  @Override
+  public CompletableFuture<CommitRange> askCommits(long atLeast) {
+    return reads.askCommits(atLeast);
+  }
 
-@Override
-public CompletableFuture<StepOutcome> step(Step step) { requireOpen(); return changes.step(step); }
+  @Override
+  public CompletableFuture<StepOutcome> step(Step step) {
+    requireOpen();
+    return changes.step(step);
+  }
 
-@Override
+  @Override
   public void awaitReady() {
     requireOpen();
   }

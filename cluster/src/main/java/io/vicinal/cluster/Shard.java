@@ -1,10 +1,5 @@
 package io.vicinal.cluster;
 
-import io.vicinal.core.ledger.Step;
-import io.vicinal.core.ledger.CommitRange;
-import io.vicinal.core.engine.FutureValue;
-import io.vicinal.cluster.shard.ReadPoint;
-import io.vicinal.core.ledger.StepOutcome;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
@@ -20,13 +15,18 @@ import io.vicinal.cluster.log.ReplicatedLogs;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
+import io.vicinal.cluster.shard.ReadPoint;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.engine.BatchOutcome;
 import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.CollectionReader;
 import io.vicinal.core.engine.Ending;
 import io.vicinal.core.engine.EntryBatch;
+import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.ledger.CommitRange;
+import io.vicinal.core.ledger.Step;
+import io.vicinal.core.ledger.StepOutcome;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -293,30 +293,39 @@ final class Shard implements ShardAccess {
   }
 
   @Override
-public CollectionReader reader(ReadPoint point) {
-if (commits().newest() < point.commit()) { FutureValue.of(askCommits(point.commit())); }
-return engine.commits().reader(point.commit());
-}
+  public CollectionReader reader(ReadPoint point) {
+    if (commits().newest() < point.commit()) {
+      FutureValue.of(askCommits(point.commit()));
+    }
+    return engine.commits().reader(point.commit());
+  }
 
-@Override
+  @Override
   public CollectionReader reader(Snapshot snapshot) {
     awaitEntry(seen.dueHere());
     return engine.snapshotReader(snapshot);
   }
 
   @Override
-public CommitRange commits() { awaitEntry(seen.dueHere()); return engine.commits().range(); }
+  public CommitRange commits() {
+    awaitEntry(seen.dueHere());
+    return engine.commits().range();
+  }
 
-@Override
-public CompletableFuture<CommitRange> askCommits(long atLeast) {
-awaitEntry(seen.dueHere());
-return Futures.inTime(engine.commits().reached(atLeast), "commit " + atLeast + " of " + name).thenApply(nothing -> engine.commits().range());
-}
+  @Override
+  public CompletableFuture<CommitRange> askCommits(long atLeast) {
+    awaitEntry(seen.dueHere());
+    return Futures.inTime(engine.commits().reached(atLeast), "commit " + atLeast + " of " + name)
+        .thenApply(nothing -> engine.commits().range());
+  }
 
-@Override
-public CompletableFuture<StepOutcome> step(Step step) { writes.requireOpen(); return changes.step(step); }
+  @Override
+  public CompletableFuture<StepOutcome> step(Step step) {
+    writes.requireOpen();
+    return changes.step(step);
+  }
 
-@Override
+  @Override
   public long appliedSequence() {
     return engine.appliedSequence();
   }
@@ -365,7 +374,7 @@ public CompletableFuture<StepOutcome> step(Step step) { writes.requireOpen(); re
               .write(request.body(), request.kind() == Kind.WRITE_CONDITIONALLY)
               .thenApply(Shard::applied);
       case STEP -> writes.step(request.body());
-case READ -> log.confirm().thenApply(Shard::read);
+      case READ -> log.confirm().thenApply(Shard::read);
       case OFFER_STATE,
           READ_STATE,
           END_OFFER,

@@ -1,8 +1,5 @@
 package io.vicinal.cluster;
 
-import io.vicinal.core.ledger.Step;
-import io.vicinal.cluster.entry.StepEntries;
-import io.vicinal.core.ledger.StepOutcome;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
@@ -10,6 +7,7 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.entry.LogEntry;
 import io.vicinal.cluster.entry.SnapshotEntries;
+import io.vicinal.cluster.entry.StepEntries;
 import io.vicinal.cluster.entry.WriteOutcomes;
 import io.vicinal.cluster.log.Applied;
 import io.vicinal.cluster.peer.PeerRequest;
@@ -17,6 +15,8 @@ import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.core.engine.EntryBatch;
 import io.vicinal.core.engine.EntryBatchFormat;
 import io.vicinal.core.engine.FutureValue;
+import io.vicinal.core.ledger.Step;
+import io.vicinal.core.ledger.StepOutcome;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -39,13 +39,15 @@ record ShardChanges(String name, UUID group, LeaderCalls leader, WriteBudget bud
   }
 
   /** Logs a step of a transaction; it is copied at once. */
-CompletableFuture<StepOutcome> step(Step step) {
-PeerRequest request = new PeerRequest(Kind.STEP, group, StepEntries.encode(step).encode());
-int bytes = step instanceof Step.Stage ? request.body().remaining() : 0;
-return budget.during(name, bytes, () -> leader.call(request)).thenApply(applied -> StepEntries.outcome(applied.result()));
-}
+  CompletableFuture<StepOutcome> step(Step step) {
+    PeerRequest request = new PeerRequest(Kind.STEP, group, StepEntries.encode(step).encode());
+    int bytes = step instanceof Step.Stage ? request.body().remaining() : 0;
+    return budget
+        .during(name, bytes, () -> leader.call(request))
+        .thenApply(applied -> StepEntries.outcome(applied.result()));
+  }
 
-private static Kind kind(EntryBatch batch) {
+  private static Kind kind(EntryBatch batch) {
     if (batch.transaction().isPresent()) {
       return Kind.COMMIT;
     }

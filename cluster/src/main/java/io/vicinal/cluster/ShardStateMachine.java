@@ -1,11 +1,11 @@
 package io.vicinal.cluster;
 
-import io.vicinal.cluster.entry.StepEntries;
 import io.vicinal.api.Snapshot;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.entry.EntrySlices;
 import io.vicinal.cluster.entry.LogEntry;
 import io.vicinal.cluster.entry.SnapshotEntries;
+import io.vicinal.cluster.entry.StepEntries;
 import io.vicinal.cluster.entry.WriteOutcomes;
 import io.vicinal.cluster.log.ReplicatedStateMachine;
 import io.vicinal.core.engine.CollectionEngine;
@@ -65,9 +65,9 @@ final class ShardStateMachine implements ReplicatedStateMachine {
     appliedBytes.addAndGet(bytes.remaining());
     String location = name + ", entry " + position.sequenceNumber();
     return apply(position, LogEntry.decode(bytes, location), location);
-}
+  }
 
-private ByteBuffer apply(LogPosition position, LogEntry entry, String location) {
+  private ByteBuffer apply(LogPosition position, LogEntry entry, String location) {
     return switch (entry.type()) {
       case WRITE -> {
         slices.clear();
@@ -80,10 +80,10 @@ private ByteBuffer apply(LogPosition position, LogEntry entry, String location) 
             : apply(position, LogEntry.decode(whole, location), location);
       }
       case STAGE, DECIDE, CLAIM, APPLY, FINISH -> {
-slices.clear();
-yield StepEntries.result(engine.applyStep(position, StepEntries.decode(entry, location)));
-}
-case KEEP_SNAPSHOT -> keep(SnapshotEntries.named(entry, location));
+        slices.clear();
+        yield StepEntries.result(engine.applyStep(position, StepEntries.decode(entry, location)));
+      }
+      case KEEP_SNAPSHOT -> keep(SnapshotEntries.named(entry, location));
       case FORGET_SNAPSHOT -> forget(SnapshotEntries.named(entry, location));
       case CREATE_COLLECTION, DROP_COLLECTION, CREATE_KEY, REVOKE_KEY, MOVE_SHARD, CHANGE_NODES ->
           throw new DamagedFileException(location, 0, "a write", entry.type().name());

@@ -1,6 +1,5 @@
 package io.vicinal.cluster;
 
-import io.vicinal.cluster.transaction.AtomicRead;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.DenseVector;
@@ -23,6 +22,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.cluster.transaction.AtomicRead;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.BatchSearch;
 import io.vicinal.core.engine.BatchValidator;
@@ -47,11 +47,12 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  * A collection of a {@link ShardedDatabase}, or a snapshot of one, which also takes and gives Arrow
  * batches.
  *
- * <p>A record is on the shard that a hash of its id says. A write is atomic on each shard, a transaction on all of them. The
- * sequence numbers of {@link WriteResult} and {@link CollectionStatistics} are the sum of the
- * positions in the logs of all shards: whatever shards they went to, of two writes one after the
- * other the later has the larger number. Of shards that are on other nodes a write counts what this
- * node was told of, so that only writes through one node can be compared then.
+ * <p>A record is on the shard that a hash of its id says. A write is atomic on each shard, a
+ * transaction on all of them. The sequence numbers of {@link WriteResult} and {@link
+ * CollectionStatistics} are the sum of the positions in the logs of all shards: whatever shards
+ * they went to, of two writes one after the other the later has the larger number. Of shards that
+ * are on other nodes a write counts what this node was told of, so that only writes through one
+ * node can be compared then.
  */
 public final class ShardedCollection implements VectorCollection {
   private final CollectionSpec spec;
@@ -60,7 +61,7 @@ public final class ShardedCollection implements VectorCollection {
   private final Function<ShardAccess, ShardReader> view;
   private final ShardedSnapshots snapshots;
   private final ShardedStaging staging;
-private final WriteBatches batches;
+  private final WriteBatches batches;
   private final BatchValidator validator;
   private final DatabaseMemory memory;
   private final Executor searchers;
@@ -70,14 +71,15 @@ private final WriteBatches batches;
    *
    * @param shards in their order; a shard may be replaced by another way to it at any time
    */
-  ShardedCollection(CollectionSpec spec, List<ShardAccess> shards, ShardedStaging staging, ShardContext context) {
+  ShardedCollection(
+      CollectionSpec spec, List<ShardAccess> shards, ShardedStaging staging, ShardContext context) {
     this.spec = spec;
     this.snapshot = Optional.empty();
     this.shards = shards;
     this.view = ShardAccess::reader;
     this.snapshots = new ShardedSnapshots(this.shards, context);
     this.staging = staging;
-this.batches = WriteBatches.of(spec.schema());
+    this.batches = WriteBatches.of(spec.schema());
     this.validator = new BatchValidator(spec.schema());
     this.memory = context.memory();
     this.searchers = context.searchers();
@@ -94,7 +96,7 @@ this.batches = WriteBatches.of(spec.schema());
     this.view = view;
     this.snapshots = present.snapshots;
     this.staging = present.staging;
-this.batches = present.batches;
+    this.batches = present.batches;
     this.validator = present.validator;
     this.memory = present.memory;
     this.searchers = present.searchers;
@@ -142,18 +144,23 @@ this.batches = present.batches;
     TransactionId.checkWriter(writer);
     awaitLatest(shards);
     long number = reader(0).lastCommitted(writer);
-if (number > 0 && snapshot.isEmpty()) { AtomicRead.awaitDecided(shards); }
-return number;
-}
+    if (number > 0 && snapshot.isEmpty()) {
+      AtomicRead.awaitDecided(shards);
+    }
+    return number;
+  }
 
-/**
- * Transactions in two phases, and bulk commits.
- *
- * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} of a snapshot
- */
-public ShardedStaging staging() { requireChangeable(); return staging; }
+  /**
+   * Transactions in two phases, and bulk commits.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} of a snapshot
+   */
+  public ShardedStaging staging() {
+    requireChangeable();
+    return staging;
+  }
 
-private WriteResult change(List<Mutation> mutations, Optional<TransactionId> transaction) {
+  private WriteResult change(List<Mutation> mutations, Optional<TransactionId> transaction) {
     requireChangeable();
     mutations.forEach(mutation -> mutation.check(spec.schema()));
     if (mutations.isEmpty() && transaction.isEmpty()) {
@@ -186,7 +193,9 @@ private WriteResult change(List<Mutation> mutations, Optional<TransactionId> tra
 
   private WriteResult submit(EntryBatch batch) {
     requireChangeable();
-    if (batch.transaction().isPresent() && shards.size() > 1) { return staging.commitAtOnce(batch.transaction().get(), batch.changes()); }
+    if (batch.transaction().isPresent() && shards.size() > 1) {
+      return staging.commitAtOnce(batch.transaction().get(), batch.changes());
+    }
     validator.validate(batch.changes());
     if (batch.isEmpty()) {
       return new WriteResult(sequenceNumber(), 0, 0);
@@ -222,19 +231,23 @@ private WriteResult change(List<Mutation> mutations, Optional<TransactionId> tra
       byShard.computeIfAbsent(shard, each -> new ArrayList<>()).add(id);
     }
     List<ShardAccess> asked = byShard.keySet().stream().map(shards::get).toList();
-awaitLatest(asked);
-List<List<RecordId>> wanted = List.copyOf(byShard.values());
-Map<RecordId, VectorRecord> found = read(AtomicRead.LATEST, asked, readers -> get(readers, wanted, projection));
-return ids.stream().filter(found::containsKey).map(found::get).toList();
-}
+    awaitLatest(asked);
+    List<List<RecordId>> wanted = List.copyOf(byShard.values());
+    Map<RecordId, VectorRecord> found =
+        read(AtomicRead.LATEST, asked, readers -> get(readers, wanted, projection));
+    return ids.stream().filter(found::containsKey).map(found::get).toList();
+  }
 
-private static Map<RecordId, VectorRecord> get(List<ShardReader> readers, List<List<RecordId>> ids, Projection projection) {
-Map<RecordId, VectorRecord> found = new HashMap<>();
-for (int i = 0; i < readers.size(); i++) { readers.get(i).get(ids.get(i), projection).forEach(record -> found.put(record.id(), record)); }
-return found;
-}
+  private static Map<RecordId, VectorRecord> get(
+      List<ShardReader> readers, List<List<RecordId>> ids, Projection projection) {
+    Map<RecordId, VectorRecord> found = new HashMap<>();
+    for (int i = 0; i < readers.size(); i++) {
+      readers.get(i).get(ids.get(i), projection).forEach(record -> found.put(record.id(), record));
+    }
+    return found;
+  }
 
-@Override
+  @Override
   public void awaitLatest() {
     awaitLatest(shards);
   }
@@ -252,7 +265,7 @@ return found;
   public SearchResult search(SearchRequest request) {
     shards.forEach(ShardAccess::awaitReady);
     SearchRequest resolved = request.resolve(this);
-return read(readers -> ShardedSearch.run(readers, spec.schema(), resolved, searchers));
+    return read(readers -> ShardedSearch.run(readers, spec.schema(), resolved, searchers));
   }
 
   @Override
@@ -270,8 +283,11 @@ return read(readers -> ShardedSearch.run(readers, spec.schema(), resolved, searc
   @Override
   public RecordCursor scan(ScanRequest request) {
     shards.forEach(ShardAccess::awaitReady);
-    List<RecordCursor> cursors = read(readers -> ShardedScan.openAll(readers, reader -> reader.scan(request), RecordCursor::close));
-return new ShardedScan(cursors, request.limit().orElse(Long.MAX_VALUE));
+    List<RecordCursor> cursors =
+        read(
+            readers ->
+                ShardedScan.openAll(readers, reader -> reader.scan(request), RecordCursor::close));
+    return new ShardedScan(cursors, request.limit().orElse(Long.MAX_VALUE));
   }
 
   /**
@@ -291,15 +307,22 @@ return new ShardedScan(cursors, request.limit().orElse(Long.MAX_VALUE));
     return reader(shard).scanBatches(request, target);
   }
 
-  /** As above, of every shard, between the same transactions. A limit holds for each; the caller closes all. */
-public List<BatchScan> scanBatches(ScanRequest request, BufferAllocator target) {
-shards.forEach(ShardAccess::awaitReady);
-return read(readers -> ShardedScan.openAll(readers, reader -> reader.scanBatches(request, target), BatchScan::close));
-}
+  /**
+   * As above, of every shard, between the same transactions. A limit holds for each; the caller
+   * closes all.
+   */
+  public List<BatchScan> scanBatches(ScanRequest request, BufferAllocator target) {
+    shards.forEach(ShardAccess::awaitReady);
+    return read(
+        readers ->
+            ShardedScan.openAll(
+                readers, reader -> reader.scanBatches(request, target), BatchScan::close));
+  }
 
-@Override
+  @Override
   public CollectionStatistics statistics() {
-    List<CollectionStatistics> each = read(readers -> readers.stream().map(ShardReader::statistics).toList());
+    List<CollectionStatistics> each =
+        read(readers -> readers.stream().map(ShardReader::statistics).toList());
     return new CollectionStatistics(
         each.stream().mapToLong(CollectionStatistics::records).sum(),
         each.stream().mapToLong(CollectionStatistics::deletedRows).sum(),
@@ -368,13 +391,15 @@ return read(readers -> ShardedScan.openAll(readers, reader -> reader.scanBatches
     snapshots.deleteIncomplete();
   }
 
-  private <T> T read(Function<List<ShardReader>, T> read) { return read(AtomicRead.WITHOUT_WAITING, shards, read); }
+  private <T> T read(Function<List<ShardReader>, T> read) {
+    return read(AtomicRead.WITHOUT_WAITING, shards, read);
+  }
 
-private <T> T read(AtomicRead how, List<ShardAccess> some, Function<List<ShardReader>, T> read) {
-return snapshot.isPresent() ? read.apply(some.stream().map(view).toList()) : how.of(some, read);
-}
+  private <T> T read(AtomicRead how, List<ShardAccess> some, Function<List<ShardReader>, T> read) {
+    return snapshot.isPresent() ? read.apply(some.stream().map(view).toList()) : how.of(some, read);
+  }
 
-private ShardReader reader(int shard) {
+  private ShardReader reader(int shard) {
     return view.apply(shards.get(shard));
   }
 

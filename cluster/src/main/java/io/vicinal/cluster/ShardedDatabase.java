@@ -206,7 +206,7 @@ public final class ShardedDatabase implements VectorDatabase {
     threads.repeat(() -> collections.upkeep(System.nanoTime()));
     threads.repeat(collections::forgetExpiredSnapshots);
     threads.repeat(collections::bearWitness);
-threads.repeat(() -> collections.tendTransactions(System.nanoTime()));
+    threads.repeat(() -> collections.tendTransactions(System.nanoTime()));
   }
 
   @Override

@@ -1,13 +1,13 @@
 package io.vicinal.cluster;
 
-import java.util.ArrayList;
-import io.vicinal.core.engine.ShardReader;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.core.engine.ShardReader;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The scans of all shards, one after the other, with a limit for all of them together. */
 final class ShardedScan implements RecordCursor {
@@ -21,15 +21,19 @@ final class ShardedScan implements RecordCursor {
   }
 
   /** Opens a scan of each shard, or none. */
-static <T> List<T> openAll(List<ShardReader> readers, Function<ShardReader, T> open, Consumer<T> close) {
-List<T> scans = new ArrayList<>();
-try {
-readers.forEach(reader -> scans.add(open.apply(reader)));
-return scans;
-} catch (RuntimeException | Error e) { scans.forEach(close); throw e; }
-}
+  static <T> List<T> openAll(
+      List<ShardReader> readers, Function<ShardReader, T> open, Consumer<T> close) {
+    List<T> scans = new ArrayList<>();
+    try {
+      readers.forEach(reader -> scans.add(open.apply(reader)));
+      return scans;
+    } catch (RuntimeException | Error e) {
+      scans.forEach(close);
+      throw e;
+    }
+  }
 
-@Override
+  @Override
   public boolean hasNext() {
     while (rest > 0 && current < shards.size()) {
       if (shards.get(current).hasNext()) {

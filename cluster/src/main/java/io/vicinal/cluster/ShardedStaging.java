@@ -1,128 +1,192 @@
 package io.vicinal.cluster;
+
 import io.vicinal.api.CollectionSpec;
-import io.vicinal.core.ledger.Writers;
-import io.vicinal.arrow.BatchMessages;
-import java.util.UUID;
-import io.vicinal.arrow.WriteBatches;
-import org.apache.arrow.vector.VectorSchemaRoot;
-import java.util.List;
-import java.nio.ByteBuffer;
-import io.vicinal.api.Staging;
-import io.vicinal.core.bulk.SegmentUpload;
-import io.vicinal.api.WriteResult;
-import io.vicinal.core.ledger.Step;
-import io.vicinal.api.TransactionId;
-import io.vicinal.cluster.transaction.FilePieces;
-import org.apache.arrow.memory.BufferAllocator;
-import io.vicinal.core.engine.Ending;
-import java.time.Duration;
-import io.vicinal.core.engine.BatchValidator;
-import io.vicinal.core.engine.FutureValue;
-import io.vicinal.api.Mutation;
-import java.util.Map;
-import io.vicinal.cluster.transaction.TwoPhaseCommit;
-import java.util.TreeMap;
-import io.vicinal.api.VicinalException;
-import java.util.function.Consumer;
-import io.vicinal.api.StagedPart;
-import io.vicinal.core.engine.DatabaseMemory;
-import java.nio.file.Path;
-import io.vicinal.core.io.StorageDirectory;
-import io.vicinal.api.WriterClaim;
-import io.vicinal.core.io.FileSystemDirectory;
-import io.vicinal.api.ErrorCode;
 import io.vicinal.api.CommitMode;
-import java.util.function.Function;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.StagedPart;
+import io.vicinal.api.Staging;
+import io.vicinal.api.TransactionId;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.WriteResult;
+import io.vicinal.api.WriterClaim;
+import io.vicinal.arrow.BatchMessages;
+import io.vicinal.arrow.WriteBatches;
+import io.vicinal.cluster.transaction.FilePieces;
+import io.vicinal.cluster.transaction.TwoPhaseCommit;
+import io.vicinal.core.bulk.SegmentUpload;
+import io.vicinal.core.engine.BatchValidator;
+import io.vicinal.core.engine.DatabaseMemory;
+import io.vicinal.core.engine.Ending;
+import io.vicinal.core.engine.FutureValue;
+import io.vicinal.core.io.FileSystemDirectory;
+import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.ledger.Step;
+import io.vicinal.core.ledger.Writers;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
-
-
-/** Transactions in two phases on a {@link ShardedCollection}; also of Arrow batches, and of segments that arrive in pieces. */
-public final class ShardedStaging implements Staging {
-/** Of a part whose commit follows at once: longer than the calls of it wait for leaders. */
-private static final Duration BRIEFLY = Duration.ofMinutes(2);
-
-private final CollectionSpec spec;
-private final TwoPhaseCommit commits;
-private final BatchValidator validator;
-private final StorageDirectory directory;
-private final DatabaseMemory memory;
-
-/** With a directory for segments that are not verified yet. */
-ShardedStaging(CollectionSpec spec, TwoPhaseCommit commits, StorageDirectory directory, DatabaseMemory memory) {
-this.spec = spec; this.commits = commits; this.validator = new BatchValidator(spec.schema()); this.directory = directory; this.memory = memory;
-}
-
-@Override public WriterClaim claim(String writer) { TransactionId.checkWriter(writer); return commits.claim(writer); }
-
-@Override public StagedPart stage(List<Mutation> mutations, Duration keepFor) {
-mutations.forEach(mutation -> mutation.check(spec.schema()));
-return withMemory(allocator -> {
-try (VectorSchemaRoot batch = WriteBatches.of(spec.schema()).encode(mutations, allocator)) { return stageBatch(batch, keepFor); }
-});
-}
-
-/** As {@link #stage}, of a batch as {@link ShardedCollection#writeBatch} takes it. */
-public StagedPart stageBatch(VectorSchemaRoot batch, Duration keepFor) {
-check(keepFor);
-validator.validate(batch);
-if (WriteBatches.hasCondition(batch)) { throw new VicinalException(ErrorCode.INVALID_ARGUMENT, "a condition in a transaction on collection '" + spec.name() + "' that is staged, as all are on several shards; expected none: write that record by" + " itself, or let a version field decide"); }
-return commits.stage(withMemory(allocator -> messages(batch, allocator)), keepFor);
-}
-
-private Map<Integer, ByteBuffer> messages(VectorSchemaRoot batch, BufferAllocator allocator) {
-Map<Integer, ByteBuffer> messages = new TreeMap<>();
-try (BatchSplit split = BatchSplit.of(batch, spec.shards(), allocator)) { split.parts().forEach((shard, part) -> messages.put(shard, BatchMessages.encode(part.columns()))); }
-return messages;
-}
-
-@Override public StagedPart stageSegment(Path files, Duration keepFor) {
-if (!Files.isDirectory(files)) { throw new VicinalException(ErrorCode.INVALID_ARGUMENT, files + " is no directory; expected that of a segment"); }
-return stageUpload(upload -> FilePieces.forEach(FileSystemDirectory.open(files), upload::append), keepFor);
-}
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.vector.VectorSchemaRoot;
 
 /**
- * As {@link #stageSegment}.
- *
- * @param sender appends the files, and returns after the last
+ * Transactions in two phases on a {@link ShardedCollection}; also of Arrow batches, and of segments
+ * that arrive in pieces.
  */
-public StagedPart stageUpload(Consumer<SegmentUpload> sender, Duration keepFor) {
-check(keepFor);
-try (SegmentUpload upload = SegmentUpload.begin(directory)) {
-sender.accept(upload);
-SegmentUpload.Verified segment = withMemory(allocator -> upload.verify(spec, allocator));
-return commits.stageSegment(segment, keepFor);
-}
-}
+public final class ShardedStaging implements Staging {
+  /** Of a part whose commit follows at once: longer than the calls of it wait for leaders. */
+  private static final Duration BRIEFLY = Duration.ofMinutes(2);
 
-@Override public WriteResult commit(WriterClaim claim, long number, List<StagedPart> parts, CommitMode mode) {
-return commits.commit(new Step.Commit(new TransactionId(claim.writer(), number), claim.epoch(), mode, ids(parts)));
-}
+  private final CollectionSpec spec;
+  private final TwoPhaseCommit commits;
+  private final BatchValidator validator;
+  private final StorageDirectory directory;
+  private final DatabaseMemory memory;
 
-/** Both phases of a transaction of one batch. */
-WriteResult commitAtOnce(TransactionId transaction, VectorSchemaRoot batch) {
-UUID part = stageBatch(batch, BRIEFLY).id();
-try {
-return commits.commit(new Step.Commit(transaction, Writers.UNCLAIMED, CommitMode.APPEND, List.of(part)));
-} catch (VicinalException e) {
-commits.abandon(part);
-// The caller has set no condition, and knows of no part.
-throw e.code() == ErrorCode.CONDITION_FAILED ? new VicinalException(ErrorCode.UNAVAILABLE, "a commit took too long and had no effect; try again", e) : e;
-}
-}
+  /** With a directory for segments that are not verified yet. */
+  ShardedStaging(
+      CollectionSpec spec,
+      TwoPhaseCommit commits,
+      StorageDirectory directory,
+      DatabaseMemory memory) {
+    this.spec = spec;
+    this.commits = commits;
+    this.validator = new BatchValidator(spec.schema());
+    this.directory = directory;
+    this.memory = memory;
+  }
 
-@Override public void discard(List<StagedPart> parts) { FutureValue.of(commits.discard(ids(parts))); }
+  @Override
+  public WriterClaim claim(String writer) {
+    TransactionId.checkWriter(writer);
+    return commits.claim(writer);
+  }
 
-private static List<UUID> ids(List<StagedPart> parts) {
-if (parts.size() > MAX_PARTS) { throw new VicinalException(ErrorCode.TOO_LARGE, parts.size() + " parts; expected at most " + MAX_PARTS); }
-return parts.stream().map(StagedPart::id).toList();
-}
+  @Override
+  public StagedPart stage(List<Mutation> mutations, Duration keepFor) {
+    mutations.forEach(mutation -> mutation.check(spec.schema()));
+    return withMemory(
+        allocator -> {
+          try (VectorSchemaRoot batch =
+              WriteBatches.of(spec.schema()).encode(mutations, allocator)) {
+            return stageBatch(batch, keepFor);
+          }
+        });
+  }
 
-private static void check(Duration keepFor) {
-if (keepFor.toSeconds() < 1 || keepFor.compareTo(MAX_KEEP) > 0) { throw new VicinalException(ErrorCode.INVALID_ARGUMENT, "a part to keep for " + keepFor + "; expected a second to " + MAX_KEEP.toDays() + " days"); }
-}
+  /** As {@link #stage}, of a batch as {@link ShardedCollection#writeBatch} takes it. */
+  public StagedPart stageBatch(VectorSchemaRoot batch, Duration keepFor) {
+    check(keepFor);
+    validator.validate(batch);
+    if (WriteBatches.hasCondition(batch)) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "a condition in a transaction on collection '"
+              + spec.name()
+              + "' that is staged, as all are on several shards; expected none: write that record by"
+              + " itself, or let a version field decide");
+    }
+    return commits.stage(withMemory(allocator -> messages(batch, allocator)), keepFor);
+  }
 
-private <T> T withMemory(Function<BufferAllocator, T> work) {
-if (!memory.tryRetain()) { throw Ending.CLOSED.error("collection '" + spec.name() + "'"); }
-try { return work.apply(memory.allocator()); } finally { memory.release(); }
-}
+  private Map<Integer, ByteBuffer> messages(VectorSchemaRoot batch, BufferAllocator allocator) {
+    Map<Integer, ByteBuffer> messages = new TreeMap<>();
+    try (BatchSplit split = BatchSplit.of(batch, spec.shards(), allocator)) {
+      split
+          .parts()
+          .forEach((shard, part) -> messages.put(shard, BatchMessages.encode(part.columns())));
+    }
+    return messages;
+  }
+
+  @Override
+  public StagedPart stageSegment(Path files, Duration keepFor) {
+    if (!Files.isDirectory(files)) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT, files + " is no directory; expected that of a segment");
+    }
+    return stageUpload(
+        upload -> FilePieces.forEach(FileSystemDirectory.open(files), upload::append), keepFor);
+  }
+
+  /**
+   * As {@link #stageSegment}.
+   *
+   * @param sender appends the files, and returns after the last
+   */
+  public StagedPart stageUpload(Consumer<SegmentUpload> sender, Duration keepFor) {
+    check(keepFor);
+    try (SegmentUpload upload = SegmentUpload.begin(directory)) {
+      sender.accept(upload);
+      SegmentUpload.Verified segment = withMemory(allocator -> upload.verify(spec, allocator));
+      return commits.stageSegment(segment, keepFor);
+    }
+  }
+
+  @Override
+  public WriteResult commit(
+      WriterClaim claim, long number, List<StagedPart> parts, CommitMode mode) {
+    return commits.commit(
+        new Step.Commit(
+            new TransactionId(claim.writer(), number), claim.epoch(), mode, ids(parts)));
+  }
+
+  /** Both phases of a transaction of one batch. */
+  WriteResult commitAtOnce(TransactionId transaction, VectorSchemaRoot batch) {
+    UUID part = stageBatch(batch, BRIEFLY).id();
+    try {
+      return commits.commit(
+          new Step.Commit(transaction, Writers.UNCLAIMED, CommitMode.APPEND, List.of(part)));
+    } catch (VicinalException e) {
+      commits.abandon(part);
+      // The caller has set no condition, and knows of no part.
+      throw e.code() == ErrorCode.CONDITION_FAILED
+          ? new VicinalException(
+              ErrorCode.UNAVAILABLE, "a commit took too long and had no effect; try again", e)
+          : e;
+    }
+  }
+
+  @Override
+  public void discard(List<StagedPart> parts) {
+    FutureValue.of(commits.discard(ids(parts)));
+  }
+
+  private static List<UUID> ids(List<StagedPart> parts) {
+    if (parts.size() > MAX_PARTS) {
+      throw new VicinalException(
+          ErrorCode.TOO_LARGE, parts.size() + " parts; expected at most " + MAX_PARTS);
+    }
+    return parts.stream().map(StagedPart::id).toList();
+  }
+
+  private static void check(Duration keepFor) {
+    if (keepFor.toSeconds() < 1 || keepFor.compareTo(MAX_KEEP) > 0) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "a part to keep for "
+              + keepFor
+              + "; expected a second to "
+              + MAX_KEEP.toDays()
+              + " days");
+    }
+  }
+
+  private <T> T withMemory(Function<BufferAllocator, T> work) {
+    if (!memory.tryRetain()) {
+      throw Ending.CLOSED.error("collection '" + spec.name() + "'");
+    }
+    try {
+      return work.apply(memory.allocator());
+    } finally {
+      memory.release();
+    }
+  }
 }

@@ -1,6 +1,5 @@
 package io.vicinal.cluster;
 
-import io.vicinal.api.Condition;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
@@ -50,11 +49,12 @@ record ShardedWrite(String collection, Map<Integer, CompletableFuture<WriteResul
   }
 
   private static void requireNoConditions(String collection, VectorSchemaRoot batch) {
-    if (WriteBatches.hasCondition(batch)) {throw new VicinalException(
-            ErrorCode.INVALID_ARGUMENT,
-            "a write with a condition to records on several shards of collection '"
-                + collection
-                + "'; expected records of one shard: write each record with a condition by itself");
+    if (WriteBatches.hasCondition(batch)) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "a write with a condition to records on several shards of collection '"
+              + collection
+              + "'; expected records of one shard: write each record with a condition by itself");
     }
   }
 

@@ -60,18 +60,24 @@ final class WriteGathering {
   }
 
   private sealed interface Waiting {
-long bytes();
+    long bytes();
 
-CompletableFuture<?> result();
-}
+    CompletableFuture<?> result();
+  }
 
-private record Batch(ByteBuffer message, boolean isConditional, CompletableFuture<WriteResult> result) implements Waiting {
-@Override public long bytes() { return message.remaining(); }
-}
+  private record Batch(
+      ByteBuffer message, boolean isConditional, CompletableFuture<WriteResult> result)
+      implements Waiting {
+    @Override
+    public long bytes() {
+      return message.remaining();
+    }
+  }
 
-private record WholeEntry(LogEntry entry, long bytes, CompletableFuture<Applied> result) implements Waiting {}
+  private record WholeEntry(LogEntry entry, long bytes, CompletableFuture<Applied> result)
+      implements Waiting {}
 
-WriteGathering(String name, ReplicatedLog log, WriteBudget budget) {
+  WriteGathering(String name, ReplicatedLog log, WriteBudget budget) {
     this.name = name;
     this.log = log;
     this.budget = budget;
@@ -87,29 +93,36 @@ WriteGathering(String name, ReplicatedLog log, WriteBudget budget) {
    */
   CompletableFuture<WriteResult> write(ByteBuffer message, boolean isConditional) {
     CompletableFuture<WriteResult> result = new CompletableFuture<>();
-return enqueue(new Batch(message, isConditional, result), result, message.remaining());
-}
+    return enqueue(new Batch(message, isConditional, result), result, message.remaining());
+  }
 
-/** Submits a step of a transaction. Only staged bytes count for the budget: the other steps free some. */
-CompletableFuture<Applied> step(ByteBuffer bytes) {
-LogEntry entry = LogEntry.decode(bytes, name);
-CompletableFuture<Applied> result = new CompletableFuture<>();
-return enqueue(new WholeEntry(entry, bytes.remaining(), result), result, entry.type() == EntryType.STAGE ? bytes.remaining() : 0);
-}
+  /**
+   * Submits a step of a transaction. Only staged bytes count for the budget: the other steps free
+   * some.
+   */
+  CompletableFuture<Applied> step(ByteBuffer bytes) {
+    LogEntry entry = LogEntry.decode(bytes, name);
+    CompletableFuture<Applied> result = new CompletableFuture<>();
+    return enqueue(
+        new WholeEntry(entry, bytes.remaining(), result),
+        result,
+        entry.type() == EntryType.STAGE ? bytes.remaining() : 0);
+  }
 
-private <T> CompletableFuture<T> enqueue(Waiting waiting, CompletableFuture<T> result, int bytes) {
-synchronized (this) {
-requireOpen();
-budget.take(name, bytes);
-queue.add(waiting);
-}
-// Before the caller is told: what it does next may be another write.
-CompletableFuture<T> told = result.whenComplete((value, failure) -> budget.giveBack(bytes));
-submitWaiting();
-return told;
-}
+  private <T> CompletableFuture<T> enqueue(
+      Waiting waiting, CompletableFuture<T> result, int bytes) {
+    synchronized (this) {
+      requireOpen();
+      budget.take(name, bytes);
+      queue.add(waiting);
+    }
+    // Before the caller is told: what it does next may be another write.
+    CompletableFuture<T> told = result.whenComplete((value, failure) -> budget.giveBack(bytes));
+    submitWaiting();
+    return told;
+  }
 
-/** Refuses what comes after it was closed, and says why it was. */
+  /** Refuses what comes after it was closed, and says why it was. */
   synchronized void requireOpen() {
     if (ending != null) {
       throw ending.error(name);
@@ -165,7 +178,10 @@ return told;
     long bytes = 0;
     for (Waiting next = queue.peek(); next != null; next = queue.peek()) {
       long more = bytes + next.bytes();
-      if (!group.isEmpty() && (next instanceof WholeEntry || group.get(0) instanceof WholeEntry || isTooLarge(group.size() + 1, more))) {
+      if (!group.isEmpty()
+          && (next instanceof WholeEntry
+              || group.get(0) instanceof WholeEntry
+              || isTooLarge(group.size() + 1, more))) {
         break;
       }
       bytes = more;
@@ -194,10 +210,12 @@ return told;
   }
 
   private static LogEntry entry(List<Waiting> group) {
-if (group.get(0) instanceof WholeEntry whole) { return whole.entry(); }
-List<Batch> writes = group.stream().map(Batch.class::cast).toList();
-List<ByteBuffer> messages = writes.stream().map(Batch::message).toList();
-if (messages.stream().anyMatch(EntryBatchFormat::isTransaction)) {
+    if (group.get(0) instanceof WholeEntry whole) {
+      return whole.entry();
+    }
+    List<Batch> writes = group.stream().map(Batch.class::cast).toList();
+    List<ByteBuffer> messages = writes.stream().map(Batch::message).toList();
+    if (messages.stream().anyMatch(EntryBatchFormat::isTransaction)) {
       return LogEntry.ofTransactions(messages);
     }
     return writes.stream().anyMatch(Batch::isConditional)
@@ -230,8 +248,11 @@ if (messages.stream().anyMatch(EntryBatchFormat::isTransaction)) {
       fail(group, failure);
       return;
     }
-    if (group.get(0) instanceof WholeEntry whole && outcome.result().hasRemaining()) { whole.result().complete(outcome); return; }
-List<BatchOutcome> outcomes = WriteOutcomes.decode(outcome.sequenceNumber(), outcome.result());
+    if (group.get(0) instanceof WholeEntry whole && outcome.result().hasRemaining()) {
+      whole.result().complete(outcome);
+      return;
+    }
+    List<BatchOutcome> outcomes = WriteOutcomes.decode(outcome.sequenceNumber(), outcome.result());
     if (outcomes.size() != group.size()) {
       // The slices of an entry were separated, by the entry of another leader.
       fail(

@@ -1,20 +1,12 @@
 package io.vicinal.cluster;
 
-import org.apache.arrow.memory.RootAllocator;
-import io.vicinal.core.ledger.Ledger;
-import java.nio.file.Path;
-import java.util.Objects;
-import java.util.ArrayList;
-import io.vicinal.core.bulk.SegmentBuilder;
-import java.util.Collection;
-import java.util.stream.Collectors;
-import io.vicinal.api.Mutation;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
+import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
@@ -22,10 +14,18 @@ import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.core.bulk.SegmentBuilder;
+import io.vicinal.core.ledger.Ledger;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.apache.arrow.memory.RootAllocator;
 
 /** Records whose content says what it should be: points on the x axis. */
 final class Points {
@@ -69,26 +69,48 @@ final class Points {
     return records;
   }
 
-/** Upserts of points that all have one value. */
-static List<Mutation> upserts(long from, long to, long n) { return LongStream.range(from, to).<Mutation>mapToObj(id -> new Mutation.Upsert(point(id, n))).toList(); }
+  /** Upserts of points that all have one value. */
+  static List<Mutation> upserts(long from, long to, long n) {
+    return LongStream.range(from, to)
+        .<Mutation>mapToObj(id -> new Mutation.Upsert(point(id, n)))
+        .toList();
+  }
 
-/** How many records have which value. */
-static Map<Long, Long> census(Collection<VectorRecord> records) { return records.stream().collect(Collectors.groupingBy(each -> (Long) Objects.requireNonNull(each.attributes().get("n")), Collectors.counting())); }
+  /** How many records have which value. */
+  static Map<Long, Long> census(Collection<VectorRecord> records) {
+    return records.stream()
+        .collect(
+            Collectors.groupingBy(
+                each -> (Long) Objects.requireNonNull(each.attributes().get("n")),
+                Collectors.counting()));
+  }
 
-static Map<Long, Long> census(VectorCollection collection) { return census(all(collection).values()); }
+  static Map<Long, Long> census(VectorCollection collection) {
+    return census(all(collection).values());
+  }
 
-/** Those of the shards that are here. */
-static List<Ledger> ledgers(ShardedCollection collection) { return collection.parts().stream().filter(Shard.class::isInstance).map(shard -> ((Shard) shard).engine().ledger()).toList(); }
+  /** Those of the shards that are here. */
+  static List<Ledger> ledgers(ShardedCollection collection) {
+    return collection.parts().stream()
+        .filter(Shard.class::isInstance)
+        .map(shard -> ((Shard) shard).engine().ledger())
+        .toList();
+  }
 
-/** Points that all have one value, in a segment for each shard. */
-static List<Path> segments(CollectionSpec spec, long from, long to, long n, Path folder) {
-List<Path> segments = new ArrayList<>();
-for (List<VectorRecord> ofShard : LongStream.range(from, to).mapToObj(id -> point(id, n)).collect(Collectors.groupingBy(each -> SegmentBuilder.shard(each.id(), spec))).values()) {
-try (RootAllocator allocator = new RootAllocator(); SegmentBuilder builder = new SegmentBuilder(spec, allocator)) {
-builder.add(ofShard);
-segments.add(builder.seal(folder, Runnable::run, 1));
-}
-}
-return segments;
-}
+  /** Points that all have one value, in a segment for each shard. */
+  static List<Path> segments(CollectionSpec spec, long from, long to, long n, Path folder) {
+    List<Path> segments = new ArrayList<>();
+    for (List<VectorRecord> ofShard :
+        LongStream.range(from, to)
+            .mapToObj(id -> point(id, n))
+            .collect(Collectors.groupingBy(each -> SegmentBuilder.shard(each.id(), spec)))
+            .values()) {
+      try (RootAllocator allocator = new RootAllocator();
+          SegmentBuilder builder = new SegmentBuilder(spec, allocator)) {
+        builder.add(ofShard);
+        segments.add(builder.seal(folder, Runnable::run, 1));
+      }
+    }
+    return segments;
+  }
 }

@@ -9,7 +9,6 @@ import io.vicinal.core.io.CrashTrial;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.testkit.WriteHistory;
 import java.util.List;
-import org.apache.arrow.memory.RootAllocator;
 import org.junit.jupiter.api.Test;
 
 /**

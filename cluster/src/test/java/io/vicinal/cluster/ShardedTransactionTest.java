@@ -1,6 +1,5 @@
 package io.vicinal.cluster;
 
-import io.vicinal.core.ledger.Ledger;
 import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -11,6 +10,7 @@ import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.log.SimulatedReplicatedLog.Outcome;
 import io.vicinal.cluster.log.SimulatedReplicatedLogs;
+import io.vicinal.core.ledger.Ledger;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -33,17 +33,17 @@ class ShardedTransactionTest {
   /** Shards that had their part before a crash would drop what came under its number next. */
   @Test
   void commitsOnSeveralShardsOnce() {
-ShardedCollection points = database.createCollection(Points.spec(3));
+    ShardedCollection points = database.createCollection(Points.spec(3));
 
-assertThat(points.commit(FIRST, CHANGES).upserted()).isEqualTo(20);
-assertThat(points.commit(FIRST, Points.upserts(0, 30, 7)).replayed()).isTrue();
+    assertThat(points.commit(FIRST, CHANGES).upserted()).isEqualTo(20);
+    assertThat(points.commit(FIRST, Points.upserts(0, 30, 7)).replayed()).isTrue();
 
-assertThat(Points.all(points).values()).containsExactlyElementsOf(Points.points(0, 20));
-assertThat(points.lastCommitted("loader")).isOne();
-assertThat(Points.ledgers(points)).allMatch(Ledger::isIdle);
-}
+    assertThat(Points.all(points).values()).containsExactlyElementsOf(Points.points(0, 20));
+    assertThat(points.lastCommitted("loader")).isOne();
+    assertThat(Points.ledgers(points)).allMatch(Ledger::isIdle);
+  }
 
-@Test
+  @Test
   void aTransactionThatTheLogRefusesDoesNotUseUpItsNumber() {
     ShardedCollection points = database.createCollection(Points.spec(1));
     logs.of(((Shard) points.parts().get(0)).group()).next(Outcome.REFUSED);

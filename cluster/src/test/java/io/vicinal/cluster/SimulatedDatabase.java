@@ -20,8 +20,14 @@ final class SimulatedDatabase {
         node -> logs);
   }
 
-/** One in which nothing happens in the background. */
-static ShardedDatabase openStill(FaultyDirectory disk, SimulatedReplicatedLogs logs) {
-return ShardedDatabase.open(disk, ShardedOptions.DEFAULT.withThreads(1, 1), Membership.ALONE, new RootAllocator(), DatabaseThreads.none(), node -> logs);
-}
+  /** One in which nothing happens in the background. */
+  static ShardedDatabase openStill(FaultyDirectory disk, SimulatedReplicatedLogs logs) {
+    return ShardedDatabase.open(
+        disk,
+        ShardedOptions.DEFAULT.withThreads(1, 1),
+        Membership.ALONE,
+        new RootAllocator(),
+        DatabaseThreads.none(),
+        node -> logs);
+  }
 }

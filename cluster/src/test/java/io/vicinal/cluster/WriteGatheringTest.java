@@ -72,7 +72,12 @@ class WriteGatheringTest {
             REVOKE_KEY,
             KEEP_SNAPSHOT,
             FORGET_SNAPSHOT,
-            STAGE, DECIDE, CLAIM, APPLY, FINISH, MOVE_SHARD,
+            STAGE,
+            DECIDE,
+            CLAIM,
+            APPLY,
+            FINISH,
+            MOVE_SHARD,
             CHANGE_NODES ->
             throw new AssertionError(entry);
       };

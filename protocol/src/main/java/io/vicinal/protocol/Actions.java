@@ -1,4 +1,5 @@
 package io.vicinal.protocol;
+
 import io.vicinal.api.WriterClaim;
 
 /** Names of the Flight actions; each body and each answer is one JSON document. */
@@ -21,14 +22,14 @@ public final class Actions {
   /** {@link WriterReference} to {@link TransactionDocument}. */
   public static final String LAST_COMMITTED = "last-committed";
 
-/** {@link WriterReference} to {@link WriterClaim}. */
-public static final String CLAIM_WRITER = "claim-writer";
+  /** {@link WriterReference} to {@link WriterClaim}. */
+  public static final String CLAIM_WRITER = "claim-writer";
 
-/** {@link CommitDocument} to {@link PutAcknowledgement}. */
-public static final String COMMIT_PARTS = "commit-parts";
+  /** {@link CommitDocument} to {@link PutAcknowledgement}. */
+  public static final String COMMIT_PARTS = "commit-parts";
 
-/** {@link PartsReference} to the same. */
-public static final String DISCARD_PARTS = "discard-parts";
+  /** {@link PartsReference} to the same. */
+  public static final String DISCARD_PARTS = "discard-parts";
 
   /** {@link CollectionReference} to {@link CollectionReference}. */
   public static final String FLUSH = "flush";

@@ -1,31 +1,41 @@
 package io.vicinal.protocol;
-import java.util.List;
-import java.util.UUID;
-import io.vicinal.api.Staging;
-import io.vicinal.api.WriterClaim;
-import org.jspecify.annotations.Nullable;
-import io.vicinal.api.WriteResult;
+
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.StagedPart;
-
+import io.vicinal.api.Staging;
+import io.vicinal.api.WriteResult;
+import io.vicinal.api.WriterClaim;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The arguments of {@link Staging#commit}.
  *
  * @param mode append, if absent
  */
-public record CommitDocument(String collection, String writer, Long epoch, Long number, List<UUID> parts, @Nullable CommitMode mode) {
-/** Refuses a document that lacks any but the mode. */
-public CommitDocument {
-collection = Required.present(collection, "collection");
-writer = Required.present(writer, "writer");
-epoch = Required.present(epoch, "epoch");
-number = Required.present(number, "number");
-parts = Required.elements(parts, "parts");
-}
+public record CommitDocument(
+    String collection,
+    String writer,
+    Long epoch,
+    Long number,
+    List<UUID> parts,
+    @Nullable CommitMode mode) {
+  /** Refuses a document that lacks any but the mode. */
+  public CommitDocument {
+    collection = Required.present(collection, "collection");
+    writer = Required.present(writer, "writer");
+    epoch = Required.present(epoch, "epoch");
+    number = Required.present(number, "number");
+    parts = Required.elements(parts, "parts");
+  }
 
-/** Makes the call. */
-public WriteResult commitTo(Staging staging) {
-return staging.commit(new WriterClaim(writer, epoch), number, parts.stream().map(StagedPart::new).toList(), mode == null ? CommitMode.APPEND : mode);
-}
+  /** Makes the call. */
+  public WriteResult commitTo(Staging staging) {
+    return staging.commit(
+        new WriterClaim(writer, epoch),
+        number,
+        parts.stream().map(StagedPart::new).toList(),
+        mode == null ? CommitMode.APPEND : mode);
+  }
 }

@@ -1,7 +1,7 @@
 package io.vicinal.protocol;
+
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-
 
 /**
  * An answer to a {@link StageCommand}'s stream: {@code {"batch": 0, "part": "…"}}.
@@ -10,6 +10,6 @@ import org.jspecify.annotations.Nullable;
  * @param part the receipt; absent before the end of a segment
  */
 public record StageAcknowledgement(@Nullable Long batch, @Nullable UUID part) {
-/** Says that the node is at work. */
-public static final StageAcknowledgement HEARTBEAT = new StageAcknowledgement(null, null);
+  /** Says that the node is at work. */
+  public static final StageAcknowledgement HEARTBEAT = new StageAcknowledgement(null, null);
 }

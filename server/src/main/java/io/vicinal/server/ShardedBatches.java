@@ -1,6 +1,5 @@
 package io.vicinal.server;
 
-import io.vicinal.cluster.ShardedStaging;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
@@ -8,6 +7,7 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.WriteResult;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
+import io.vicinal.cluster.ShardedStaging;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.server.flight.BatchCollection;
 import io.vicinal.server.flight.BatchDatabase;
@@ -59,9 +59,18 @@ final class ShardedBatches implements BatchDatabase {
       return new Scan(sharded.scanBatches(shard, request, allocator));
     }
 
-@Override public BatchSource scanAll(ScanRequest request, BufferAllocator allocator) { return new AllShardsScan(sharded.scanBatches(request, allocator), request.limit().orElse(Long.MAX_VALUE), allocator); }
+    @Override
+    public BatchSource scanAll(ScanRequest request, BufferAllocator allocator) {
+      return new AllShardsScan(
+          sharded.scanBatches(request, allocator),
+          request.limit().orElse(Long.MAX_VALUE),
+          allocator);
+    }
 
-@Override public ShardedStaging staging() { return sharded.staging(); }
+    @Override
+    public ShardedStaging staging() {
+      return sharded.staging();
+    }
   }
 
   private record Scan(BatchScan rows) implements BatchSource {

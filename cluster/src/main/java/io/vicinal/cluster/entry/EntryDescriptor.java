@@ -60,7 +60,7 @@ final class EntryDescriptor {
   /** Of writes among which is a transaction. */
   static final int WITH_TRANSACTIONS = 8;
 
-static final int WITH_STAGING = 9;
+  static final int WITH_STAGING = 9;
 
   private EntryDescriptor() {}
 

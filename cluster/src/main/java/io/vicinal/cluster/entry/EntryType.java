@@ -27,16 +27,19 @@ public enum EntryType {
   MOVE_SHARD(9),
   /** Changes which nodes there are: one part, a JSON object with those before and after. */
   CHANGE_NODES(10),
-/** Has a shard hold a piece of a part of a transaction; see {@link StepEntries}, as of the next four. */
-STAGE(11),
-/** Decides what becomes of staged parts. */
-DECIDE(12),
-/** Begins an epoch of a writer. */
-CLAIM(13),
-/** Applies decisions. */
-APPLY(14),
-/** Forgets decisions that every shard has applied. */
-FINISH(15);
+  /**
+   * Has a shard hold a piece of a part of a transaction; see {@link StepEntries}, as of the next
+   * four.
+   */
+  STAGE(11),
+  /** Decides what becomes of staged parts. */
+  DECIDE(12),
+  /** Begins an epoch of a writer. */
+  CLAIM(13),
+  /** Applies decisions. */
+  APPLY(14),
+  /** Forgets decisions that every shard has applied. */
+  FINISH(15);
 
   private final int code;
 

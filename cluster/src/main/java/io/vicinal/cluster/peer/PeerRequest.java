@@ -59,8 +59,8 @@ public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
     DISCARD_PREPARED(12),
     /** As {@link #WRITE}, of a transaction, which a leader that cannot apply it must not log. */
     COMMIT(13),
-/** To submit a step of a transaction, in turn with writes; the body is its entry. */
-STEP(14);
+    /** To submit a step of a transaction, in turn with writes; the body is its entry. */
+    STEP(14);
 
     private final int code;
 

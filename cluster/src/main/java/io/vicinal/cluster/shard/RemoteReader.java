@@ -1,6 +1,5 @@
 package io.vicinal.cluster.shard;
 
-import io.vicinal.core.ledger.ReadOvertakenException;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.Projection;
@@ -21,6 +20,7 @@ import io.vicinal.core.engine.DatabaseMemory;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.engine.ShardReader;
 import io.vicinal.core.engine.ShardSearch;
+import io.vicinal.core.ledger.ReadOvertakenException;
 import io.vicinal.protocol.ScanDocument;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -38,7 +38,7 @@ final class RemoteReader implements ShardReader {
   private final DatabaseMemory memory;
   private final LongSupplier seen;
   private final Optional<Snapshot> snapshot;
-private final Optional<ReadPoint> point;
+  private final Optional<ReadPoint> point;
 
   /**
    * Reads of a shard.
@@ -46,14 +46,16 @@ private final Optional<ReadPoint> point;
    * @param memory for what is on its way
    * @param seen the last entry whose effect reads must have; throws if there are to be none
    * @param snapshot that is read; the records as they are if empty
- * @param point at which these are read; any if empty
+   * @param point at which these are read; any if empty
    */
   RemoteReader(
       ReplicaCalls replicas,
       CollectionSchema schema,
       DatabaseMemory memory,
       LongSupplier seen,
-      Optional<Snapshot> snapshot, Optional<ReadPoint> point) { this.point = point;
+      Optional<Snapshot> snapshot,
+      Optional<ReadPoint> point) {
+    this.point = point;
     this.replicas = replicas;
     this.schema = schema;
     this.memory = memory;
@@ -63,18 +65,19 @@ private final Optional<ReadPoint> point;
 
   CompletableFuture<Answer> ask(Operation operation, @Nullable Object arguments, ByteBuffer rest) {
     return replicas.ask(call(operation, arguments), rest).thenApply(this::atPoint);
-}
+  }
 
-private ShardCall call(Operation operation, @Nullable Object arguments) {
-ShardCall call = ShardCall.of(operation, seen.getAsLong(), snapshot, arguments);
-return point.filter(at -> !at.isGuess()).map(at -> call.at(at.commit())).orElse(call);
-}
+  private ShardCall call(Operation operation, @Nullable Object arguments) {
+    ShardCall call = ShardCall.of(operation, seen.getAsLong(), snapshot, arguments);
+    return point.filter(at -> !at.isGuess()).map(at -> call.at(at.commit())).orElse(call);
+  }
 
-private Answer atPoint(Answer answer) {
-if (point.isPresent() && point.get().commit() != answer.message().commit()) { throw new ReadOvertakenException(point.get().commit(), answer.message().commit()); }
-return answer;
-}
-
+  private Answer atPoint(Answer answer) {
+    if (point.isPresent() && point.get().commit() != answer.message().commit()) {
+      throw new ReadOvertakenException(point.get().commit(), answer.message().commit());
+    }
+    return answer;
+  }
 
   private Answer askNow(Operation operation, @Nullable Object arguments) {
     return FutureValue.of(ask(operation, arguments, ShardMessage.NOTHING));
@@ -121,19 +124,22 @@ return answer;
     VectorSchemaRoot root =
         VectorSchemaRoot.create(ArrowSchemas.records(schema, request.projection()), allocator);
     Runnable undo = root::close;
-try {
-Answer first = FutureValue.of(replicas.ask(call(Operation.SCAN, ScanDocument.of("", request)), ShardMessage.NOTHING));
-RemoteScan scan = new RemoteScan(replicas, first, root, allocator);
-undo = scan::close;
-atPoint(first);
-return scan;
-} catch (RuntimeException | Error e) {
-undo.run();
-throw e;
-}
-}
+    try {
+      Answer first =
+          FutureValue.of(
+              replicas.ask(
+                  call(Operation.SCAN, ScanDocument.of("", request)), ShardMessage.NOTHING));
+      RemoteScan scan = new RemoteScan(replicas, first, root, allocator);
+      undo = scan::close;
+      atPoint(first);
+      return scan;
+    } catch (RuntimeException | Error e) {
+      undo.run();
+      throw e;
+    }
+  }
 
-@Override
+  @Override
   public CollectionStatistics statistics() {
     return askNow(Operation.STATISTICS, null).message().as(CollectionStatistics.class);
   }

@@ -1,7 +1,5 @@
 package io.vicinal.cluster.shard;
 
-import io.vicinal.core.ledger.CommitRange;
-import java.util.concurrent.CompletableFuture;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Snapshot;
 import io.vicinal.cluster.peer.Peers;
@@ -9,11 +7,13 @@ import io.vicinal.cluster.shard.ShardCall.Operation;
 import io.vicinal.core.engine.DatabaseMemory;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.engine.ShardReader;
+import io.vicinal.core.ledger.CommitRange;
 import io.vicinal.protocol.SnapshotDocument;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /** What can be asked about a shard that other nodes have, and changes no record. Thread safe. */
@@ -22,7 +22,7 @@ public final class RemoteShardReads {
   private final CollectionSchema schema;
   private final DatabaseMemory memory;
   private final LongSupplier seen;
-private volatile CommitRange commits = new CommitRange(0, 0, 0);
+  private volatile CommitRange commits = new CommitRange(0, 0, 0);
 
   /**
    * A shard.
@@ -55,22 +55,31 @@ private volatile CommitRange commits = new CommitRange(0, 0, 0);
   /** Reads of a snapshot, or of the records as they are at each call. */
   public ShardReader reader(Optional<Snapshot> snapshot) {
     return new RemoteReader(replicas, schema, memory, seen, snapshot, Optional.empty());
-}
+  }
 
-/** Reads at a commit number. */
-public ShardReader reader(ReadPoint point) { return new RemoteReader(replicas, schema, memory, seen, Optional.empty(), Optional.of(point)); }
+  /** Reads at a commit number. */
+  public ShardReader reader(ReadPoint point) {
+    return new RemoteReader(replicas, schema, memory, seen, Optional.empty(), Optional.of(point));
+  }
 
-/** The last answer to {@link #askCommits}. */
-public CommitRange commits() { return commits; }
+  /** The last answer to {@link #askCommits}. */
+  public CommitRange commits() {
+    return commits;
+  }
 
-/** Asks a node where it can read the shard, as soon as it has applied a commit. */
-public CompletableFuture<CommitRange> askCommits(long atLeast) {
-ShardCall call = ShardCall.of(Operation.COMMITS, seen.getAsLong(), Optional.empty(), null).at(atLeast);
-return replicas.ask(call, ShardMessage.NOTHING).thenApply(answer -> remember(answer.message().as(CommitRange.class)));
-}
+  /** Asks a node where it can read the shard, as soon as it has applied a commit. */
+  public CompletableFuture<CommitRange> askCommits(long atLeast) {
+    ShardCall call =
+        ShardCall.of(Operation.COMMITS, seen.getAsLong(), Optional.empty(), null).at(atLeast);
+    return replicas
+        .ask(call, ShardMessage.NOTHING)
+        .thenApply(answer -> remember(answer.message().as(CommitRange.class)));
+  }
 
-private CommitRange remember(CommitRange range) { commits = range; return range; }
-
+  private CommitRange remember(CommitRange range) {
+    commits = range;
+    return range;
+  }
 
   /** Has a node seal what it has in memory. */
   public void flush() {

@@ -1,9 +1,5 @@
 package io.vicinal.cluster.shard;
 
-import io.vicinal.core.ledger.ReadOvertakenException;
-import io.vicinal.core.ledger.CommitRange;
-import io.vicinal.core.ledger.Step;
-import io.vicinal.core.ledger.StepOutcome;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
@@ -12,6 +8,10 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.core.engine.EntryBatch;
 import io.vicinal.core.engine.ShardReader;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.ledger.CommitRange;
+import io.vicinal.core.ledger.ReadOvertakenException;
+import io.vicinal.core.ledger.Step;
+import io.vicinal.core.ledger.StepOutcome;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -24,10 +24,13 @@ public interface ShardAccess {
   /** Reads of the records as they are at each call. */
   ShardReader reader();
 
-  /** Reads at a commit number, which the shard is waited for to reach. They may throw {@link ReadOvertakenException}. */
-ShardReader reader(ReadPoint point);
+  /**
+   * Reads at a commit number, which the shard is waited for to reach. They may throw {@link
+   * ReadOvertakenException}.
+   */
+  ShardReader reader(ReadPoint point);
 
-/** Reads of a snapshot: of this one, not of a later one that has its name. */
+  /** Reads of a snapshot: of this one, not of a later one that has its name. */
   ShardReader reader(Snapshot snapshot);
 
   /** Waits until what was acknowledged before it was opened can be read, which it can as a rule. */
@@ -59,15 +62,15 @@ ShardReader reader(ReadPoint point);
   CompletableFuture<WriteResult> write(EntryBatch batch);
 
   /** Logs a step of a transaction; one that is refused fails with its conflict. */
-CompletableFuture<StepOutcome> step(Step step);
+  CompletableFuture<StepOutcome> step(Step step);
 
-/** Where it can be read, as far as this node knows without asking. */
-CommitRange commits();
+  /** Where it can be read, as far as this node knows without asking. */
+  CommitRange commits();
 
-/** Where it can be read, as soon as it has applied a commit; fails if that takes too long. */
-CompletableFuture<CommitRange> askCommits(long atLeast);
+  /** Where it can be read, as soon as it has applied a commit; fails if that takes too long. */
+  CompletableFuture<CommitRange> askCommits(long atLeast);
 
-/** The last entry of its log that reads see, as far as this node knows. */
+  /** The last entry of its log that reads see, as far as this node knows. */
   long appliedSequence();
 
   /** Seals what is in memory and lets go of the log before it. */

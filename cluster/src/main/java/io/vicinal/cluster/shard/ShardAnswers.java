@@ -1,12 +1,10 @@
 package io.vicinal.cluster.shard;
 
-import java.util.Objects;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.SearchExplanation;
 import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SearchRequest;
-import io.vicinal.api.Snapshot;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.cluster.shard.ShardCall.Nearest;
 import io.vicinal.core.engine.DatabaseMemory;
@@ -21,6 +19,7 @@ import io.vicinal.protocol.SnapshotDocument;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongFunction;
 
@@ -61,13 +60,16 @@ public final class ShardAnswers implements AutoCloseable {
   }
 
   private ShardMessage answer(ShardCall call, ByteBuffer rest, ShardAccess shard) {
-    if (call.snapshot() != null) { return answer(call, rest, shard, shard.reader(call.snapshot().toSnapshot())); }
-long commit = call.commit() == null ? shard.commits().newest() : call.commit();
-return answer(call, rest, shard, shard.reader(new ReadPoint(commit, false))).at(commit);
-}
+    if (call.snapshot() != null) {
+      return answer(call, rest, shard, shard.reader(call.snapshot().toSnapshot()));
+    }
+    long commit = call.commit() == null ? shard.commits().newest() : call.commit();
+    return answer(call, rest, shard, shard.reader(new ReadPoint(commit, false))).at(commit);
+  }
 
-private ShardMessage answer(ShardCall call, ByteBuffer rest, ShardAccess shard, ShardReader reader) {
-return switch (call.operation()) {
+  private ShardMessage answer(
+      ShardCall call, ByteBuffer rest, ShardAccess shard, ShardReader reader) {
+    return switch (call.operation()) {
       case NEAREST -> nearest(call.arguments(Nearest.class), rest, shard.schema(), reader);
       case RECORDS -> records(call.arguments(ShardCall.Records.class), shard.schema(), reader);
       case SCAN ->
@@ -75,7 +77,7 @@ return switch (call.operation()) {
               reader.scanBatches(
                   call.arguments(ScanDocument.class).toRequest(), memory.allocator()));
       case COMMITS -> ShardMessage.of(shard.commits(), ShardMessage.NOTHING);
-case STATISTICS -> ShardMessage.of(reader.statistics(), ShardMessage.NOTHING);
+      case STATISTICS -> ShardMessage.of(reader.statistics(), ShardMessage.NOTHING);
       case LAST_COMMITTED -> {
         long number = reader.lastCommitted(call.arguments(ShardCall.Committer.class).writer());
         yield ShardMessage.of(new ShardAnswer.LastCommitted(number), ShardMessage.NOTHING);

@@ -1,6 +1,5 @@
 package io.vicinal.cluster.shard;
 
-import io.vicinal.core.ledger.CommitRange;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Projection;
@@ -8,6 +7,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.engine.OpenGroups;
+import io.vicinal.core.ledger.CommitRange;
 import io.vicinal.protocol.Json;
 import io.vicinal.protocol.RecordCodec;
 import io.vicinal.protocol.SearchOptions;
@@ -30,7 +30,8 @@ record ShardCall(
     Operation operation,
     long atLeast,
     @Nullable SnapshotDocument snapshot,
-    @Nullable JsonNode arguments, @Nullable Long commit) {
+    @Nullable JsonNode arguments,
+    @Nullable Long commit) {
   /** What can be asked. */
   enum Operation {
     /** For {@link Nearest} neighbours. */
@@ -44,8 +45,8 @@ record ShardCall(
     /** To end a {@link Scan} before its last record. */
     END,
     /** For its {@link CommitRange}. */
-COMMITS,
-/** For the counts. */
+    COMMITS,
+    /** For the counts. */
     STATISTICS,
     /** For the number of the last transaction of a {@link Committer}. */
     LAST_COMMITTED,
@@ -62,7 +63,8 @@ COMMITS,
     boolean isSmall() {
       return this == NEAREST
           || this == RECORDS
-          || this == STATISTICS || this == COMMITS
+          || this == STATISTICS
+          || this == COMMITS
           || this == LAST_COMMITTED
           || this == SNAPSHOTS;
     }
@@ -114,9 +116,13 @@ COMMITS,
         operation,
         atLeast,
         snapshot.map(SnapshotDocument::of).orElse(null),
-        arguments == null ? null : Json.writeTree(arguments), null); }
+        arguments == null ? null : Json.writeTree(arguments),
+        null);
+  }
 
-ShardCall at(long number) { return new ShardCall(operation, atLeast, snapshot, arguments, number); }
+  ShardCall at(long number) {
+    return new ShardCall(operation, atLeast, snapshot, arguments, number);
+  }
 
   <T> T arguments(Class<T> type) {
     JsonNode present = arguments;

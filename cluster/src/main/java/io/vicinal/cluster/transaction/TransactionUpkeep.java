@@ -1,87 +1,119 @@
 package io.vicinal.cluster.transaction;
-import org.slf4j.LoggerFactory;
-import java.time.Duration;
-import java.util.function.BooleanSupplier;
-import io.vicinal.core.engine.FutureValue;
-import java.util.UUID;
-import java.util.ArrayList;
-import org.slf4j.Logger;
-import io.vicinal.core.ledger.Ledger;
-import java.util.Map;
-import java.util.List;
-import io.vicinal.core.engine.CollectionEngine;
-import java.util.HashMap;
-import java.util.concurrent.CompletableFuture;
 
+import io.vicinal.core.engine.CollectionEngine;
+import io.vicinal.core.engine.FutureValue;
+import io.vicinal.core.ledger.Ledger;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Does for a replica what committers have left undone: if it leads, it finishes decisions and discards abandoned parts. It also frees states that no read will ask for any more.
+ * Does for a replica what committers have left undone: if it leads, it finishes decisions and
+ * discards abandoned parts. It also frees states that no read will ask for any more.
  *
- * <p>A part's time runs from when this replica first saw it, by the monotonic clock: a wall clock that jumps discards nothing, and a restart begins the time again. For one thread, which never waits for a log.
+ * <p>A part's time runs from when this replica first saw it, by the monotonic clock: a wall clock
+ * that jumps discards nothing, and a restart begins the time again. For one thread, which never
+ * waits for a log.
  */
 public final class TransactionUpkeep {
-private static final Logger logger = LoggerFactory.getLogger(TransactionUpkeep.class);
+  private static final Logger logger = LoggerFactory.getLogger(TransactionUpkeep.class);
 
-/** A state before a commit is kept for one to two of these. */
-private static final long HISTORY_NANOS = Duration.ofSeconds(10).toNanos();
+  /** A state before a commit is kept for one to two of these. */
+  private static final long HISTORY_NANOS = Duration.ofSeconds(10).toNanos();
 
-private final String shard;
-private final CollectionEngine engine;
-private final BooleanSupplier leads;
-private final TwoPhaseCommit commits;
-private final Map<UUID, Long> firstSeen = new HashMap<>();
-private CompletableFuture<?> underway = CompletableFuture.completedFuture(null);
-private long decidedBefore;
-private long appliedThen;
-private long then;
+  private final String shard;
+  private final CollectionEngine engine;
+  private final BooleanSupplier leads;
+  private final TwoPhaseCommit commits;
+  private final Map<UUID, Long> firstSeen = new HashMap<>();
+  private CompletableFuture<?> underway = CompletableFuture.completedFuture(null);
+  private long decidedBefore;
+  private long appliedThen;
+  private long then;
 
-/**
- * The upkeep of a replica.
- *
- * @param shard its name, for messages
- * @param now in nanoseconds
- */
-public TransactionUpkeep(String shard, CollectionEngine engine, BooleanSupplier leads, TwoPhaseCommit commits, long now) {
-this.shard = shard; this.engine = engine; this.leads = leads; this.commits = commits; this.then = now;
-this.decidedBefore = engine.ledger().decided();
-}
+  /**
+   * The upkeep of a replica.
+   *
+   * @param shard its name, for messages
+   * @param now in nanoseconds
+   */
+  public TransactionUpkeep(
+      String shard,
+      CollectionEngine engine,
+      BooleanSupplier leads,
+      TwoPhaseCommit commits,
+      long now) {
+    this.shard = shard;
+    this.engine = engine;
+    this.leads = leads;
+    this.commits = commits;
+    this.then = now;
+    this.decidedBefore = engine.ledger().decided();
+  }
 
-/** Begins what is due; to be called about once a second. What fails is logged, and tried again. */
-public void run(long now) {
-Ledger ledger = engine.ledger();
-forgetOldStates(ledger, now);
-List<UUID> abandoned = abandoned(ledger, now);
-// A decision that is new since the last call is most likely in the hands of its committer.
-boolean isLeft = !ledger.unfinished().isEmpty() && ledger.unfinished().get(0).number() <= decidedBefore;
-decidedBefore = ledger.decided();
-if (!underway.isDone()) { return; }
-if (isLeft && leads.getAsBoolean()) { watch(commits.finish(ledger.unfinished())); }
-else if (!abandoned.isEmpty() && leads.getAsBoolean()) {
-logger.warn("{} discards staged parts that nobody has committed in time: {}", shard, abandoned);
-watch(commits.discard(abandoned));
-}
-}
+  /**
+   * Begins what is due; to be called about once a second. What fails is logged, and tried again.
+   */
+  public void run(long now) {
+    Ledger ledger = engine.ledger();
+    forgetOldStates(ledger, now);
+    List<UUID> abandoned = abandoned(ledger, now);
+    // A decision that is new since the last call is most likely in the hands of its committer.
+    boolean isLeft =
+        !ledger.unfinished().isEmpty() && ledger.unfinished().get(0).number() <= decidedBefore;
+    decidedBefore = ledger.decided();
+    if (!underway.isDone()) {
+      return;
+    }
+    if (isLeft && leads.getAsBoolean()) {
+      watch(commits.finish(ledger.unfinished()));
+    } else if (!abandoned.isEmpty() && leads.getAsBoolean()) {
+      logger.warn(
+          "{} discards staged parts that nobody has committed in time: {}", shard, abandoned);
+      watch(commits.discard(abandoned));
+    }
+  }
 
-private void forgetOldStates(Ledger ledger, long now) {
-if (now - then >= HISTORY_NANOS) {
-engine.commits().forgetBefore(appliedThen);
-appliedThen = ledger.applied();
-then = now;
-}
-}
+  private void forgetOldStates(Ledger ledger, long now) {
+    if (now - then >= HISTORY_NANOS) {
+      engine.commits().forgetBefore(appliedThen);
+      appliedThen = ledger.applied();
+      then = now;
+    }
+  }
 
-private List<UUID> abandoned(Ledger ledger, long now) {
-firstSeen.keySet().retainAll(ledger.parts().keySet());
-List<UUID> abandoned = new ArrayList<>();
-ledger.parts().forEach((id, part) -> {
-if (now - firstSeen.computeIfAbsent(id, each -> now) > part.header().keepFor().toNanos()) { abandoned.add(id); }
-});
-return abandoned;
-}
+  private List<UUID> abandoned(Ledger ledger, long now) {
+    firstSeen.keySet().retainAll(ledger.parts().keySet());
+    List<UUID> abandoned = new ArrayList<>();
+    ledger
+        .parts()
+        .forEach(
+            (id, part) -> {
+              if (now - firstSeen.computeIfAbsent(id, each -> now)
+                  > part.header().keepFor().toNanos()) {
+                abandoned.add(id);
+              }
+            });
+    return abandoned;
+  }
 
-private void watch(CompletableFuture<?> work) {
-underway = work.whenComplete((done, failure) -> {
-if (failure != null && !engine.hasEnded()) { logger.warn("transactions of {} are not finished, and will be tried again: {}", shard, FutureValue.cause(failure).toString()); }
-});
-}
+  private void watch(CompletableFuture<?> work) {
+    underway =
+        work.whenComplete(
+            (done, failure) -> {
+              if (failure != null && !engine.hasEnded()) {
+                logger.warn(
+                    "transactions of {} are not finished, and will be tried again: {}",
+                    shard,
+                    FutureValue.cause(failure).toString());
+              }
+            });
+  }
 }

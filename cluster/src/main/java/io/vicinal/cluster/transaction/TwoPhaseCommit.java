@@ -1,138 +1,207 @@
 package io.vicinal.cluster.transaction;
-import java.util.UUID;
-import java.util.Objects;
-import java.util.List;
-import io.vicinal.core.ledger.PartHeader;
-import java.nio.ByteBuffer;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
-import java.util.stream.IntStream;
-import io.vicinal.core.bulk.SegmentUpload;
+import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
-import io.vicinal.core.ledger.Step;
+import io.vicinal.api.WriterClaim;
+import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.core.bulk.SegmentUpload;
+import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.ledger.Decision;
 import io.vicinal.core.ledger.Ledger;
-import java.util.Optional;
-import org.slf4j.LoggerFactory;
-import java.time.Duration;
-import io.vicinal.cluster.shard.ShardAccess;
-import io.vicinal.core.engine.FutureValue;
-import java.util.Map;
-import io.vicinal.api.VicinalException;
-import java.util.concurrent.CompletableFuture;
-import io.vicinal.api.StagedPart;
-import io.vicinal.api.WriterClaim;
+import io.vicinal.core.ledger.PartHeader;
+import io.vicinal.core.ledger.Step;
 import io.vicinal.core.ledger.StepOutcome;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
-import io.vicinal.api.ErrorCode;
-
+import org.slf4j.LoggerFactory;
 
 /**
- * Takes transactions through the logs of a collection's shards. It has no state: the commit record is an entry of the first shard's log, and any node can finish what another began. {@link Ledger} has the invariants. Thread safe.
+ * Takes transactions through the logs of a collection's shards. It has no state: the commit record
+ * is an entry of the first shard's log, and any node can finish what another began. {@link Ledger}
+ * has the invariants. Thread safe.
  */
 public final class TwoPhaseCommit {
-private static final Logger logger = LoggerFactory.getLogger(TwoPhaseCommit.class);
-private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
+  private static final Logger logger = LoggerFactory.getLogger(TwoPhaseCommit.class);
+  private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
-private final String collection;
-private final List<ShardAccess> shards;
+  private final String collection;
+  private final List<ShardAccess> shards;
 
-/** For the shards of a collection, in their order. */
-public TwoPhaseCommit(String collection, List<ShardAccess> shards) { this.collection = collection; this.shards = shards; }
+  /** For the shards of a collection, in their order. */
+  public TwoPhaseCommit(String collection, List<ShardAccess> shards) {
+    this.collection = collection;
+    this.shards = shards;
+  }
 
-/** Stages a batch of changes on each of some shards, as Arrow messages. */
-public StagedPart stage(Map<Integer, ByteBuffer> batches, Duration keepFor) {
-long bytes = batches.values().stream().mapToLong(ByteBuffer::remaining).sum();
-PartHeader header = new PartHeader(UUID.randomUUID(), keepFor, bytes, true);
-return stage(header, batches.getOrDefault(0, NOTHING), () -> FutureValue.of(all(batches.keySet().stream().filter(shard -> shard > 0)
- .map(shard -> submit(shard, new Step.Stage(header.continued(), Optional.empty(), batches.getOrDefault(shard, NOTHING)))).toList())));
-}
+  /** Stages a batch of changes on each of some shards, as Arrow messages. */
+  public StagedPart stage(Map<Integer, ByteBuffer> batches, Duration keepFor) {
+    long bytes = batches.values().stream().mapToLong(ByteBuffer::remaining).sum();
+    PartHeader header = new PartHeader(UUID.randomUUID(), keepFor, bytes, true);
+    return stage(
+        header,
+        batches.getOrDefault(0, NOTHING),
+        () ->
+            FutureValue.of(
+                all(
+                    batches.keySet().stream()
+                        .filter(shard -> shard > 0)
+                        .map(
+                            shard ->
+                                submit(
+                                    shard,
+                                    new Step.Stage(
+                                        header.continued(),
+                                        Optional.empty(),
+                                        batches.getOrDefault(shard, NOTHING))))
+                        .toList())));
+  }
 
-/** Stages the files of a segment on its shard. */
-public StagedPart stageSegment(SegmentUpload.Verified segment, Duration keepFor) {
-PartHeader header = new PartHeader(UUID.randomUUID(), keepFor, 0, true);
-return stage(header, NOTHING, () -> FilePieces.forEach(segment.directory(), 
- (file, bytes) -> FutureValue.of(submit(segment.shard(), new Step.Stage(header.continued(), Optional.of(file), bytes)))));
-}
+  /** Stages the files of a segment on its shard. */
+  public StagedPart stageSegment(SegmentUpload.Verified segment, Duration keepFor) {
+    PartHeader header = new PartHeader(UUID.randomUUID(), keepFor, 0, true);
+    return stage(
+        header,
+        NOTHING,
+        () ->
+            FilePieces.forEach(
+                segment.directory(),
+                (file, bytes) ->
+                    FutureValue.of(
+                        submit(
+                            segment.shard(),
+                            new Step.Stage(header.continued(), Optional.of(file), bytes)))));
+  }
 
-private StagedPart stage(PartHeader header, ByteBuffer ofFirstShard, Runnable others) {
-try {
-FutureValue.of(submit(0, new Step.Stage(header, Optional.empty(), ofFirstShard)));
-} catch (VicinalException e) { throw withoutEffect(e); }
-try {
-others.run();
-return new StagedPart(header.id());
-} catch (VicinalException e) {
-abandon(header.id());
-throw withoutEffect(e);
-}
-}
+  private StagedPart stage(PartHeader header, ByteBuffer ofFirstShard, Runnable others) {
+    try {
+      FutureValue.of(submit(0, new Step.Stage(header, Optional.empty(), ofFirstShard)));
+    } catch (VicinalException e) {
+      throw withoutEffect(e);
+    }
+    try {
+      others.run();
+      return new StagedPart(header.id());
+    } catch (VicinalException e) {
+      abandon(header.id());
+      throw withoutEffect(e);
+    }
+  }
 
-/** Whatever was logged, nobody can commit a part without its receipt. */
-private static VicinalException withoutEffect(VicinalException failure) {
-return failure.code() == ErrorCode.UNKNOWN_OUTCOME ? new VicinalException(ErrorCode.UNAVAILABLE, "staging was interrupted, and changed no record: " + failure.getMessage(), failure) : failure;
-}
+  /** Whatever was logged, nobody can commit a part without its receipt. */
+  private static VicinalException withoutEffect(VicinalException failure) {
+    return failure.code() == ErrorCode.UNKNOWN_OUTCOME
+        ? new VicinalException(
+            ErrorCode.UNAVAILABLE,
+            "staging was interrupted, and changed no record: " + failure.getMessage(),
+            failure)
+        : failure;
+  }
 
-/** Begins to discard a part, which otherwise stays until its time is over. */
-public void abandon(UUID part) {
-CompletableFuture<?> unused = discard(List.of(part)).exceptionally(failure -> {
-logger.warn("part {} of collection '{}' may stay until its time is over: {}", part, collection, FutureValue.cause(failure).toString());
-return List.of();
-});
-}
+  /** Begins to discard a part, which otherwise stays until its time is over. */
+  public void abandon(UUID part) {
+    CompletableFuture<?> unused =
+        discard(List.of(part))
+            .exceptionally(
+                failure -> {
+                  logger.warn(
+                      "part {} of collection '{}' may stay until its time is over: {}",
+                      part,
+                      collection,
+                      FutureValue.cause(failure).toString());
+                  return List.of();
+                });
+  }
 
-/** Has every shard let go of parts. */
-public CompletableFuture<List<StepOutcome>> discard(List<UUID> parts) { return submit(0, new Step.Discard(parts)).thenCompose(decided -> finish(decided.unfinished())); }
+  /** Has every shard let go of parts. */
+  public CompletableFuture<List<StepOutcome>> discard(List<UUID> parts) {
+    return submit(0, new Step.Discard(parts)).thenCompose(decided -> finish(decided.unfinished()));
+  }
 
-/** See {@link Staging#claim}. */
-public WriterClaim claim(String writer) { return Objects.requireNonNull(FutureValue.of(submit(0, new Step.Claim(writer))).claim()); }
+  /** See {@link Staging#claim}. */
+  public WriterClaim claim(String writer) {
+    return Objects.requireNonNull(FutureValue.of(submit(0, new Step.Claim(writer))).claim());
+  }
 
-/**
- * Commits, and returns when every shard has the changes; those of the first time, if it is a replay.
- *
- * @throws VicinalException as {@link Staging#commit} does
- */
-public WriteResult commit(Step.Commit commit) {
-StepOutcome decided = FutureValue.of(submit(0, commit));
-try {
-List<StepOutcome> applied = FutureValue.of(finish(decided.unfinished()));
-long sequenceNumber = shards.stream().mapToLong(ShardAccess::appliedSequence).sum();
-return decided.written() == null ? sum(applied, sequenceNumber) : WriteResult.ofReplay(sequenceNumber);
-} catch (VicinalException e) {
-throw new VicinalException(ErrorCode.UNKNOWN_OUTCOME, "transaction " + commit.transaction().number() + " of writer '" + commit.transaction().writer() + "' is decided, and may not be visible yet; repeat the commit: " + e.getMessage(), e);
-}
-}
+  /**
+   * Commits, and returns when every shard has the changes; those of the first time, if it is a
+   * replay.
+   *
+   * @throws VicinalException as {@link Staging#commit} does
+   */
+  public WriteResult commit(Step.Commit commit) {
+    StepOutcome decided = FutureValue.of(submit(0, commit));
+    try {
+      List<StepOutcome> applied = FutureValue.of(finish(decided.unfinished()));
+      long sequenceNumber = shards.stream().mapToLong(ShardAccess::appliedSequence).sum();
+      return decided.written() == null
+          ? sum(applied, sequenceNumber)
+          : WriteResult.ofReplay(sequenceNumber);
+    } catch (VicinalException e) {
+      throw new VicinalException(
+          ErrorCode.UNKNOWN_OUTCOME,
+          "transaction "
+              + commit.transaction().number()
+              + " of writer '"
+              + commit.transaction().writer()
+              + "' is decided, and may not be visible yet; repeat the commit: "
+              + e.getMessage(),
+          e);
+    }
+  }
 
-private static WriteResult sum(List<StepOutcome> applied, long sequenceNumber) {
-long upserted = 0;
-long deleted = 0;
-for (StepOutcome outcome : applied) {
-WriteResult written = outcome.written();
-if (written == null) { throw new VicinalException(ErrorCode.UNAVAILABLE, "a shard was restarted since, and has not kept the counts"); }
-upserted += written.upserted();
-deleted += written.deleted();
-}
-return new WriteResult(sequenceNumber, upserted, deleted);
-}
+  private static WriteResult sum(List<StepOutcome> applied, long sequenceNumber) {
+    long upserted = 0;
+    long deleted = 0;
+    for (StepOutcome outcome : applied) {
+      WriteResult written = outcome.written();
+      if (written == null) {
+        throw new VicinalException(
+            ErrorCode.UNAVAILABLE, "a shard was restarted since, and has not kept the counts");
+      }
+      upserted += written.upserted();
+      deleted += written.deleted();
+    }
+    return new WriteResult(sequenceNumber, upserted, deleted);
+  }
 
-/**
- * Has every shard apply decisions, and then the first one forget them.
- *
- * @return what each shard said
- */
-public CompletableFuture<List<StepOutcome>> finish(List<Decision> unfinished) {
-Step apply = new Step.Apply(unfinished);
-// Also without decisions: others may have finished them, and this node is to see that.
-CompletableFuture<List<StepOutcome>> applied = all(IntStream.range(0, shards.size()).mapToObj(shard -> submit(shard, apply)).toList());
-if (unfinished.isEmpty()) { return applied; }
-Step finish = new Step.Finish(unfinished.get(unfinished.size() - 1).number());
-return applied.thenCompose(outcomes -> submit(0, finish).thenApply(done -> outcomes));
-}
+  /**
+   * Has every shard apply decisions, and then the first one forget them.
+   *
+   * @return what each shard said
+   */
+  public CompletableFuture<List<StepOutcome>> finish(List<Decision> unfinished) {
+    Step apply = new Step.Apply(unfinished);
+    // Also without decisions: others may have finished them, and this node is to see that.
+    CompletableFuture<List<StepOutcome>> applied =
+        all(IntStream.range(0, shards.size()).mapToObj(shard -> submit(shard, apply)).toList());
+    if (unfinished.isEmpty()) {
+      return applied;
+    }
+    Step finish = new Step.Finish(unfinished.get(unfinished.size() - 1).number());
+    return applied.thenCompose(outcomes -> submit(0, finish).thenApply(done -> outcomes));
+  }
 
-private CompletableFuture<StepOutcome> submit(int shard, Step step) {
-try { return shards.get(shard).step(step); } catch (VicinalException e) { return CompletableFuture.failedFuture(e); }
-}
+  private CompletableFuture<StepOutcome> submit(int shard, Step step) {
+    try {
+      return shards.get(shard).step(step);
+    } catch (VicinalException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
 
-private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
-return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new)).thenApply(nothing -> futures.stream().map(CompletableFuture::join).toList());
-}
+  private static <T> CompletableFuture<List<T>> all(List<CompletableFuture<T>> futures) {
+    return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
+        .thenApply(nothing -> futures.stream().map(CompletableFuture::join).toList());
+  }
 }

@@ -1,9 +1,9 @@
 package io.vicinal.cluster.log;
 
-import io.vicinal.core.io.PowerFailure;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.io.DamagedFileException;
+import io.vicinal.core.io.PowerFailure;
 import io.vicinal.core.log.LogPosition;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -272,7 +272,8 @@ public final class SimulatedReplicatedLog implements ReplicatedLog {
       ByteBuffer answer = machine.apply(stored.position(), stored.bytes().duplicate());
       checkedDurable();
       return new Applied(stored.position().sequenceNumber(), answer);
-    } catch (RuntimeException | PowerFailure e) { failure = e;
+    } catch (RuntimeException | PowerFailure e) {
+      failure = e;
       return null;
     }
   }

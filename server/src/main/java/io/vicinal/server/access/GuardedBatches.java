@@ -1,12 +1,12 @@
 package io.vicinal.server.access;
 
-import io.vicinal.protocol.CommitDocument;
-import io.vicinal.cluster.ShardedStaging;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.WriteResult;
+import io.vicinal.cluster.ShardedStaging;
 import io.vicinal.core.access.Role;
+import io.vicinal.protocol.CommitDocument;
 import io.vicinal.server.flight.BatchCollection;
 import io.vicinal.server.flight.BatchSource;
 import org.apache.arrow.memory.BufferAllocator;
@@ -46,9 +46,20 @@ record GuardedBatches(BatchCollection inner, Caller caller) implements BatchColl
     return inner.scan(shard, request, allocator);
   }
 
-@Override public BatchSource scanAll(ScanRequest request, BufferAllocator allocator) { return inner.scanAll(request, allocator); }
+  @Override
+  public BatchSource scanAll(ScanRequest request, BufferAllocator allocator) {
+    return inner.scanAll(request, allocator);
+  }
 
-@Override public ShardedStaging staging() { requireWritable(); return inner.staging(); }
+  @Override
+  public ShardedStaging staging() {
+    requireWritable();
+    return inner.staging();
+  }
 
-@Override public WriteResult commitParts(CommitDocument commit) { requireWritable(); return inner.commitParts(commit); }
+  @Override
+  public WriteResult commitParts(CommitDocument commit) {
+    requireWritable();
+    return inner.commitParts(commit);
+  }
 }

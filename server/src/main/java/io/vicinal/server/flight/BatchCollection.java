@@ -1,7 +1,5 @@
 package io.vicinal.server.flight;
 
-import io.vicinal.protocol.CommitDocument;
-import io.vicinal.cluster.ShardedStaging;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.TransactionId;
@@ -9,6 +7,8 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.cluster.ShardedStaging;
+import io.vicinal.protocol.CommitDocument;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
@@ -56,18 +56,28 @@ public interface BatchCollection {
    */
   BatchSource scan(int shard, ScanRequest request, BufferAllocator allocator);
 
-/** A scan of all shards, which sees transactions whole; the limit holds for all together. Who has several overrides this. */
-default BatchSource scanAll(ScanRequest request, BufferAllocator allocator) { return scan(0, request, allocator); }
+  /**
+   * A scan of all shards, which sees transactions whole; the limit holds for all together. Who has
+   * several overrides this.
+   */
+  default BatchSource scanAll(ScanRequest request, BufferAllocator allocator) {
+    return scan(0, request, allocator);
+  }
 
-/**
- * Transactions in two phases, for whoever may write now.
- *
- * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} of a collection without shards of its own
- */
-default ShardedStaging staging() {
-throw new VicinalException(ErrorCode.INVALID_ARGUMENT, "collection '" + collection().name() + "' stages nothing; expected one in shards");
-}
+  /**
+   * Transactions in two phases, for whoever may write now.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} of a collection without shards of
+   *     its own
+   */
+  default ShardedStaging staging() {
+    throw new VicinalException(
+        ErrorCode.INVALID_ARGUMENT,
+        "collection '" + collection().name() + "' stages nothing; expected one in shards");
+  }
 
-/** Commits staged parts. */
-default WriteResult commitParts(CommitDocument commit) { return commit.commitTo(staging()); }
+  /** Commits staged parts. */
+  default WriteResult commitParts(CommitDocument commit) {
+    return commit.commitTo(staging());
+  }
 }

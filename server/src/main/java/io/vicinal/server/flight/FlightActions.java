@@ -1,21 +1,21 @@
 package io.vicinal.server.flight;
 
-import io.vicinal.protocol.PartsReference;
-import io.vicinal.protocol.PutAcknowledgement;
-import io.vicinal.protocol.CommitDocument;
-import io.vicinal.api.StagedPart;
-import io.vicinal.api.WriterClaim;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.StagedPart;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.WriterClaim;
 import io.vicinal.protocol.Actions;
 import io.vicinal.protocol.CollectionDescription;
 import io.vicinal.protocol.CollectionDocument;
 import io.vicinal.protocol.CollectionList;
 import io.vicinal.protocol.CollectionReference;
+import io.vicinal.protocol.CommitDocument;
 import io.vicinal.protocol.Json;
+import io.vicinal.protocol.PartsReference;
+import io.vicinal.protocol.PutAcknowledgement;
 import io.vicinal.protocol.RestoreDocument;
 import io.vicinal.protocol.SnapshotCreation;
 import io.vicinal.protocol.SnapshotDocument;
@@ -36,7 +36,10 @@ final class FlightActions {
           new ActionType(Actions.DESCRIBE_COLLECTION, "Shows schema and counts of a collection."),
           new ActionType(Actions.AWAIT_LATEST, "Waits for what any node has acknowledged."),
           new ActionType(Actions.LAST_COMMITTED, "Shows the last transaction of a writer."),
-          new ActionType(Actions.CLAIM_WRITER, "Takes the id of a writer over."),new ActionType(Actions.COMMIT_PARTS, "Applies staged parts, all or none."),new ActionType(Actions.DISCARD_PARTS, "Frees the space of staged parts."),new ActionType(Actions.FLUSH, "Seals what a collection has in memory."),
+          new ActionType(Actions.CLAIM_WRITER, "Takes the id of a writer over."),
+          new ActionType(Actions.COMMIT_PARTS, "Applies staged parts, all or none."),
+          new ActionType(Actions.DISCARD_PARTS, "Frees the space of staged parts."),
+          new ActionType(Actions.FLUSH, "Seals what a collection has in memory."),
           new ActionType(Actions.CREATE_SNAPSHOT, "Keeps the records of a collection as they are."),
           new ActionType(Actions.LIST_SNAPSHOTS, "Shows the snapshots of a collection."),
           new ActionType(Actions.VERIFY_SNAPSHOT, "Reads every file of a snapshot."),
@@ -44,9 +47,11 @@ final class FlightActions {
           new ActionType(Actions.RESTORE_COLLECTION, "Makes a collection of a snapshot."));
 
   private final BatchDatabase batches;
-private final VectorDatabase database;
+  private final VectorDatabase database;
 
-  FlightActions(BatchDatabase batches) { this.batches = batches; this.database = batches.database();
+  FlightActions(BatchDatabase batches) {
+    this.batches = batches;
+    this.database = batches.database();
   }
 
   static List<ActionType> types() {
@@ -75,9 +80,9 @@ private final VectorDatabase database;
       }
       case Actions.LAST_COMMITTED -> lastCommitted(Json.read(body, WriterReference.class, "body"));
       case Actions.CLAIM_WRITER -> claim(Json.read(body, WriterReference.class, "body"));
-case Actions.COMMIT_PARTS -> commit(Json.read(body, CommitDocument.class, "body"));
-case Actions.DISCARD_PARTS -> discard(Json.read(body, PartsReference.class, "body"));
-case Actions.FLUSH -> {
+      case Actions.COMMIT_PARTS -> commit(Json.read(body, CommitDocument.class, "body"));
+      case Actions.DISCARD_PARTS -> discard(Json.read(body, PartsReference.class, "body"));
+      case Actions.FLUSH -> {
         CollectionReference reference = reference(body);
         database.collection(reference.collection()).flush();
         yield reference;
@@ -121,16 +126,23 @@ case Actions.FLUSH -> {
     return new TransactionDocument(asked.writer(), number);
   }
 
-  private WriterClaim claim(WriterReference wanted) { return batches.collection(wanted.collection()).staging().claim(wanted.writer()); }
+  private WriterClaim claim(WriterReference wanted) {
+    return batches.collection(wanted.collection()).staging().claim(wanted.writer());
+  }
 
-private PutAcknowledgement commit(CommitDocument commit) { return PutAcknowledgement.of(0, batches.collection(commit.collection()).commitParts(commit)); }
+  private PutAcknowledgement commit(CommitDocument commit) {
+    return PutAcknowledgement.of(0, batches.collection(commit.collection()).commitParts(commit));
+  }
 
-private PartsReference discard(PartsReference wanted) {
-batches.collection(wanted.collection()).staging().discard(wanted.parts().stream().map(StagedPart::new).toList());
-return wanted;
-}
+  private PartsReference discard(PartsReference wanted) {
+    batches
+        .collection(wanted.collection())
+        .staging()
+        .discard(wanted.parts().stream().map(StagedPart::new).toList());
+    return wanted;
+  }
 
-private static CollectionDescription describe(VectorCollection collection) {
+  private static CollectionDescription describe(VectorCollection collection) {
     return new CollectionDescription(
         CollectionDocument.of(collection.spec()), collection.statistics());
   }

@@ -1,6 +1,5 @@
 package io.vicinal.server.flight;
 
-import io.vicinal.protocol.StageCommand;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
@@ -17,6 +16,7 @@ import io.vicinal.protocol.FusedBatches;
 import io.vicinal.protocol.FusedCall;
 import io.vicinal.protocol.Json;
 import io.vicinal.protocol.ScanDocument;
+import io.vicinal.protocol.StageCommand;
 import io.vicinal.protocol.TicketDocument;
 import io.vicinal.protocol.TicketDocument.RecordsDocument;
 import java.util.List;
@@ -135,11 +135,18 @@ final class VicinalFlightProducer implements FlightProducer {
             ClientBatches sent = clientBatches(stream, context, call);
             FlightDescriptor descriptor = sent.descriptor();
             if (descriptor.isCommand()) {
-StageCommand command = Json.read(descriptor.getCommand(), StageCommand.class, "command");
-new StageStream(batches.collection(command.collection()), sent, acknowledgements, limits, watch).run(command);
-return true;
-}
-BatchCollection target = batches.collection(writtenTo(descriptor));
+              StageCommand command =
+                  Json.read(descriptor.getCommand(), StageCommand.class, "command");
+              new StageStream(
+                      batches.collection(command.collection()),
+                      sent,
+                      acknowledgements,
+                      limits,
+                      watch)
+                  .run(command);
+              return true;
+            }
+            BatchCollection target = batches.collection(writtenTo(descriptor));
             // A fence ends the stream of the writer who had the name before.
             target.requireWritable();
             try (WriterFences.Fence fence = fence(descriptor)) {
@@ -211,7 +218,7 @@ BatchCollection target = batches.collection(writtenTo(descriptor));
     Integer shard = scan.shard();
     checkShard(scan, collection);
     if (shard == null && collection.shards() > 1) {
-      return () -> collection.scanAll( scan.toRequest(), limits.allocator());
+      return () -> collection.scanAll(scan.toRequest(), limits.allocator());
     }
     int one = shard == null ? 0 : shard;
     return () -> collection.scan(one, scan.toRequest(), limits.allocator());
@@ -305,8 +312,7 @@ BatchCollection target = batches.collection(writtenTo(descriptor));
 
   /** The collection that a stream of writes is for. */
   private static String writtenTo(FlightDescriptor descriptor) {
-    if (descriptor.getPath().isEmpty()
-        || descriptor.getPath().size() > 2) {
+    if (descriptor.getPath().isEmpty() || descriptor.getPath().size() > 2) {
       throw invalid(
           "descriptor "
               + descriptor

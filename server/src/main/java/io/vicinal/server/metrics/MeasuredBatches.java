@@ -1,14 +1,14 @@
 package io.vicinal.server.metrics;
 
-import java.util.function.Supplier;
-import io.vicinal.protocol.CommitDocument;
-import io.vicinal.cluster.ShardedStaging;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.WriteResult;
+import io.vicinal.cluster.ShardedStaging;
+import io.vicinal.protocol.CommitDocument;
 import io.vicinal.server.flight.BatchCollection;
 import io.vicinal.server.flight.BatchSource;
+import java.util.function.Supplier;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
@@ -34,30 +34,42 @@ final class MeasuredBatches implements BatchCollection {
 
   @Override
   public WriteResult write(VectorSchemaRoot batch) {
-    return written(() -> inner.write(batch)); }
+    return written(() -> inner.write(batch));
+  }
 
-@Override
+  @Override
   public WriteResult commit(TransactionId transaction, VectorSchemaRoot batch) {
-    return written(() -> inner.commit(transaction, batch)); }
+    return written(() -> inner.commit(transaction, batch));
+  }
 
-@Override public ShardedStaging staging() { return inner.staging(); }
+  @Override
+  public ShardedStaging staging() {
+    return inner.staging();
+  }
 
-@Override public WriteResult commitParts(CommitDocument commit) { return written(() -> inner.commitParts(commit)); }
+  @Override
+  public WriteResult commitParts(CommitDocument commit) {
+    return written(() -> inner.commitParts(commit));
+  }
 
-private WriteResult written(Supplier<WriteResult> write) {
-WriteResult result = metrics.measure(Operation.WRITE, write);
+  private WriteResult written(Supplier<WriteResult> write) {
+    WriteResult result = metrics.measure(Operation.WRITE, write);
     metrics.written(result);
     return result;
   }
 
   @Override
   public BatchSource scan(int shard, ScanRequest request, BufferAllocator allocator) {
-    return scanned(() -> inner.scan(shard, request, allocator)); }
+    return scanned(() -> inner.scan(shard, request, allocator));
+  }
 
-@Override public BatchSource scanAll(ScanRequest request, BufferAllocator allocator) { return scanned(() -> inner.scanAll(request, allocator)); }
+  @Override
+  public BatchSource scanAll(ScanRequest request, BufferAllocator allocator) {
+    return scanned(() -> inner.scanAll(request, allocator));
+  }
 
-private BatchSource scanned(Supplier<BatchSource> open) {
-OngoingOperation scan = metrics.begin(Operation.SCAN);
+  private BatchSource scanned(Supplier<BatchSource> open) {
+    OngoingOperation scan = metrics.begin(Operation.SCAN);
     try {
       return new MeasuredScan(open.get(), scan);
     } catch (RuntimeException | Error e) {

@@ -1,13 +1,11 @@
 package io.vicinal.server.access;
 
-import io.vicinal.api.Staging;
-import io.vicinal.api.WriterClaim;
-import io.vicinal.api.CommitMode;
 import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.CommitMode;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
@@ -18,11 +16,13 @@ import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
+import io.vicinal.api.Staging;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.WriterClaim;
 import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.server.TestNode;
@@ -92,10 +92,14 @@ class AccessTest {
       assertRefused(ErrorCode.FORBIDDEN, () -> database.collection("films"), "'films'");
       assertRefused(ErrorCode.FORBIDDEN, () -> database.dropCollection("books"), "role admin");
       assertRefused(ErrorCode.FORBIDDEN, books::flush, "role write");
-Staging staging = database.collection("books").staging();
-assertRefused(ErrorCode.FORBIDDEN, () -> staging.claim("w"), "role write");
-assertRefused(ErrorCode.FORBIDDEN, () -> staging.stage(List.of(), Staging.MAX_KEEP), "role write");
-assertRefused(ErrorCode.FORBIDDEN, () -> staging.commit(new WriterClaim("w", 1), 1, List.of(), CommitMode.REPLACE), "role write");
+      Staging staging = database.collection("books").staging();
+      assertRefused(ErrorCode.FORBIDDEN, () -> staging.claim("w"), "role write");
+      assertRefused(
+          ErrorCode.FORBIDDEN, () -> staging.stage(List.of(), Staging.MAX_KEEP), "role write");
+      assertRefused(
+          ErrorCode.FORBIDDEN,
+          () -> staging.commit(new WriterClaim("w", 1), 1, List.of(), CommitMode.REPLACE),
+          "role write");
       assertRefused(
           ErrorCode.FORBIDDEN, () -> books.createSnapshot("s", Optional.empty()), "role admin");
       assertThat(get(reader, "/v1/collections/books").status()).isEqualTo(200);

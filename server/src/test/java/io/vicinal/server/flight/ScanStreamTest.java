@@ -8,7 +8,6 @@ import io.vicinal.api.RecordCursor;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.testkit.ExactDatabase;
 import java.util.ArrayDeque;
