@@ -14,15 +14,22 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.arrow.BatchMessages;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.core.ledger.Decision;
+import io.vicinal.core.ledger.PartHeader;
+import io.vicinal.core.ledger.Step;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -93,6 +100,31 @@ final class RandomChanges {
 
   Write any(SplittableRandom random) {
     return writes.get(random.nextInt(writes.size()));
+  }
+
+  /**
+   * A step that stages a write without conditions as one of a few parts, or carries out the commit
+   * after some.
+   */
+  Step step(long lastCommit, SplittableRandom random) {
+    if (random.nextBoolean()) {
+      Write plain =
+          Stream.generate(() -> any(random))
+              .filter(each -> !each.isConditional())
+              .findFirst()
+              .orElseThrow();
+      return new Step.Stage(
+          new PartHeader(part(random), Duration.ofHours(1), 0, false),
+          Optional.empty(),
+          plain.message());
+    }
+    Decision.Action action =
+        Decision.Action.values()[random.nextInt(Decision.Action.values().length)];
+    return new Step.Apply(List.of(new Decision(lastCommit + 1, action, List.of(part(random)))));
+  }
+
+  private static UUID part(SplittableRandom random) {
+    return new UUID(0, random.nextInt(2));
   }
 
   /** What a message of these writes does. */

@@ -11,15 +11,21 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.cluster.entry.EntrySlices;
 import io.vicinal.cluster.entry.EntryType;
 import io.vicinal.cluster.entry.LogEntry;
+import io.vicinal.cluster.entry.StepEntries;
 import io.vicinal.cluster.entry.WriteOutcomes;
 import io.vicinal.cluster.log.SimulatedGroup.Entry;
 import io.vicinal.core.engine.BatchOutcome;
+import io.vicinal.core.ledger.Decision;
+import io.vicinal.core.ledger.Step;
 import io.vicinal.testkit.ExactCollection;
 import io.vicinal.testkit.ExactDatabase;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * The records of a shard after each entry of its log, and what became of each write, the plain way.
@@ -30,13 +36,17 @@ final class RecordHistory {
   private final ExactCollection exact;
   private final EntrySlices slices = new EntrySlices();
   private final List<State> states = new ArrayList<>();
+  private final Map<UUID, List<Mutation>> staged = new HashMap<>();
+  private long lastCommit;
 
   /**
    * The state after an entry.
    *
+   * @param isStep whether it completed a step of a transaction
    * @param outcomes of the batches that the entry wrote; a refused one is empty
    */
-  private record State(List<VectorRecord> records, List<Optional<WriteResult>> outcomes) {}
+  private record State(
+      List<VectorRecord> records, boolean isStep, List<Optional<WriteResult>> outcomes) {}
 
   RecordHistory(RandomChanges changes) {
     this.changes = changes;
@@ -49,15 +59,47 @@ final class RecordHistory {
     for (Entry entry : committed.subList(states.size(), committed.size())) {
       Optional<LogEntry> write = entry.bytes().flatMap(bytes -> write(bytes, entry));
       List<Optional<WriteResult>> outcomes = new ArrayList<>();
-      write.ifPresent(
-          present -> present.parts().forEach(part -> outcomes.add(write(changes.of(part)))));
-      boolean changed = states.isEmpty() || !outcomes.isEmpty();
+      boolean isStep = write.filter(present -> present.type() != EntryType.WRITE).isPresent();
+      if (isStep) {
+        take(StepEntries.decode(write.orElseThrow(), "a step"));
+      } else {
+        write.ifPresent(
+            present -> present.parts().forEach(part -> outcomes.add(write(changes.of(part)))));
+      }
+      boolean changed = states.isEmpty() || write.isPresent();
       states.add(
           new State(
               changed
                   ? exact.get(RandomChanges.IDS, Projection.ALL)
                   : states.get(states.size() - 1).records(),
+              isStep,
               outcomes));
+    }
+  }
+
+  private void take(Step step) {
+    if (step instanceof Step.Stage stage) {
+      staged
+          .computeIfAbsent(stage.header().id(), id -> new ArrayList<>())
+          .addAll(changes.of(stage.content()));
+    } else {
+      ((Step.Apply) step).decisions().forEach(this::apply);
+    }
+  }
+
+  private void apply(Decision decision) {
+    if (decision.number() <= lastCommit) {
+      return;
+    }
+    lastCommit++;
+    if (decision.action() == Decision.Action.REPLACE) {
+      exact.delete(RandomChanges.IDS);
+    }
+    for (UUID id : decision.parts()) {
+      List<Mutation> part = staged.remove(id);
+      if (part != null && decision.action() != Decision.Action.DISCARD) {
+        exact.write(part);
+      }
     }
   }
 
@@ -68,7 +110,7 @@ final class RecordHistory {
       return Optional.ofNullable(slices.add(entry, location))
           .map(whole -> LogEntry.decode(whole, location));
     }
-    if (entry.type() != EntryType.WRITE) {
+    if (entry.type() == EntryType.KEEP_SNAPSHOT || entry.type() == EntryType.FORGET_SNAPSHOT) {
       return Optional.empty();
     }
     slices.clear();
@@ -83,6 +125,11 @@ final class RecordHistory {
     }
   }
 
+  /** The number of the last commit that was followed. */
+  long lastCommit() {
+    return lastCommit;
+  }
+
   /** The records after an entry; none before the first. */
   List<VectorRecord> records(long entry) {
     return entry == 0 ? List.of() : states.get((int) entry).records();
@@ -91,6 +138,9 @@ final class RecordHistory {
   /** Compares what a state machine answered to an entry that writes. */
   void check(Entry entry, ByteBuffer result) {
     long number = entry.position().sequenceNumber();
+    if (states.get((int) number).isStep()) {
+      return;
+    }
     List<Optional<WriteResult>> expected = states.get((int) number).outcomes();
     List<BatchOutcome> outcomes = WriteOutcomes.decode(number, result);
     boolean same = outcomes.size() == expected.size();

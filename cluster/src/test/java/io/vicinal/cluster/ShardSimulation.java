@@ -8,6 +8,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.entry.EntryType;
 import io.vicinal.cluster.entry.LogEntry;
 import io.vicinal.cluster.entry.SnapshotEntries;
+import io.vicinal.cluster.entry.StepEntries;
 import io.vicinal.cluster.log.Applied;
 import io.vicinal.cluster.log.LogMember;
 import io.vicinal.cluster.log.SimulatedGroup;
@@ -67,7 +68,8 @@ final class ShardSimulation implements AutoCloseable {
 
   /** What happens, mostly to one of the nodes by chance. */
   enum Event {
-    WRITE(6),
+    WRITE(5),
+    TRANSACT(2),
     SEND(40),
     SYNC(10),
     APPLY(40),
@@ -149,6 +151,8 @@ final class ShardSimulation implements AutoCloseable {
   private void run(Event event, SimulatedNode node, SplittableRandom random) {
     switch (event) {
       case WRITE -> write(changes.any(random));
+      case TRANSACT ->
+          ask(Kind.STEP, StepEntries.encode(changes.step(history.lastCommit(), random)).encode());
       case SEND -> send(node, random.nextInt(10));
       case SYNC -> node.log().sync();
       case APPLY -> {

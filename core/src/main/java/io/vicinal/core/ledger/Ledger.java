@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -92,7 +93,7 @@ public record Ledger(
     if (decision.number() != applied + 1) {
       throw new IllegalStateException("commit " + decision.number() + " after commit " + applied);
     }
-    SortedMap<UUID, HeldPart> fewer = new TreeMap<>(parts);
+    NavigableMap<UUID, HeldPart> fewer = new TreeMap<>(parts);
     decision.parts().forEach(fewer::remove);
     return new Ledger(writers, decision.number(), unfinished, fewer);
   }
