@@ -168,6 +168,39 @@ class ShardedStagingTest {
   }
 
   @Test
+  void aShardThatLacksADiscardHoldsUpNoRead() {
+    StagedPart part = stage(0, 30, 1);
+    log(2).next(Outcome.REFUSED);
+    assertRefused(ErrorCode.UNAVAILABLE, () -> staging.discard(List.of(part)));
+
+    points.write(Points.upserts(0, 30, 2));
+
+    assertThat(Points.census(points)).isEqualTo(Map.of(2L, 30L));
+  }
+
+  @Test
+  void keepsTheStateBeforeACommitUntilEveryShardHasIt() {
+    commitButForTheLastShard();
+    TransactionUpkeep upkeep = upkeep(1);
+
+    LongStream.range(1, 5).forEach(hours -> upkeep.run(hours * HOUR.toNanos()));
+    assertThat(Points.census(points)).isEqualTo(Map.of(1L, 30L));
+
+    commit(2);
+    upkeep.run(5 * HOUR.toNanos());
+    assertThat(shard(1).commits().oldest()).isEqualTo(2);
+  }
+
+  @Test
+  void aClaimComesAfterWhatTheFormerHasDecided() {
+    commitButForTheLastShard();
+
+    staging.claim("loader");
+
+    assertThat(Points.census(points)).isEqualTo(Map.of(2L, 60L));
+  }
+
+  @Test
   void theNextCommitBringsAShardTheOneItLacks() {
     commitButForTheLastShard();
 

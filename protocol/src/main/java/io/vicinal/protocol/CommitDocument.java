@@ -1,9 +1,7 @@
 package io.vicinal.protocol;
 
 import io.vicinal.api.CommitMode;
-import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
-import io.vicinal.api.WriteResult;
 import io.vicinal.api.WriterClaim;
 import java.util.List;
 import java.util.UUID;
@@ -30,12 +28,13 @@ public record CommitDocument(
     parts = Required.elements(parts, "parts");
   }
 
-  /** Makes the call. */
-  public WriteResult commitTo(Staging staging) {
-    return staging.commit(
-        new WriterClaim(writer, epoch),
-        number,
-        parts.stream().map(StagedPart::new).toList(),
-        mode == null ? CommitMode.APPEND : mode);
+  /** The claim by which it is made. */
+  public WriterClaim toClaim() {
+    return new WriterClaim(writer, epoch);
+  }
+
+  /** The mode that is meant. */
+  public CommitMode toMode() {
+    return mode == null ? CommitMode.APPEND : mode;
   }
 }

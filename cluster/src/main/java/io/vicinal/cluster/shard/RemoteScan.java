@@ -37,6 +37,7 @@ final class RemoteScan implements BatchScan {
     this.replicas = replicas;
     this.node = first.node();
     this.next = CompletableFuture.completedFuture(first);
+    this.open = first.message().as(ShardAnswer.Rows.class).scan();
     this.root = root;
     this.allocator = allocator;
   }

@@ -25,7 +25,10 @@ import org.slf4j.LoggerFactory;
 public final class TransactionUpkeep {
   private static final Logger logger = LoggerFactory.getLogger(TransactionUpkeep.class);
 
-  /** A state before a commit is kept for one to two of these. */
+  /**
+   * A state before a commit is kept until every shard has the commit, and so long for the reads
+   * under way.
+   */
   private static final long HISTORY_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final String shard;
@@ -35,7 +38,7 @@ public final class TransactionUpkeep {
   private final Map<UUID, Long> firstSeen = new HashMap<>();
   private CompletableFuture<?> underway = CompletableFuture.completedFuture(null);
   private long decidedBefore;
-  private long appliedThen;
+  private CompletableFuture<Long> everywhere = CompletableFuture.completedFuture(0L);
   private long then;
 
   /**
@@ -82,10 +85,20 @@ public final class TransactionUpkeep {
   }
 
   private void forgetOldStates(Ledger ledger, long now) {
-    if (now - then >= HISTORY_NANOS) {
-      engine.commits().forgetBefore(appliedThen);
-      appliedThen = ledger.applied();
+    if (!everywhere.isDone()) {
       then = now;
+    }
+    if (now - then < HISTORY_NANOS) {
+      return;
+    }
+    then = now;
+    long known = everywhere.join();
+    engine.commits().forgetBefore(known);
+    if (ledger.visible() > known && !engine.hasEnded()) {
+      everywhere =
+          commits
+              .visibleEverywhere(ledger.visible())
+              .handle((done, notYet) -> notYet == null ? ledger.visible() : known);
     }
   }
 

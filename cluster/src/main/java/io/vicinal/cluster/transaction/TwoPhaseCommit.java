@@ -7,6 +7,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.WriterClaim;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.core.bulk.FilePieces;
 import io.vicinal.core.bulk.SegmentUpload;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.ledger.Decision;
@@ -47,7 +48,8 @@ public final class TwoPhaseCommit {
   /** Stages a batch of changes on each of some shards, as Arrow messages. */
   public StagedPart stage(Map<Integer, ByteBuffer> batches, Duration keepFor) {
     long bytes = batches.values().stream().mapToLong(ByteBuffer::remaining).sum();
-    PartHeader header = new PartHeader(UUID.randomUUID(), keepFor, bytes, true);
+    PartHeader header =
+        new PartHeader(UUID.randomUUID(), keepFor.plus(allowance(bytes)), bytes, true);
     return stage(
         header,
         batches.getOrDefault(0, NOTHING),
@@ -69,18 +71,24 @@ public final class TwoPhaseCommit {
 
   /** Stages the files of a segment on its shard. */
   public StagedPart stageSegment(SegmentUpload.Verified segment, Duration keepFor) {
-    PartHeader header = new PartHeader(UUID.randomUUID(), keepFor, 0, true);
+    long bytes = segment.directory().list().stream().mapToLong(segment.directory()::length).sum();
+    PartHeader header = new PartHeader(UUID.randomUUID(), keepFor.plus(allowance(bytes)), 0, true);
     return stage(
         header,
         NOTHING,
         () ->
             FilePieces.forEach(
                 segment.directory(),
-                (file, bytes) ->
+                (file, piece) ->
                     FutureValue.of(
                         submit(
                             segment.shard(),
-                            new Step.Stage(header.continued(), Optional.of(file), bytes)))));
+                            new Step.Stage(header.continued(), Optional.of(file), piece)))));
+  }
+
+  /** The time of a part runs from its registration, so staging is added: at 1 MiB a second. */
+  private static Duration allowance(long bytes) {
+    return Duration.ofSeconds(bytes >> 20);
   }
 
   private StagedPart stage(PartHeader header, ByteBuffer ofFirstShard, Runnable others) {
@@ -130,7 +138,10 @@ public final class TwoPhaseCommit {
 
   /** See {@link Staging#claim}. */
   public WriterClaim claim(String writer) {
-    return Objects.requireNonNull(FutureValue.of(submit(0, new Step.Claim(writer))).claim());
+    StepOutcome granted = FutureValue.of(submit(0, new Step.Claim(writer)));
+    // What the former claim has decided must not land on what this one writes.
+    FutureValue.of(finish(granted.unfinished()));
+    return Objects.requireNonNull(granted.claim());
   }
 
   /**
@@ -140,13 +151,15 @@ public final class TwoPhaseCommit {
    * @throws VicinalException as {@link Staging#commit} does
    */
   public WriteResult commit(Step.Commit commit) {
+    // A commit that one shard cannot apply holds up reads: none is decided while one is known down.
+    ShardAccess.awaitLatest(shards);
     StepOutcome decided = FutureValue.of(submit(0, commit));
     try {
       List<StepOutcome> applied = FutureValue.of(finish(decided.unfinished()));
       long sequenceNumber = shards.stream().mapToLong(ShardAccess::appliedSequence).sum();
-      return decided.written() == null
-          ? sum(applied, sequenceNumber)
-          : WriteResult.ofReplay(sequenceNumber);
+      return decided.saysReplay()
+          ? WriteResult.ofReplay(sequenceNumber)
+          : sum(applied, sequenceNumber);
     } catch (VicinalException e) {
       throw new VicinalException(
           ErrorCode.UNKNOWN_OUTCOME,
@@ -190,6 +203,11 @@ public final class TwoPhaseCommit {
     }
     Step finish = new Step.Finish(unfinished.get(unfinished.size() - 1).number());
     return applied.thenCompose(outcomes -> submit(0, finish).thenApply(done -> outcomes));
+  }
+
+  /** Completes when every shard can be read at a commit. */
+  CompletableFuture<?> visibleEverywhere(long commit) {
+    return all(shards.stream().map(shard -> shard.askCommits(commit)).toList());
   }
 
   private CompletableFuture<StepOutcome> submit(int shard, Step step) {

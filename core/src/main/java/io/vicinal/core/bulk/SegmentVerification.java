@@ -33,6 +33,7 @@ import org.apache.arrow.vector.validate.ValidateUtil;
  */
 final class SegmentVerification {
   private static final int CODED_SAMPLE = 100;
+  private static final int MOST_BATCHES = 1024;
 
   private SegmentVerification() {}
 
@@ -65,6 +66,7 @@ final class SegmentVerification {
   private static SegmentRecords records(
       SegmentFiles files, CollectionSpec spec, BufferAllocator allocator) {
     files.verify(SegmentFiles.ROWS);
+    files.requireBoundedRows(MOST_BATCHES);
     SegmentRecords records = new SegmentRecords(spec);
     Rows rows = files.rows(allocator);
     try {

@@ -37,8 +37,7 @@ final class AcceptedRows {
     if (!(segment.segment() instanceof SealedSegment sealed)) {
       return without(segment.deleted(), filter.matches(segment.rows()));
     }
-    BitSet matches =
-        remembered.get(sealed.descriptor().uuid(), filter, () -> filter.matches(segment.rows()));
+    BitSet matches = remembered.get(sealed.id(), filter, () -> filter.matches(segment.rows()));
     return segment.deleted().isEmpty()
         ? matches
         : without(segment.deleted(), (BitSet) matches.clone());

@@ -135,7 +135,7 @@ public final class CollectionEngine implements AutoCloseable {
       StorageDirectory paced = options.mergePace().limit(directory, lifetime::requireOpen);
       SegmentWriter merger = new SegmentWriter(paced, schema, memory, lifetime::requireOpen);
       Compactor compactor = new Compactor(schema, state, checkpoints, merger, memory, lifetime);
-      StepApplication steps = new StepApplication(directory, schema, state, memory);
+      StepApplication steps = new StepApplication(directory, schema, state, checkpoints, memory);
       return new CollectionEngine(
           steps, options, state, checkpoints, snapshots, compactor, lifetime);
     } catch (RuntimeException | Error e) {
@@ -194,8 +194,12 @@ public final class CollectionEngine implements AutoCloseable {
 
   /** As {@link #apply(LogPosition, List)}, of an entry that is a step of a transaction. */
   public StepOutcome applyStep(LogPosition position, Step step) {
+    boolean isBulk = steps.isBulk(step);
     StepOutcome outcome = withinLimits(() -> steps.apply(position, step));
     commits.stepApplied();
+    if (isBulk) {
+      inBackground(options.sealExecutor(), "a checkpoint", this::checkpoint, new AtomicBoolean());
+    }
     return outcome;
   }
 

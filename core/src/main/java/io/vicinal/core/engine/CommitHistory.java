@@ -22,9 +22,10 @@ final class CommitHistory {
 
   /** Takes over the last view of its commit number. */
   void keep(EngineView view) {
-    long commit = view.ledger().applied();
-    views.put(commit, view);
-    forgetBefore(commit + 1 - MOST_VIEWS);
+    views.put(view.ledger().visible(), view);
+    if (views.size() > MOST_VIEWS) {
+      forgetBefore(Objects.requireNonNullElse(views.ceilingKey(0L), 0L) + 1);
+    }
   }
 
   /** Notes a write that is no commit: the views of earlier commit numbers lack it. */
@@ -34,11 +35,11 @@ final class CommitHistory {
 
   /** Where a shard with that ledger can be read. */
   CommitRange range(Ledger ledger) {
-    long kept = Objects.requireNonNullElse(views.ceilingKey(0L), ledger.applied());
+    long kept = Objects.requireNonNullElse(views.ceilingKey(0L), ledger.visible());
     return new CommitRange(
-        Math.min(ledger.applied(), Math.max(kept, lastWrittenAt)),
-        ledger.applied(),
-        ledger.decided());
+        Math.min(ledger.visible(), Math.max(kept, lastWrittenAt)),
+        ledger.visible(),
+        ledger.promised());
   }
 
   /** The view of a commit number, which the caller closes, if it is still there. */

@@ -27,7 +27,7 @@ public final class CommitReads {
   /** Completes when the shard has applied a commit; never, if it is closed before. */
   public CompletableFuture<Void> reached(long commit) {
     CompletableFuture<Void> next = nextStep;
-    return state.ledger().applied() >= commit
+    return state.ledger().visible() >= commit
         ? CompletableFuture.completedFuture(null)
         : next.thenCompose(nothing -> reached(commit));
   }
@@ -54,7 +54,7 @@ public final class CommitReads {
 
   private EngineView acquire(long commit) {
     EngineView view = state.acquire();
-    long found = view.ledger().applied();
+    long found = view.ledger().visible();
     if (found == commit) {
       return view;
     }

@@ -130,7 +130,7 @@ final class EngineState {
         position,
         draft -> {
           List<BatchOutcome> outcomes = draft.write(batches);
-          history.writtenAt(ledger().applied());
+          history.writtenAt(ledger().visible());
           publish(position, ledger().with(draft.writers()), draft.finish());
           return outcomes;
         });
@@ -149,7 +149,9 @@ final class EngineState {
         draft -> {
           Ledger after = ledger().applying(decision);
           changes.accept(draft);
-          history.keep(view.shared());
+          if (decision.changesRecords()) {
+            history.keep(view.shared());
+          }
           publish(view.position(), after, draft.finish());
           return draft.counts();
         });
@@ -250,7 +252,7 @@ final class EngineState {
   }
 
   /**
-   * Refuses readers and ledger from now on and lets go of its segments; those that are reading
+   * Refuses readers and writers from now on and lets go of its segments; those that are reading
    * finish.
    */
   synchronized void close(Ending how) {

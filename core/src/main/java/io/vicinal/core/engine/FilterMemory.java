@@ -5,7 +5,6 @@ import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.Queue;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -32,7 +31,7 @@ public final class FilterMemory {
 
   private long used;
 
-  private record Key(RowSets owner, UUID segment, RowFilter filter) {}
+  private record Key(RowSets owner, long segment, RowFilter filter) {}
 
   private record Kept(Key key, BitSet rows, long bytes, AtomicBoolean askedAgain) {
     BitSet use() {
@@ -95,7 +94,7 @@ public final class FilterMemory {
      *
      * @param evaluation goes through the rows, unless the answer is known
      */
-    BitSet get(UUID segment, RowFilter filter, Supplier<BitSet> evaluation) {
+    BitSet get(long segment, RowFilter filter, Supplier<BitSet> evaluation) {
       Key key = new Key(this, segment, filter);
       Kept known = recent.get(key);
       if (known != null) {

@@ -16,11 +16,13 @@ import io.vicinal.core.ledger.StepOutcome;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.SegmentAssembly;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.Queue;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Schema;
@@ -33,6 +35,7 @@ final class StepApplication {
   private final StorageDirectory directory;
   private final CollectionSchema schema;
   private final EngineState state;
+  private final Checkpoints checkpoints;
   private final BufferAllocator allocator;
   private final List<Schema> layouts;
 
@@ -43,7 +46,9 @@ final class StepApplication {
       StorageDirectory directory,
       CollectionSchema schema,
       EngineState state,
+      Checkpoints checkpoints,
       BufferAllocator allocator) {
+    this.checkpoints = checkpoints;
     this.directory = directory;
     this.schema = schema;
     this.state = state;
@@ -81,8 +86,7 @@ final class StepApplication {
     WriteResult last = null;
     for (Decision decision : decisions) {
       if (decision.number() > state.ledger().applied()) {
-        counts.put(
-            decision.number(), state.commit(position, decision, draft -> change(draft, decision)));
+        counts.put(decision.number(), commit(position, decision));
         counts.remove(decision.number() - REMEMBERED);
       }
       last = counts.get(decision.number());
@@ -90,18 +94,48 @@ final class StepApplication {
     return new Ruling(state.ledger(), new StepOutcome(null, List.of(), null, last));
   }
 
-  private void change(ViewDraft draft, Decision decision) {
-    if (decision.action() == Decision.Action.DISCARD) {
-      return;
+  /** Whether a step brings or replaces whole segments, whose space only a checkpoint frees. */
+  boolean isBulk(Step step) {
+    return step instanceof Step.Apply apply
+        && apply.decisions().stream()
+            .anyMatch(
+                each ->
+                    each.action() == Decision.Action.REPLACE
+                        || held(each).stream().anyMatch(HeldPart::isSegment));
+  }
+
+  private List<HeldPart> held(Decision decision) {
+    return decision.parts().stream()
+        .map(state.ledger().parts()::get)
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  /** Segments are put together first, so that no checkpoint waits for that. */
+  private WriteResult commit(LogPosition position, Decision decision) {
+    List<HeldPart> parts = decision.changesRecords() ? held(decision) : List.of();
+    Queue<SealedSegment> segments = new ArrayDeque<>();
+    try {
+      parts.stream().filter(HeldPart::isSegment).forEach(part -> segments.add(assemble(part)));
+      return state.commit(
+          position, decision, draft -> change(draft, decision.action(), parts, segments));
+    } finally {
+      segments.forEach(SealedSegment::release);
     }
-    if (decision.action() == Decision.Action.REPLACE) {
+  }
+
+  private void change(
+      ViewDraft draft,
+      Decision.Action action,
+      List<HeldPart> parts,
+      Queue<SealedSegment> segments) {
+    if (action == Decision.Action.REPLACE) {
       draft.clear();
     }
-    for (UUID id : decision.parts()) {
-      HeldPart part = state.ledger().parts().get(id);
-      if (part != null && part.isSegment()) {
-        draft.add(assemble(part));
-      } else if (part != null) {
+    for (HeldPart part : parts) {
+      if (part.isSegment()) {
+        draft.add(segments.remove());
+      } else {
         part.pieces().forEach(piece -> write(draft, piece));
       }
     }
@@ -111,12 +145,15 @@ final class StepApplication {
     String location = directory.location() + "/" + piece.file();
     try (VectorSchemaRoot batch =
         BatchMessages.decode(piece.read(directory), layouts, allocator, location)) {
-      draft.write(List.of(EntryBatch.of(batch)));
+      // Nothing that could be refused is staged: to stop is better than half a commit.
+      draft.write(List.of(EntryBatch.of(batch))).forEach(BatchOutcome::result);
     }
   }
 
   /** Until a manifest names the segment the pieces stay, and a replay makes it again. */
   private SealedSegment assemble(HeldPart part) {
+    // The copy from before a crash, without which there may be no room for this one.
+    checkpoints.deleteOrphans();
     long id = state.takeSegmentId();
     try (SegmentAssembly assembly = SegmentAssembly.begin(directory, id)) {
       part.pieces()

@@ -26,4 +26,9 @@ public record Decision(long number, Action action, List<UUID> parts) {
   public Decision {
     parts = List.copyOf(parts);
   }
+
+  /** Whether readers can tell that it was applied. */
+  public boolean changesRecords() {
+    return action != Action.DISCARD;
+  }
 }

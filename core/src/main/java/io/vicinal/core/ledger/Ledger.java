@@ -27,13 +27,19 @@ import java.util.UUID;
  *
  * @param writers of the collection; known to the first shard
  * @param applied the commit number of the last decision that this shard has applied
+ * @param visible that of the last of them that is no discard. Reads go by it: a shard that lacks a
+ *     discard holds up none
  * @param unfinished of the first shard: decisions that some shard may lack, without gaps
  * @param parts that this shard holds, by their ids
  */
 public record Ledger(
-    Writers writers, long applied, List<Decision> unfinished, SortedMap<UUID, HeldPart> parts) {
+    Writers writers,
+    long applied,
+    long visible,
+    List<Decision> unfinished,
+    SortedMap<UUID, HeldPart> parts) {
   /** Before the first transaction. */
-  public static final Ledger NONE = new Ledger(Writers.NONE, 0, List.of(), new TreeMap<>());
+  public static final Ledger NONE = new Ledger(Writers.NONE, 0, 0, List.of(), new TreeMap<>());
 
   /** Copies decisions and parts. */
   public Ledger {
@@ -44,6 +50,15 @@ public record Ledger(
   /** Of the first shard: the commit number of the last decision. */
   public long decided() {
     return unfinished.isEmpty() ? applied : unfinished.get(unfinished.size() - 1).number();
+  }
+
+  /** Of the first shard: what {@link #visible} will be when all decisions are applied. */
+  public long promised() {
+    return unfinished.stream()
+        .filter(Decision::changesRecords)
+        .mapToLong(Decision::number)
+        .max()
+        .orElse(visible);
   }
 
   /** Of the first shard: whether nothing can be committed, and every shard has every commit. */
@@ -63,7 +78,7 @@ public record Ledger(
 
   /** With other writers. */
   public Ledger with(Writers others) {
-    return others.equals(writers) ? this : new Ledger(others, applied, unfinished, parts);
+    return others.equals(writers) ? this : new Ledger(others, applied, visible, unfinished, parts);
   }
 
   /** Why a part cannot be held, if it cannot. */
@@ -81,7 +96,7 @@ public record Ledger(
   public Ledger holding(HeldPart part) {
     SortedMap<UUID, HeldPart> more = new TreeMap<>(parts);
     more.merge(part.header().id(), part, HeldPart::followedBy);
-    return new Ledger(writers, applied, unfinished, more);
+    return new Ledger(writers, applied, visible, unfinished, more);
   }
 
   /**
@@ -95,19 +110,25 @@ public record Ledger(
     }
     NavigableMap<UUID, HeldPart> fewer = new TreeMap<>(parts);
     decision.parts().forEach(fewer::remove);
-    return new Ledger(writers, decision.number(), unfinished, fewer);
+    return new Ledger(
+        writers,
+        decision.number(),
+        decision.changesRecords() ? decision.number() : visible,
+        unfinished,
+        fewer);
   }
 
   Ledger deciding(Decision.Action action, List<UUID> named) {
     List<Decision> more = new ArrayList<>(unfinished);
     more.add(new Decision(decided() + 1, action, named));
-    return new Ledger(writers, applied, more, parts);
+    return new Ledger(writers, applied, visible, more, parts);
   }
 
   Ledger finishing(long commit) {
     return new Ledger(
         writers,
         applied,
+        visible,
         unfinished.stream().filter(each -> each.number() > commit).toList(),
         parts);
   }

@@ -38,7 +38,7 @@ public final class LedgerJson {
   public static void write(Ledger ledger, ObjectNode json) {
     writeNumbers(ledger, json);
     ledger.writers().epochs().forEach(json.putObject("epochs")::put);
-    json.put("commit", ledger.applied());
+    json.put("commit", ledger.applied()).put("visible", ledger.visible());
     writeDecisions(ledger.unfinished(), json);
     ArrayNode parts = json.putArray("staged");
     for (HeldPart part : ledger.parts().values()) {
@@ -59,7 +59,8 @@ public final class LedgerJson {
           new HeldPart(header, held.list("pieces").stream().map(LedgerJson::readPiece).toList()));
     }
     Writers writers = new Writers(numbers(json.object("writers")), numbers(json.object("epochs")));
-    return new Ledger(writers, json.number("commit"), readDecisions(json), parts);
+    return new Ledger(
+        writers, json.number("commit"), json.number("visible"), readDecisions(json), parts);
   }
 
   /** Writes decisions. */

@@ -5,9 +5,11 @@ import io.vicinal.api.Staging;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.WriterClaim;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -18,6 +20,9 @@ import java.util.UUID;
  * @param outcome the answer
  */
 public record Ruling(Ledger ledger, StepOutcome outcome) {
+  /** Decisions pile up only while a shard is down. Part of the format. */
+  static final int MAX_UNFINISHED = 256;
+
   static Ruling done(Ledger after) {
     return new Ruling(after, new StepOutcome(null, after.unfinished(), null, null));
   }
@@ -32,6 +37,26 @@ public record Ruling(Ledger ledger, StepOutcome outcome) {
     WriterClaim claim = new WriterClaim(request.writer(), epoch + 1);
     return new Ruling(
         ledger.with(writers.after(claim)), new StepOutcome(null, ledger.unfinished(), claim, null));
+  }
+
+  static Ruling of(Step.Discard request, Ledger ledger) {
+    Set<UUID> named = new LinkedHashSet<>(request.parts());
+    ledger.unfinished().forEach(decision -> decision.parts().forEach(named::remove));
+    if (named.isEmpty()) {
+      return done(ledger);
+    }
+    return backlog(ledger)
+        .map(conflict -> new Ruling(ledger, StepOutcome.refused(conflict)))
+        .orElseGet(() -> done(ledger.deciding(Decision.Action.DISCARD, List.copyOf(named))));
+  }
+
+  private static Optional<Conflict> backlog(Ledger ledger) {
+    return ledger.unfinished().size() < MAX_UNFINISHED
+        ? Optional.empty()
+        : Conflict.of(
+            ErrorCode.OVERLOADED,
+            MAX_UNFINISHED
+                + " commits and discards wait for a shard; try again when all shards run");
   }
 
   static Ruling of(Step.Commit request, Ledger ledger) {
@@ -79,7 +104,7 @@ public record Ruling(Ledger ledger, StepOutcome outcome) {
       bytes += part.header().changeBytes();
     }
     return bytes <= Staging.MAX_CHANGE_BYTES
-        ? Optional.empty()
+        ? backlog(ledger)
         : Conflict.of(
             ErrorCode.TOO_LARGE,
             "a commit of "

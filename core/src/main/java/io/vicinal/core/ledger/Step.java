@@ -49,7 +49,7 @@ public sealed interface Step {
   record Discard(List<UUID> parts) implements Request {
     @Override
     public Ruling against(Ledger ledger) {
-      return Ruling.done(ledger.deciding(Decision.Action.DISCARD, parts));
+      return Ruling.of(this, ledger);
     }
   }
 

@@ -26,4 +26,9 @@ public record StepOutcome(
   public static StepOutcome refused(Conflict conflict) {
     return new StepOutcome(conflict, List.of(), null, null);
   }
+
+  /** Of a commit: whether its transaction had been committed before. */
+  public boolean saysReplay() {
+    return written != null && written.replayed();
+  }
 }

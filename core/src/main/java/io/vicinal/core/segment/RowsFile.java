@@ -46,6 +46,9 @@ final class RowsFile {
   private static final int TAIL = Integer.BYTES + MAGIC.length;
   private static final int CONTINUATION = -1;
 
+  /** Enough for more batches than 2³¹ rows make. */
+  private static final int MOST_FOOTER_BYTES = 16 << 20;
+
   private RowsFile() {}
 
   /** Writes and syncs the file; its name is the caller's to sync. */
@@ -110,6 +113,32 @@ final class RowsFile {
         .toString();
   }
 
+  /**
+   * Refuses, before anything is mapped, more batches than that, or more bytes in them than the file
+   * has.
+   */
+  static void requireBounded(StorageDirectory directory, int mostBatches) {
+    try (ReadableFile file = directory.open(FILE)) {
+      List<ArrowBlock> blocks = footer(file).getRecordBatches();
+      require(
+          file,
+          blocks.size() <= mostBatches,
+          0,
+          "at most " + mostBatches + " batches",
+          "" + blocks.size());
+      long end = 0;
+      for (ArrowBlock block : blocks) {
+        require(
+            file,
+            block.getOffset() >= end && block.getMetadataLength() > 0 && block.getBodyLength() >= 0,
+            end,
+            "batches one after the other",
+            "one at " + block.getOffset());
+        end = block.getOffset() + block.getMetadataLength() + block.getBodyLength();
+      }
+    }
+  }
+
   private static ArrowFooter footer(ReadableFile file) {
     long length = file.length();
     require(file, length >= MAGIC.length + TAIL, 0, "an Arrow file", length + " bytes");
@@ -119,7 +148,9 @@ final class RowsFile {
     byte[] magic = Arrays.copyOfRange(tail.array(), Integer.BYTES, TAIL);
     require(
         file,
-        Arrays.equals(magic, MAGIC) && footerLength > 0 && footerLength <= length - TAIL,
+        Arrays.equals(magic, MAGIC)
+            && footerLength > 0
+            && footerLength <= Math.min(MOST_FOOTER_BYTES, length - TAIL),
         length - TAIL,
         "the end of an Arrow file",
         "a footer of " + footerLength + " bytes and " + Arrays.toString(magic));

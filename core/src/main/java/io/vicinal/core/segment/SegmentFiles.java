@@ -108,6 +108,15 @@ public final class SegmentFiles {
   }
 
   /**
+   * Refuses rows from outside that would take too many mappings.
+   *
+   * @throws DamagedFileException if there are more batches, or they overlap
+   */
+  public void requireBoundedRows(int mostBatches) {
+    RowsFile.requireBounded(directory, mostBatches);
+  }
+
+  /**
    * Maps the rows; the caller is their first user.
    *
    * @throws DamagedFileException when they are not as many as the descriptor says

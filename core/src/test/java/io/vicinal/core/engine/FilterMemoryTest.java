@@ -6,12 +6,11 @@ import io.vicinal.api.filter.FilterParser;
 import io.vicinal.core.filter.RowFilter;
 import java.time.Duration;
 import java.util.BitSet;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class FilterMemoryTest {
-  private static final UUID SEGMENT = new UUID(0, 1);
+  private static final long SEGMENT = 1;
   private static final int SET_BYTES = 10_000;
 
   /** Two sets and what holds them. */
@@ -50,7 +49,7 @@ class FilterMemoryTest {
   @Test
   void keepsSegmentsApart() {
     BitSet first = get(one, "n = 1");
-    assertThat(one.get(new UUID(0, 2), filter("n = 1"), BitSet::new)).isNotSameAs(first);
+    assertThat(one.get(2, filter("n = 1"), BitSet::new)).isNotSameAs(first);
   }
 
   @Test

@@ -45,6 +45,17 @@ class LedgerTest {
   }
 
   @Test
+  void decidesNoMoreWhileTooMuchIsUnfinished() {
+    Ledger ledger = holding(Ledger.NONE, PART);
+    for (int i = 0; i <= Ruling.MAX_UNFINISHED; i++) {
+      ledger = new Step.Discard(List.of(new UUID(1, i))).against(ledger).ledger();
+    }
+
+    assertThat(ledger.unfinished()).hasSize(Ruling.MAX_UNFINISHED);
+    assertThat(refusal(ledger)).isEqualTo(ErrorCode.OVERLOADED);
+  }
+
+  @Test
   void skipsNoDecision() {
     assertThat(
             catchThrowable(

@@ -2,6 +2,7 @@ package io.vicinal.server.flight;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ScanRequest;
+import io.vicinal.api.StagedPart;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
@@ -9,6 +10,7 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.ShardedStaging;
 import io.vicinal.protocol.CommitDocument;
+import java.util.List;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
@@ -78,6 +80,7 @@ public interface BatchCollection {
 
   /** Commits staged parts. */
   default WriteResult commitParts(CommitDocument commit) {
-    return commit.commitTo(staging());
+    List<StagedPart> parts = commit.parts().stream().map(StagedPart::new).toList();
+    return staging().commit(commit.toClaim(), commit.number(), parts, commit.toMode());
   }
 }

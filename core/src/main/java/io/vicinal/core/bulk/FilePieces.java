@@ -1,4 +1,4 @@
-package io.vicinal.cluster.transaction;
+package io.vicinal.core.bulk;
 
 import io.vicinal.core.io.ReadableFile;
 import io.vicinal.core.io.StorageDirectory;
