@@ -151,66 +151,85 @@ public final class ShardedDatabase implements VectorDatabase {
     try {
       DataDirectory.NODE.require(home);
       teardown.add(home.lock()::close);
-      KeyRing keys = options.encryption().open(home);
-      StorageDirectory directory = keys.files();
-      NodeFile first = NodeFile.open(directory, membership);
-      Catalog catalog = Catalog.open(directory);
-      directory.subdirectory(LOGS);
-      ShardContext context = ShardContext.of(directory, options, membership, memory, threads);
-      PreparedFiles preparedFiles = new PreparedFiles(directory);
-      OpenCollections collections = new OpenCollections(directory, context, options);
-      teardown.add(collections::close);
-      MembersFile known = MembersFile.open(directory, EntryHeader.NEWEST);
-      ReplicatedLogs started = EncryptedLogs.over(starting.apply(first), keys);
-      teardown.add(started::close);
-      VersionAgreement versions =
-          new VersionAgreement(known, membership.node(), context.nodes()::names, started.peers());
-      ReplicatedLogs logs = new GatedLogs(started, versions);
-      context.nodes().follow(catalog.nodes(), logs::connect);
-      Introductions introductions = Introductions.open(directory, first, context, known);
-      PeerAnswers answers = new PeerAnswers(introductions, keys, versions);
-      logs.answer(answers);
-      NodeFile node = introductions.introduce(logs.peers());
-      MetadataLog metadata = MetadataLog.open(node, catalog, logs, membership, context.nodes());
-      catalog.deleteOrphans();
-      deleteOrphans(node, metadata.entries(), logs, context);
-      preparedFiles.deleteOrphans(metadata.entries());
-      teardown.add(collections::closeWrites);
-      CollectionChanges changes =
-          new CollectionChanges(directory.location(), metadata, collections, logs, context);
-      changes.followLatest();
-      MemberChanges members = new MemberChanges(context, logs.peers());
-      teardown.add(members::close);
-      keepUp(collections, threads);
-      teardown.add(threads::stopRepeating);
-      ShardMoves moves = new ShardMoves(changes, collections, context, members);
-      NodeChanges nodes = new NodeChanges(changes, context, members, introductions);
-      if (!membership.isAlone()) {
-        // First of all: the others need not find out that this node is gone.
-        teardown.add(metadata::resign);
-        teardown.add(collections::resign);
-        changes.followOthers(threads.openers());
-        threads.repeat(() -> collections.bringAndDiscard(logs));
-        threads.repeat(moves::advance);
-        threads.repeat(nodes::advance);
-      }
-      ClusterChanges clusterChanges =
-          new ClusterChanges(moves, nodes, metadata, context.nodes(), versions);
-      Restoration restoration =
-          new Restoration(changes, collections, preparedFiles, membership.node(), logs.peers());
-      StateOffers offers = StateOffers.open(directory);
-      threads.repeat(offers::endAbandoned);
-      ShardAnswers shardAnswers = new ShardAnswers(memory);
-      teardown.add(shardAnswers::close);
-      threads.repeat(shardAnswers::endAbandoned);
-      answers.begin(changes, offers, shardAnswers, preparedFiles);
-      versions.begin();
-      threads.repeat(versions::advance);
-      return new ShardedDatabase(
-          keys, allocator, collections, changes, clusterChanges, restoration, teardown);
+      return assemble(home, options, membership, memory, threads, starting, teardown);
     } catch (RuntimeException | Error e) {
       teardown.runAfter(e);
       throw e;
+    }
+  }
+
+  /** Opens the parts in their order, in a directory that is locked. */
+  private static ShardedDatabase assemble(
+      StorageDirectory home,
+      ShardedOptions options,
+      Membership membership,
+      DatabaseMemory memory,
+      DatabaseThreads threads,
+      Function<NodeFile, ReplicatedLogs> starting,
+      Teardown teardown) {
+    KeyRing keys = options.encryption().open(home);
+    StorageDirectory directory = keys.files();
+    NodeFile first = NodeFile.open(directory, membership);
+    Catalog catalog = Catalog.open(directory);
+    directory.subdirectory(LOGS);
+    ShardContext context = ShardContext.of(directory, options, membership, memory, threads);
+    PreparedFiles preparedFiles = new PreparedFiles(directory);
+    OpenCollections collections = new OpenCollections(directory, context, options);
+    teardown.add(collections::close);
+    MembersFile known = MembersFile.open(directory, EntryHeader.NEWEST);
+    ReplicatedLogs started = EncryptedLogs.over(starting.apply(first), keys);
+    teardown.add(started::close);
+    VersionAgreement versions =
+        new VersionAgreement(known, membership.node(), context.nodes()::names, started.peers());
+    ReplicatedLogs logs = new GatedLogs(started, versions);
+    context.nodes().follow(catalog.nodes(), logs::connect);
+    Introductions introductions = Introductions.open(directory, first, context, known);
+    PeerAnswers answers = new PeerAnswers(introductions, keys, versions);
+    logs.answer(answers);
+    NodeFile node = introductions.introduce(logs.peers());
+    MetadataLog metadata = MetadataLog.open(node, catalog, logs, membership, context.nodes());
+    catalog.deleteOrphans();
+    deleteOrphans(node, metadata.entries(), logs, context);
+    preparedFiles.deleteOrphans(metadata.entries());
+    teardown.add(collections::closeWrites);
+    CollectionChanges changes =
+        new CollectionChanges(directory.location(), metadata, collections, logs, context);
+    changes.followLatest();
+    MemberChanges members = new MemberChanges(context, logs.peers());
+    teardown.add(members::close);
+    keepUp(collections, threads);
+    teardown.add(threads::stopRepeating);
+    ShardMoves moves = new ShardMoves(changes, collections, context, members);
+    NodeChanges nodes = new NodeChanges(changes, context, members, introductions);
+    if (!membership.isAlone()) {
+      // First of all: the others need not find out that this node is gone.
+      teardown.add(metadata::resign);
+      teardown.add(collections::resign);
+      changes.followOthers(threads.openers());
+      threads.repeat(() -> collections.bringAndDiscard(logs));
+      threads.repeat(moves::advance);
+      threads.repeat(nodes::advance);
+    }
+    ClusterChanges clusterChanges =
+        new ClusterChanges(moves, nodes, metadata, context.nodes(), versions);
+    Restoration restoration =
+        new Restoration(changes, collections, preparedFiles, membership.node(), logs.peers());
+    StateOffers offers = StateOffers.open(directory);
+    threads.repeat(offers::endAbandoned);
+    ShardAnswers shardAnswers = new ShardAnswers(memory);
+    teardown.add(shardAnswers::close);
+    threads.repeat(shardAnswers::endAbandoned);
+    answers.begin(changes, offers, shardAnswers, preparedFiles);
+    agree(versions, collections);
+    threads.repeat(() -> agree(versions, collections));
+    return new ShardedDatabase(
+        keys, memory.allocator(), collections, changes, clusterChanges, restoration, teardown);
+  }
+
+  /** A node whose new release cannot open a collection stays able to go back to the former one. */
+  private static void agree(VersionAgreement versions, OpenCollections collections) {
+    if (collections.unopened().isEmpty()) {
+      versions.advance();
     }
   }
 

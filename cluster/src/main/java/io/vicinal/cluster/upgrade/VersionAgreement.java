@@ -63,14 +63,12 @@ public final class VersionAgreement {
     this.takesPart = file.directoryOf(self).isEmpty();
   }
 
-  /** The node has opened its data: tells the others, and agrees with them if all are there. */
-  public void begin() {
-    takesPart = true;
-    advance();
-  }
-
-  /** Agrees on a newer version if that has become possible. To be called repeatedly. */
+  /**
+   * Agrees on a newer version if that has become possible. To be called repeatedly, once the node
+   * has opened its data.
+   */
   public void advance() {
+    takesPart = true;
     List<String> all = members.get();
     if (agreed() == file.supported()) {
       // Only for the status: nobody waits for the answers.

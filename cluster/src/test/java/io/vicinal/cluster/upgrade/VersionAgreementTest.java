@@ -125,7 +125,7 @@ class VersionAgreementTest {
 
   private VersionAgreement start(String node, int version) {
     VersionAgreement agreement = open(node, version);
-    agreement.begin();
+    agreement.advance();
     return agreement;
   }
 

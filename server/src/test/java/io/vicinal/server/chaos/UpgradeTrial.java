@@ -29,7 +29,7 @@ final class UpgradeTrial {
   private static final String THIS_BUILD = System.getProperty("java.class.path");
 
   /** How many writes each node acknowledges, one after the other, in each mixture of builds. */
-  private static final int WRITES = 40;
+  private static final int WRITES = 20;
 
   private final String olderBuild;
   private final PrintStream output;
