@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 final class WriteHold {
   private final Set<UUID> holds = new HashSet<>();
   private final Queue<Write> waiting = new ArrayDeque<>();
-  private final Set<CompletableFuture<Applied>> underway = ConcurrentHashMap.newKeySet();
+  private final Set<Write> underway = ConcurrentHashMap.newKeySet();
 
   private record Write(
       Supplier<CompletableFuture<Applied>> starting, CompletableFuture<Applied> result) {}
@@ -34,7 +34,7 @@ final class WriteHold {
         waiting.add(write);
         return write.result();
       }
-      underway.add(write.result());
+      underway.add(write);
     }
     start(write);
     return write.result();
@@ -45,7 +45,8 @@ final class WriteHold {
    */
   synchronized CompletableFuture<Void> hold(UUID cut) {
     holds.add(cut);
-    return CompletableFuture.allOf(underway.toArray(CompletableFuture[]::new))
+    return CompletableFuture.allOf(
+            underway.stream().map(Write::result).toArray(CompletableFuture[]::new))
         .exceptionally(toldToTheWriter -> null);
   }
 
@@ -61,7 +62,7 @@ final class WriteHold {
     }
     List<Write> released = List.copyOf(waiting);
     waiting.clear();
-    released.forEach(write -> underway.add(write.result()));
+    released.forEach(write -> underway.add(write));
     return released;
   }
 
@@ -72,7 +73,7 @@ final class WriteHold {
             .thenCompose(Supplier::get)
             .whenComplete(
                 (applied, failure) -> {
-                  underway.remove(write.result());
+                  underway.remove(write);
                   if (failure == null) {
                     write.result().complete(applied);
                   } else {
