@@ -13,4 +13,9 @@ public record FusedResult(List<FusedNeighbor> neighbors, SearchStatistics statis
   public FusedResult {
     neighbors = List.copyOf(neighbors);
   }
+
+  /** This result with the report of the shards. */
+  public FusedResult with(ReadReport report) {
+    return new FusedResult(neighbors, statistics.with(report));
+  }
 }

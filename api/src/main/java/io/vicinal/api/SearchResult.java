@@ -31,4 +31,9 @@ public record SearchResult(
         groups.stream().flatMap(group -> group.neighbors().stream()).toList();
     return new SearchResult(neighbors, groups, statistics);
   }
+
+  /** This result with the report of the shards. */
+  public SearchResult with(ReadReport report) {
+    return new SearchResult(neighbors, groups, statistics.with(report));
+  }
 }

@@ -118,6 +118,16 @@ public interface VectorCollection {
    */
   void awaitLatest();
 
+  /**
+   * This collection with options for its searches and scans, in place of former ones. They throw
+   * {@link ErrorCode#UNAVAILABLE} where a shard cannot meet them, unless the answer may be partial
+   * and another shard can. Reads by id stay linearizable. An embedded collection meets every level
+   * and ignores the options.
+   */
+  default VectorCollection reading(ReadOptions options) {
+    return this;
+  }
+
   /** The records that pass a filter, as of the moment of the call. */
   RecordCursor scan(ScanRequest request);
 

@@ -6,7 +6,6 @@ import io.vicinal.protocol.FlightCommand.NearestDocument;
 import io.vicinal.protocol.Json;
 import io.vicinal.protocol.NearestColumns;
 import io.vicinal.protocol.NearestProgress;
-import io.vicinal.protocol.SearchOptions;
 import org.apache.arrow.flight.FlightClient.ClientStreamListener;
 import org.apache.arrow.flight.FlightClient.ExchangeReaderWriter;
 import org.apache.arrow.flight.FlightDescriptor;
@@ -58,11 +57,10 @@ public final class NeighborStream implements AutoCloseable {
     this.queries = queries;
   }
 
-  static NeighborStream open(
-      Connection connection, String collection, SearchOptions options, int dimension) {
+  static NeighborStream open(Connection connection, NearestDocument search, int dimension) {
     VectorSchemaRoot queries =
         VectorSchemaRoot.create(NearestColumns.queries(dimension), connection.allocator());
-    FlightCommand command = FlightCommand.of(new NearestDocument(collection, options));
+    FlightCommand command = FlightCommand.of(search);
     ReadCall call = null;
     try {
       ExchangeReaderWriter exchange =

@@ -10,6 +10,7 @@ import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
@@ -26,14 +27,17 @@ import io.vicinal.arrow.WriteBatches;
 import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.client.RetryPolicy.UnknownOutcome;
 import io.vicinal.protocol.Actions;
+import io.vicinal.protocol.CollectionDefinition;
 import io.vicinal.protocol.CollectionDescription;
 import io.vicinal.protocol.CollectionReference;
 import io.vicinal.protocol.FlightCommand;
+import io.vicinal.protocol.FlightCommand.NearestDocument;
 import io.vicinal.protocol.FusedBatches;
 import io.vicinal.protocol.FusedCall;
 import io.vicinal.protocol.FusedDocument;
 import io.vicinal.protocol.Json;
 import io.vicinal.protocol.NewSnapshot;
+import io.vicinal.protocol.ReadDocument;
 import io.vicinal.protocol.ScanDocument;
 import io.vicinal.protocol.SearchOptions;
 import io.vicinal.protocol.SnapshotCreation;
@@ -54,6 +58,7 @@ import org.apache.arrow.flight.FlightDescriptor;
 import org.apache.arrow.flight.FlightInfo;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.types.pojo.Schema;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,8 +75,11 @@ public final class RemoteCollection implements VectorCollection {
   private final String name;
   private final CollectionSpec spec;
   private final WriteBatches writes;
+  private final @Nullable ReadDocument read;
 
-  private RemoteCollection(Connection connection, String name, CollectionSpec spec) {
+  private RemoteCollection(
+      Connection connection, String name, CollectionSpec spec, @Nullable ReadDocument read) {
+    this.read = read;
     this.connection = connection;
     this.name = name;
     this.spec = spec;
@@ -81,7 +89,16 @@ public final class RemoteCollection implements VectorCollection {
   /** The collection, or the snapshot, of that name. */
   static RemoteCollection of(
       Connection connection, String name, CollectionDescription description) {
-    return new RemoteCollection(connection, name, description.collection().toSpec());
+    return new RemoteCollection(connection, name, description.collection().toSpec(), null);
+  }
+
+  static RemoteCollection of(Connection connection, String name, CollectionDefinition definition) {
+    return new RemoteCollection(connection, name, definition.collection().toSpec(), null);
+  }
+
+  @Override
+  public RemoteCollection reading(ReadOptions options) {
+    return new RemoteCollection(connection, name, spec, ReadDocument.of(options));
   }
 
   @Override
@@ -143,7 +160,7 @@ public final class RemoteCollection implements VectorCollection {
   @Override
   public SearchResult search(SearchRequest request) {
     request.check(schema());
-    return new SearchCall(connection, name(), schema(), request).run();
+    return new SearchCall(connection, name(), schema(), request, read).run();
   }
 
   /**
@@ -157,7 +174,7 @@ public final class RemoteCollection implements VectorCollection {
     queries.forEach(query -> request.withQuery(query).check(schema()));
     return queries.isEmpty()
         ? List.of()
-        : new SearchCall(connection, name(), schema(), request.withQuery(queries.get(0)))
+        : new SearchCall(connection, name(), schema(), request.withQuery(queries.get(0)), read)
             .runEach(queries);
   }
 
@@ -165,7 +182,7 @@ public final class RemoteCollection implements VectorCollection {
   public FusedResult searchFused(FusedRequest request) {
     request.check(schema());
     FusedBatches layout = FusedBatches.of(schema(), request);
-    FusedCall call = new FusedCall(name(), FusedDocument.of(request));
+    FusedCall call = new FusedCall(name(), FusedDocument.of(request), read);
     String ticket = Json.writeString(TicketDocument.of(call));
     return connection.attempt(
         Effect.NONE,
@@ -190,7 +207,7 @@ public final class RemoteCollection implements VectorCollection {
   @Override
   public RecordCursor scan(ScanRequest request) {
     RecordBatches layout = RecordBatches.of(schema(), request.projection());
-    TicketDocument ticket = TicketDocument.of(ScanDocument.of(name(), request));
+    TicketDocument ticket = TicketDocument.of(ScanDocument.of(name(), request).reading(read));
     return new BatchCursor(BatchStream.open(connection, Json.writeString(ticket)), layout);
   }
 
@@ -273,7 +290,7 @@ public final class RemoteCollection implements VectorCollection {
    */
   public List<ScanEndpoint> planScan(ScanRequest request) {
     request.projection().check(schema());
-    byte[] command = Json.write(FlightCommand.of(ScanDocument.of(name(), request)));
+    byte[] command = Json.write(FlightCommand.of(ScanDocument.of(name(), request).reading(read)));
     FlightInfo info =
         connection.attempt(
             Effect.NONE,
@@ -309,7 +326,7 @@ public final class RemoteCollection implements VectorCollection {
     }
     options.toRequest(schema(), DenseVector.of());
     int dimension = options.vectorField(schema()).dimension();
-    return NeighborStream.open(connection, name(), options, dimension);
+    return NeighborStream.open(connection, new NearestDocument(name(), options, read), dimension);
   }
 
   /** The allocator that batches of this collection live in. */

@@ -3,10 +3,12 @@ package io.vicinal.client;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.protocol.Actions;
+import io.vicinal.protocol.CollectionDefinition;
 import io.vicinal.protocol.CollectionDescription;
 import io.vicinal.protocol.CollectionDocument;
 import io.vicinal.protocol.CollectionList;
@@ -90,6 +92,15 @@ public final class RemoteDatabase implements VectorDatabase {
   public RemoteCollection collection(String name) {
     byte[] answer = action(Effect.NONE, Actions.DESCRIBE_COLLECTION, new CollectionReference(name));
     return RemoteCollection.of(connection, name, description(answer));
+  }
+
+  /** As {@code collection(name).reading(options)}, but also while a shard is unavailable. */
+  public RemoteCollection collection(String name, ReadOptions options) {
+    byte[] answer =
+        action(Effect.NONE, Actions.COLLECTION_DEFINITION, new CollectionReference(name));
+    return RemoteCollection.of(
+            connection, name, Json.read(answer, CollectionDefinition.class, "answer"))
+        .reading(options);
   }
 
   @Override

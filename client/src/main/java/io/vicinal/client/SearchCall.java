@@ -2,6 +2,7 @@ package io.vicinal.client;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.SearchStatistics;
@@ -9,14 +10,18 @@ import io.vicinal.arrow.ColumnValues;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.protocol.ExplanationDocument;
+import io.vicinal.protocol.FlightCommand.NearestDocument;
 import io.vicinal.protocol.NearestColumns;
 import io.vicinal.protocol.NearestProgress;
+import io.vicinal.protocol.ReadDocument;
+import io.vicinal.protocol.ReportDocument;
 import io.vicinal.protocol.SearchOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.arrow.vector.IntVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request that fits the schema, made over a {@link NeighborStream} whose batches become results.
@@ -26,19 +31,28 @@ final class SearchCall {
   private static final int BATCH_QUERIES = 256;
 
   private final Connection connection;
-  private final String collection;
+  private final NearestDocument search;
   private final CollectionSchema schema;
   private final SearchRequest request;
   private final SearchOptions options;
   private final RecordBatches records;
 
   SearchCall(
-      Connection connection, String collection, CollectionSchema schema, SearchRequest request) {
+      Connection connection,
+      String collection,
+      CollectionSchema schema,
+      SearchRequest request,
+      @Nullable ReadDocument read) {
     this.connection = connection;
-    this.collection = collection;
     this.schema = schema;
     this.request = request;
     this.options = SearchOptions.of(request);
+    // A node reports on the shards only to those who send read options.
+    this.search =
+        new NearestDocument(
+            collection,
+            options,
+            read == null && request.explained() ? ReadDocument.of(ReadOptions.DEFAULT) : read);
     this.records = RecordBatches.of(schema, options.projection());
   }
 
@@ -59,7 +73,7 @@ final class SearchCall {
     // A node explains a batch of one query only.
     int step = request.explained() ? 1 : BATCH_QUERIES;
     List<SearchResult> results = new ArrayList<>();
-    try (NeighborStream stream = NeighborStream.open(connection, collection, options, dimension)) {
+    try (NeighborStream stream = NeighborStream.open(connection, search, dimension)) {
       for (int from = 0; from < queries.size(); from += step) {
         send(queries.subList(from, Math.min(queries.size(), from + step)), stream);
         while (results.size() < from && stream.loadNext()) {
@@ -104,6 +118,7 @@ final class SearchCall {
     return new SearchStatistics(
         progress.distanceComputations() / queries,
         progress.plan() == null ? "" : progress.plan(),
-        Optional.ofNullable(progress.explanation()).map(ExplanationDocument::toExplanation));
+        Optional.ofNullable(progress.explanation()).map(ExplanationDocument::toExplanation),
+        Optional.ofNullable(progress.read()).map(ReportDocument::toReport));
   }
 }

@@ -6,6 +6,7 @@ import io.vicinal.cluster.log.Applied;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
+import io.vicinal.cluster.read.Freshness;
 import io.vicinal.core.engine.FutureValue;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
@@ -24,6 +26,9 @@ import java.util.function.Function;
 final class LeaderCalls {
   /** Longer than it takes the members to elect a leader once they notice that one is gone. */
   private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+  /** Longer than a leader tries to confirm that it is one. */
+  private static final long READ_SECONDS = 3;
 
   private static final Executor AGAIN =
       CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
@@ -64,7 +69,17 @@ final class LeaderCalls {
    * @param group of the log
    */
   CompletableFuture<Void> latest(UUID group) {
-    PeerRequest question = new PeerRequest(Kind.READ, group, ByteBuffer.allocate(0));
+    return catchUp(new PeerRequest(Kind.READ, group, ByteBuffer.allocate(0)));
+  }
+
+  /** The read levels of the log, with the barrier that there is for {@link #latest}. */
+  Freshness freshness(UUID group, ReadBarrier latest) {
+    ReadBarrier unconfirmed =
+        new ReadBarrier(() -> catchUp(new PeerRequest(Kind.READ, group, ByteBuffer.allocate(1))));
+    return new Freshness(latest::pass, unconfirmed::pass, System::nanoTime);
+  }
+
+  private CompletableFuture<Void> catchUp(PeerRequest question) {
     return ask(question).thenCompose(last -> log.applied(last.sequenceNumber()));
   }
 
@@ -103,7 +118,7 @@ final class LeaderCalls {
       CompletableFuture<Applied> answer =
           node.equals(membership.node())
               ? here.apply(call.request())
-              : peers.ask(node, call.request().encode()).thenApply(Applied::decode);
+              : askOther(node, call.request());
       return answer.whenComplete(
           (applied, failure) -> {
             if (failure != null) {
@@ -113,6 +128,25 @@ final class LeaderCalls {
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /** Reads do not wait for a leader that is paused while the others have elected the next. */
+  private CompletableFuture<Applied> askOther(String node, PeerRequest request) {
+    CompletableFuture<Applied> answer =
+        peers.ask(node, request.encode()).thenApply(Applied::decode);
+    return request.kind() != Kind.READ
+        ? answer
+        : answer
+            .orTimeout(READ_SECONDS, TimeUnit.SECONDS)
+            .exceptionallyCompose(
+                failure ->
+                    CompletableFuture.failedFuture(
+                        failure instanceof TimeoutException
+                            ? new VicinalException(
+                                ErrorCode.UNAVAILABLE,
+                                "node " + node + " did not answer within " + READ_SECONDS + " s",
+                                failure)
+                            : failure));
   }
 
   /**

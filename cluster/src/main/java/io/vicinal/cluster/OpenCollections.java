@@ -7,6 +7,7 @@ import io.vicinal.cluster.log.LogStatus;
 import io.vicinal.cluster.log.LogStorage;
 import io.vicinal.cluster.log.ReplicatedLogs;
 import io.vicinal.cluster.peer.Peers;
+import io.vicinal.cluster.read.CacheUse;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.UnopenedCollection;
@@ -305,5 +306,9 @@ final class OpenCollections {
   private static void leave(CatalogEntry entry, RuntimeException cause) {
     // It is gone for everybody. Its files go with the next start.
     logger.warn("files of {} stay until the next start", entry.spec().name(), cause);
+  }
+
+  CacheUse cacheUse() {
+    return context.cache().use();
   }
 }

@@ -2,15 +2,19 @@ package io.vicinal.cluster;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.cluster.peer.Peers;
+import io.vicinal.cluster.read.Freshness;
 import io.vicinal.cluster.shard.RemoteShardReads;
+import io.vicinal.cluster.shard.SearchTrace;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.engine.Ending;
 import io.vicinal.core.engine.EntryBatch;
 import io.vicinal.core.engine.ShardReader;
+import io.vicinal.core.engine.ShardSearcher;
 import io.vicinal.core.io.StorageDirectory;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +38,7 @@ final class RemoteShard implements ShardAccess {
   private final RemoteLog log;
   private final ShardChanges changes;
   private final ReadBarrier barrier;
+  private final Freshness freshness;
   private final RemoteShardReads reads;
   private volatile @Nullable Ending ending;
 
@@ -57,6 +62,7 @@ final class RemoteShard implements ShardAccess {
             });
     this.changes = new ShardChanges(home.name(), home.group(), leader, home.context().forwarded());
     this.barrier = new ReadBarrier(() -> leader.latest(home.group()));
+    this.freshness = leader.freshness(home.group(), barrier);
     this.reads =
         new RemoteShardReads(
             new RemoteShardReads.Place(home.name(), home.group(), nodes),
@@ -142,6 +148,17 @@ final class RemoteShard implements ShardAccess {
   @Override
   public ShardReader reader(Snapshot snapshot) {
     return reads.reader(Optional.of(snapshot));
+  }
+
+  @Override
+  public ShardSearcher searcher(ShardReader reader, SearchTrace trace) {
+    return RemoteShardReads.searcher(reader, trace);
+  }
+
+  @Override
+  public CompletableFuture<Void> reach(ReadOptions options) {
+    requireOpen();
+    return freshness.reach(options);
   }
 
   @Override

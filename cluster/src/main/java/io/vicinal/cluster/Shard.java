@@ -2,6 +2,7 @@ package io.vicinal.cluster;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
@@ -15,12 +16,18 @@ import io.vicinal.cluster.log.ReplicatedLogs;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
+import io.vicinal.cluster.read.Freshness;
+import io.vicinal.cluster.read.SearchCache;
+import io.vicinal.cluster.shard.ReplicaState;
+import io.vicinal.cluster.shard.SearchTrace;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.engine.BatchOutcome;
 import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.CollectionReader;
 import io.vicinal.core.engine.Ending;
 import io.vicinal.core.engine.EntryBatch;
+import io.vicinal.core.engine.ShardReader;
+import io.vicinal.core.engine.ShardSearcher;
 import io.vicinal.core.io.StorageDirectory;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -53,6 +60,9 @@ final class Shard implements ShardAccess {
   private final WriteGathering writes;
   private final ShardChanges changes;
   private final ReadBarrier barrier;
+  private final Freshness freshness;
+  private final SearchCache cache;
+  private final Object cached = new Object();
   private final long state;
   private final CompletableFuture<Void> complete;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -80,6 +90,8 @@ final class Shard implements ShardAccess {
     LeaderCalls leader = new LeaderCalls(known, peers, membership, this::answer);
     this.changes = new ShardChanges(name, group, leader, home.context().forwarded());
     this.barrier = new ReadBarrier(() -> leader.latest(group));
+    this.freshness = leader.freshness(group, barrier);
+    this.cache = home.context().cache();
     this.state = membership.isAlone() || witness.hasBegun() ? 0 : engine.durableSequence();
     this.complete = log.ready();
   }
@@ -294,6 +306,35 @@ final class Shard implements ShardAccess {
   }
 
   @Override
+  public ShardSearcher searcher(ShardReader reader, SearchTrace trace) {
+    if (trace.isReported()) {
+      trace.answeredBy(
+          membership.isAlone() ? ReplicaState.ALONE : ReplicaState.of(membership.node(), log));
+    }
+    if (reader.equals(engine.reader())) {
+      return cache.around(reader, cached, trace);
+    }
+    // A snapshot that came with a restoration has a position of another log.
+    trace.searched();
+    return reader;
+  }
+
+  @Override
+  public CompletableFuture<Void> reach(ReadOptions options) {
+    Ending how = ending;
+    if (how != null) {
+      throw how.error(name);
+    }
+    if (membership.isAlone()) {
+      return ready;
+    }
+    long due = seen.dueHere();
+    return ready
+        .thenCompose(nothing -> due > engine.appliedSequence() ? log.applied(due) : ready)
+        .thenCompose(nothing -> freshness.reach(options));
+  }
+
+  @Override
   public long appliedSequence() {
     return engine.appliedSequence();
   }
@@ -341,7 +382,9 @@ final class Shard implements ShardAccess {
           writes
               .write(request.body(), request.kind() == Kind.WRITE_CONDITIONALLY)
               .thenApply(Shard::applied);
-      case READ -> log.confirm().thenApply(Shard::read);
+      case READ ->
+          (request.body().hasRemaining() ? log.committedAsLeader() : log.confirm())
+              .thenApply(Shard::read);
       case OFFER_STATE,
           READ_STATE,
           END_OFFER,
@@ -426,6 +469,7 @@ final class Shard implements ShardAccess {
         bearWitness();
       }
     } finally {
+      cache.forget(cached);
       witness.close();
       engine.close(how);
     }

@@ -1,5 +1,6 @@
 package io.vicinal.cluster;
 
+import io.vicinal.cluster.read.SearchCache;
 import io.vicinal.cluster.shard.PeerLoads;
 import io.vicinal.core.engine.DatabaseMemory;
 import io.vicinal.core.engine.EngineOptions;
@@ -19,6 +20,7 @@ import java.util.concurrent.Executor;
  * @param nodes who else there is
  * @param begun which of them have been complete
  * @param loads of other nodes
+ * @param cache of repeated searches
  */
 record ShardContext(
     EngineOptions engineOptions,
@@ -30,7 +32,8 @@ record ShardContext(
     Membership membership,
     ClusterNodes nodes,
     BegunShards begun,
-    PeerLoads loads) {
+    PeerLoads loads,
+    SearchCache cache) {
   /**
    * What the shards of a node share.
    *
@@ -53,6 +56,7 @@ record ShardContext(
         membership,
         new ClusterNodes(membership),
         new BegunShards(node),
-        new PeerLoads());
+        new PeerLoads(),
+        new SearchCache(options.searchCacheBytes()));
   }
 }

@@ -8,6 +8,7 @@ import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
@@ -21,13 +22,12 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.cluster.read.Coordinator;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.engine.BatchScan;
-import io.vicinal.core.engine.BatchSearch;
 import io.vicinal.core.engine.BatchValidator;
 import io.vicinal.core.engine.DatabaseMemory;
 import io.vicinal.core.engine.EntryBatch;
-import io.vicinal.core.engine.FusedSearch;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.engine.ShardReader;
 import java.time.Duration;
@@ -62,6 +62,7 @@ public final class ShardedCollection implements VectorCollection {
   private final BatchValidator validator;
   private final DatabaseMemory memory;
   private final Executor searchers;
+  private final Optional<ReadOptions> read;
 
   /**
    * A collection.
@@ -78,15 +79,17 @@ public final class ShardedCollection implements VectorCollection {
     this.validator = new BatchValidator(spec.schema());
     this.memory = context.memory();
     this.searchers = context.searchers();
+    this.read = Optional.empty();
   }
 
-  /** A snapshot of a collection. */
+  /** Another way to read a collection. */
   private ShardedCollection(
       ShardedCollection present,
-      SnapshotAddress snapshot,
-      Function<ShardAccess, ShardReader> view) {
+      Optional<SnapshotAddress> snapshot,
+      Function<ShardAccess, ShardReader> view,
+      Optional<ReadOptions> read) {
     this.spec = present.spec;
-    this.snapshot = Optional.of(snapshot);
+    this.snapshot = snapshot;
     this.shards = present.shards;
     this.view = view;
     this.snapshots = present.snapshots;
@@ -94,13 +97,22 @@ public final class ShardedCollection implements VectorCollection {
     this.validator = present.validator;
     this.memory = present.memory;
     this.searchers = present.searchers;
+    this.read = read;
   }
 
   /** The snapshot of that name, or of that moment. */
   ShardedCollection at(SnapshotAddress address) {
     Snapshot chosen = snapshots.choose(address);
     return new ShardedCollection(
-        this, new SnapshotAddress(spec.name(), chosen.name()), shard -> shard.reader(chosen));
+        this,
+        Optional.of(new SnapshotAddress(spec.name(), chosen.name())),
+        shard -> shard.reader(chosen),
+        read);
+  }
+
+  @Override
+  public ShardedCollection reading(ReadOptions options) {
+    return new ShardedCollection(this, snapshot, view, Optional.of(options));
   }
 
   /** The snapshot that an address means. */
@@ -234,25 +246,28 @@ public final class ShardedCollection implements VectorCollection {
 
   @Override
   public SearchResult search(SearchRequest request) {
-    shards.forEach(ShardAccess::awaitReady);
-    return ShardedSearch.run(readers(), spec.schema(), request.resolve(this), searchers);
+    SearchRequest resolved = request.resolve(this);
+    return coordinator().search(resolved);
   }
 
   @Override
   public List<SearchResult> searchEach(SearchRequest request, List<DenseVector> queries) {
-    shards.forEach(ShardAccess::awaitReady);
-    return BatchSearch.run(request, queries, spec.schema(), readers(), searchers);
+    return coordinator().searchEach(request, queries);
   }
 
   @Override
   public FusedResult searchFused(FusedRequest request) {
-    shards.forEach(ShardAccess::awaitReady);
-    return FusedSearch.run(request, spec.schema(), readers(), searchers);
+    return coordinator().searchFused(request);
+  }
+
+  private Coordinator coordinator() {
+    return new Coordinator(
+        spec, shards, id -> Placement.shard(id, shards.size()), view, read, searchers);
   }
 
   @Override
   public RecordCursor scan(ScanRequest request) {
-    shards.forEach(ShardAccess::awaitReady);
+    coordinator().awaitLevel(shard -> true);
     List<RecordCursor> cursors = new ArrayList<>();
     try {
       readers().forEach(reader -> cursors.add(reader.scan(request)));
@@ -276,7 +291,7 @@ public final class ShardedCollection implements VectorCollection {
           ErrorCode.INVALID_ARGUMENT,
           "shard " + shard + " of collection '" + name() + "'; expected 0.." + (shards.size() - 1));
     }
-    shards.get(shard).awaitReady();
+    coordinator().awaitLevel(each -> each == shard);
     return reader(shard).scanBatches(request, target);
   }
 

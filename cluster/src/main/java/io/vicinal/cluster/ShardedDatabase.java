@@ -12,6 +12,7 @@ import io.vicinal.cluster.log.LogStorage;
 import io.vicinal.cluster.log.ReplicatedLogs;
 import io.vicinal.cluster.ratis.RatisOptions;
 import io.vicinal.cluster.ratis.RatisReplicatedLogs;
+import io.vicinal.cluster.read.CacheUse;
 import io.vicinal.cluster.shard.ShardAnswers;
 import io.vicinal.core.backup.Backup;
 import io.vicinal.core.backup.BackupStore;
@@ -335,6 +336,11 @@ public final class ShardedDatabase implements VectorDatabase {
   /** Memory that the records of all collections take. */
   public MemoryUse memoryUse() {
     return collections.memoryUse();
+  }
+
+  /** How the cache of repeated searches is doing. */
+  public CacheUse cacheUse() {
+    return collections.cacheUse();
   }
 
   /** The keys of those who may use it over a network. */

@@ -20,6 +20,7 @@ import java.time.Duration;
  * @param searchThreads threads that search shards beside that of the caller, 1..256
  * @param encryption whether the files are encrypted, and under which key; settled by the first
  *     opening
+ * @param searchCacheBytes heap for the answers to repeated searches; 0 for no cache
  */
 public record ShardedOptions(
     RatisOptions log,
@@ -28,10 +29,12 @@ public record ShardedOptions(
     long maxWriteBytes,
     int buildThreads,
     int searchThreads,
-    Encryption encryption) {
+    Encryption encryption,
+    long searchCacheBytes) {
   /**
    * As many threads as there are processors, at most 256 MiB or 15 minutes to replay, a quarter of
-   * the heap for writes, the defaults of {@link StorageOptions}, files not encrypted.
+   * the heap for writes, the defaults of {@link StorageOptions}, files not encrypted, 32 MiB for
+   * repeated searches.
    */
   public static final ShardedOptions DEFAULT =
       new ShardedOptions(
@@ -41,7 +44,8 @@ public record ShardedOptions(
           Runtime.getRuntime().maxMemory() / 4,
           processors(),
           processors(),
-          Encryption.NONE);
+          Encryption.NONE,
+          32L << 20);
 
   /**
    * When what a shard has in memory is sealed, so that a restart has no more to replay.
@@ -59,6 +63,7 @@ public record ShardedOptions(
 
   /** Refuses values outside the ranges above. */
   public ShardedOptions {
+    require(searchCacheBytes >= 0, "searchCacheBytes", searchCacheBytes, "0 or more");
     require(maxWriteBytes >= 1, "maxWriteBytes", maxWriteBytes, "1 or more");
     require(buildThreads >= 1 && buildThreads <= 256, "buildThreads", buildThreads, "1..256");
     require(searchThreads >= 1 && searchThreads <= 256, "searchThreads", searchThreads, "1..256");
@@ -67,13 +72,27 @@ public record ShardedOptions(
   /** These options with other logs. */
   public ShardedOptions withLog(RatisOptions other) {
     return new ShardedOptions(
-        other, storage, replay, maxWriteBytes, buildThreads, searchThreads, encryption);
+        other,
+        storage,
+        replay,
+        maxWriteBytes,
+        buildThreads,
+        searchThreads,
+        encryption,
+        searchCacheBytes);
   }
 
   /** These options with other limits of shards. */
   public ShardedOptions withStorage(StorageOptions other) {
     return new ShardedOptions(
-        log, other, replay, maxWriteBytes, buildThreads, searchThreads, encryption);
+        log,
+        other,
+        replay,
+        maxWriteBytes,
+        buildThreads,
+        searchThreads,
+        encryption,
+        searchCacheBytes);
   }
 
   /** These options with other limits of what a shard has in memory. */
@@ -110,18 +129,26 @@ public record ShardedOptions(
         maxWriteBytes,
         buildThreads,
         searchThreads,
-        encryption);
+        encryption,
+        searchCacheBytes);
   }
 
   /** These options with other numbers of threads. */
   public ShardedOptions withThreads(int building, int searching) {
-    return new ShardedOptions(log, storage, replay, maxWriteBytes, building, searching, encryption);
+    return new ShardedOptions(
+        log, storage, replay, maxWriteBytes, building, searching, encryption, searchCacheBytes);
   }
 
   /** These options with other keys of the files. */
   public ShardedOptions withEncryption(Encryption other) {
     return new ShardedOptions(
-        log, storage, replay, maxWriteBytes, buildThreads, searchThreads, other);
+        log, storage, replay, maxWriteBytes, buildThreads, searchThreads, other, searchCacheBytes);
+  }
+
+  /** These options with other memory for the answers to repeated searches. */
+  public ShardedOptions withSearchCache(long bytes) {
+    return new ShardedOptions(
+        log, storage, replay, maxWriteBytes, buildThreads, searchThreads, encryption, bytes);
   }
 
   private static int processors() {

@@ -6,6 +6,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.log.SimulatedMember;
 import io.vicinal.cluster.peer.OfferedState.Part;
 import io.vicinal.cluster.peer.PeerRequest;
+import io.vicinal.cluster.read.SearchCache;
 import io.vicinal.cluster.shard.PeerLoads;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.UnopenedCollection;
@@ -69,7 +70,8 @@ final class SimulatedNode {
                 membership,
                 new ClusterNodes(membership),
                 new BegunShards(home),
-                new PeerLoads());
+                new PeerLoads(),
+                new SearchCache(0));
   }
 
   /** Whether an error comes from a fault of a disk that was asked for. */

@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.ReadOptions;
+import io.vicinal.api.SearchRequest;
+import io.vicinal.api.SearchResult;
+import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.backup.Compression;
@@ -79,11 +84,24 @@ class SpreadClusterIT {
   @Test
   void aNodeThatIsGoneIsMissedAndComesBackWithItsPart() {
     cluster.node("a").createCollection(Points.spec(SHARDS)).upsert(Points.points(0, 100));
+    int lost = shardsOn("c");
     cluster.stop("c");
     assertThatThrownBy(() -> Points.all(points("a")))
         .isInstanceOfSatisfying(
             VicinalException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE))
         .hasMessageContaining("[c]");
+    SearchRequest all = SearchRequest.nearest("v", DenseVector.of(0, 0), 100);
+    assertThatThrownBy(() -> points("a").search(all)).hasMessageContaining("[c]");
+    SearchResult partial = points("a").reading(ReadOptions.DEFAULT.allowingPartial()).search(all);
+    List<Integer> missing = partial.statistics().read().orElseThrow().missing();
+    assertThat(missing).hasSize(lost);
+    assertThat(partial.neighbors())
+        .extracting(each -> each.record().id())
+        .containsExactlyElementsOf(
+            Points.points(0, 100).stream()
+                .map(VectorRecord::id)
+                .filter(id -> !missing.contains(Placement.shard(id, SHARDS)))
+                .toList());
     cluster.start("c");
     cluster.awaitCaughtUp("c");
     for (String node : NODES) {

@@ -14,6 +14,9 @@ public final class Actions {
   /** {@link CollectionReference} to {@link CollectionDescription}. */
   public static final String DESCRIBE_COLLECTION = "describe-collection";
 
+  /** {@link CollectionReference} to {@link CollectionDefinition}. */
+  public static final String COLLECTION_DEFINITION = "collection-definition";
+
   /** {@link CollectionReference} to {@link CollectionReference}. */
   public static final String AWAIT_LATEST = "await-latest";
 

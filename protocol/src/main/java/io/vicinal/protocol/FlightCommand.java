@@ -41,8 +41,10 @@ public record FlightCommand(@Nullable ScanDocument scan, @Nullable NearestDocume
    *
    * @param collection the collection searched
    * @param search what is wanted of each query
+   * @param read how the shards are read; by the defaults if absent
    */
-  public record NearestDocument(String collection, SearchOptions search) {
+  public record NearestDocument(
+      String collection, SearchOptions search, @Nullable ReadDocument read) {
     /** Refuses a document that lacks one of the two. */
     public NearestDocument {
       collection = Required.present(collection, "collection");

@@ -10,6 +10,7 @@ import io.vicinal.api.FusedResult;
 import io.vicinal.api.ScalarType;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The answer of a fused search over REST.
@@ -18,9 +19,13 @@ import java.util.Optional;
  *     "distance": 0.5}, null], "attributes": {…}}}, with a null for a branch that did not find it
  * @param distanceComputations number of distances computed
  * @param plan how the searches went; its wording may change
+ * @param read which shards answered, and how; absent unless asked for
  */
 public record FusedAnswer(
-    List<? extends JsonNode> neighbors, long distanceComputations, String plan) {
+    List<? extends JsonNode> neighbors,
+    long distanceComputations,
+    String plan,
+    @Nullable ReportDocument read) {
   private static final String SCORE = "score";
   private static final String BRANCHES = "branches";
   private static final String RANK = "rank";
@@ -37,7 +42,8 @@ public record FusedAnswer(
     return new FusedAnswer(
         result.neighbors().stream().map(neighbor -> encode(neighbor, codec)).toList(),
         result.statistics().distanceComputations(),
-        result.statistics().plan());
+        result.statistics().plan(),
+        result.statistics().read().map(ReportDocument::of).orElse(null));
   }
 
   private static ObjectNode encode(FusedNeighbor neighbor, RecordCodec codec) {

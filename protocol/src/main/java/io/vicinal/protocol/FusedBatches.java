@@ -7,6 +7,7 @@ import io.vicinal.api.FusedRequest;
 import io.vicinal.api.SearchStatistics;
 import io.vicinal.arrow.RecordBatches;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +39,7 @@ public final class FusedBatches {
   private static final String DISTANCE = "_distance_";
   private static final String COMPUTATIONS = "vicinal.distance-computations";
   private static final String PLAN = "vicinal.plan";
+  private static final String READ = "vicinal.read";
 
   private final RecordBatches records;
   private final int branches;
@@ -64,20 +66,24 @@ public final class FusedBatches {
       columns.add(new Field(DISTANCE + branch, FieldType.nullable(distance), null));
     }
     columns.addAll(records.schema().getFields());
-    return new Schema(
-        columns,
-        Map.of(
-            COMPUTATIONS,
-            Long.toString(statistics.distanceComputations()),
-            PLAN,
-            statistics.plan()));
+    Map<String, String> metadata = new HashMap<>();
+    metadata.put(COMPUTATIONS, Long.toString(statistics.distanceComputations()));
+    metadata.put(PLAN, statistics.plan());
+    statistics
+        .read()
+        .ifPresent(read -> metadata.put(READ, Json.writeString(ReportDocument.of(read))));
+    return new Schema(columns, metadata);
   }
 
   /** How the search went that was answered with that schema. */
   public static SearchStatistics statistics(Schema schema) {
     Map<String, String> metadata = schema.getCustomMetadata();
     return new SearchStatistics(
-        Long.parseLong(metadata.getOrDefault(COMPUTATIONS, "0")), metadata.getOrDefault(PLAN, ""));
+        Long.parseLong(metadata.getOrDefault(COMPUTATIONS, "0")),
+        metadata.getOrDefault(PLAN, ""),
+        Optional.empty(),
+        Optional.ofNullable(metadata.get(READ))
+            .map(json -> Json.read(json, ReportDocument.class, READ).toReport()));
   }
 
   /**

@@ -11,15 +11,18 @@ import org.jspecify.annotations.Nullable;
  * @param distanceComputations number of distances computed for the queries of this batch
  * @param plan how the search went, if this batch answers one query only; its wording may change
  * @param explanation the same and more, if this batch answers one query only and it was asked for
+ * @param read which shards answered the queries of this batch, if the command has the key of that
+ *     name
  */
 public record NearestProgress(
     long answered,
     long distanceComputations,
     @Nullable String plan,
-    @Nullable ExplanationDocument explanation) {
+    @Nullable ExplanationDocument explanation,
+    @Nullable ReportDocument read) {
   /** The metadata of a batch of searches that are not explained. */
   public NearestProgress(long answered, long distanceComputations, @Nullable String plan) {
-    this(answered, distanceComputations, plan, null);
+    this(answered, distanceComputations, plan, null, null);
   }
 
   /** The metadata of a batch. */

@@ -19,13 +19,15 @@ import org.jspecify.annotations.Nullable;
  * @param filter a condition in SQL; none if absent
  * @param limit at most so many records, of all shards together if none is named; all if absent. A
  *     scan that is planned for several readers has the limit at each of its endpoints
+ * @param read how the shards are read; by the defaults if absent
  */
 public record ScanDocument(
     String collection,
     @Nullable Integer shard,
     @Nullable Projection fields,
     @Nullable String filter,
-    @Nullable Long limit) {
+    @Nullable Long limit,
+    @Nullable ReadDocument read) {
 
   /** Refuses a document without collection and a negative shard. */
   public ScanDocument {
@@ -38,7 +40,7 @@ public record ScanDocument(
 
   /** The scan of a whole collection. */
   public static ScanDocument all(String collection) {
-    return new ScanDocument(collection, null, null, null, null);
+    return new ScanDocument(collection, null, null, null, null, null);
   }
 
   /** The document of a request. */
@@ -48,7 +50,8 @@ public record ScanDocument(
         null,
         request.projection(),
         request.filter().map(FilterText::toSql).orElse(null),
-        request.limit().isPresent() ? request.limit().getAsLong() : null);
+        request.limit().isPresent() ? request.limit().getAsLong() : null,
+        null);
   }
 
   /**
@@ -57,7 +60,12 @@ public record ScanDocument(
    * @param name that of the collection, or of the snapshot that was meant at this moment
    */
   public ScanDocument ofShard(String name, int number) {
-    return new ScanDocument(name, number, fields, filter, limit);
+    return new ScanDocument(name, number, fields, filter, limit, read);
+  }
+
+  /** This scan with read options, or without any. */
+  public ScanDocument reading(@Nullable ReadDocument options) {
+    return new ScanDocument(collection, shard, fields, filter, limit, options);
   }
 
   /** What is returned beside the id. */

@@ -32,13 +32,15 @@ public record SearchAnswer(List<QueryAnswer> results) {
    * @param distanceComputations number of distances computed
    * @param plan how the search went; its wording may change
    * @param explanation the same and more; absent unless asked for
+   * @param read which shards answered, and how; absent unless asked for
    */
   public record QueryAnswer(
       @Nullable List<? extends JsonNode> neighbors,
       @Nullable List<? extends JsonNode> groups,
       long distanceComputations,
       String plan,
-      @Nullable ExplanationDocument explanation) {
+      @Nullable ExplanationDocument explanation,
+      @Nullable ReportDocument read) {
     /** Copies the lists. */
     public QueryAnswer {
       neighbors = neighbors == null ? null : Required.elements(neighbors, "neighbors");
@@ -58,7 +60,8 @@ public record SearchAnswer(List<QueryAnswer> results) {
           groups,
           result.statistics().distanceComputations(),
           result.statistics().plan(),
-          result.statistics().explanation().map(ExplanationDocument::of).orElse(null));
+          result.statistics().explanation().map(ExplanationDocument::of).orElse(null),
+          result.statistics().read().map(ReportDocument::of).orElse(null));
     }
 
     private static ObjectNode encode(NeighborGroup group, Grouping grouping, RecordCodec codec) {

@@ -16,11 +16,13 @@ import io.vicinal.api.ListType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Projection;
 import io.vicinal.api.Quantization.Scheme;
+import io.vicinal.api.ReadLevel;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.SearchExplanation.Source;
 import io.vicinal.api.SearchExplanation.Way;
 import io.vicinal.api.SearchMode;
+import io.vicinal.api.ShardOutcome;
 import io.vicinal.api.Storage;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.FusedDocument.FusionName;
@@ -40,6 +42,11 @@ final class ValueTypesModule extends SimpleModule {
     named(Storage.class, TypeNames::ofConstant, name -> TypeNames.parse(Storage.class, name));
     named(IdType.class, TypeNames::ofConstant, name -> TypeNames.parse(IdType.class, name));
     named(SearchMode.class, TypeNames::ofConstant, name -> TypeNames.parse(SearchMode.class, name));
+    named(ReadLevel.class, TypeNames::ofConstant, name -> TypeNames.parse(ReadLevel.class, name));
+    named(
+        ShardOutcome.class,
+        TypeNames::ofConstant,
+        name -> TypeNames.parse(ShardOutcome.class, name));
     named(Way.class, TypeNames::ofConstant, name -> TypeNames.parse(Way.class, name));
     named(Source.class, TypeNames::ofConstant, name -> TypeNames.parse(Source.class, name));
     named(

@@ -10,6 +10,7 @@ import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.ShardedOptions;
 import io.vicinal.cluster.log.LogStatus;
 import io.vicinal.cluster.log.LogStorage;
+import io.vicinal.cluster.read.CacheUse;
 import io.vicinal.core.catalog.UnopenedCollection;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.encryption.Encryption.KeyChange;
@@ -83,6 +84,8 @@ public final class Node implements AutoCloseable {
     this.metrics = NodeMetrics.create(NodeVersion.current(), this::openDatabase, this::logs);
     this.metrics.observeLogStorage(this::logStorage);
     this.metrics.observeCopies(this::openDatabase, this::newestBackups);
+    this.metrics.observeCache(
+        () -> Optional.ofNullable(database).map(ShardedDatabase::cacheUse).orElse(CacheUse.NONE));
     this.metrics.observeMemory(
         this::memoryUse,
         configuration.engine().snapshotBytes(),
@@ -254,6 +257,7 @@ public final class Node implements AutoCloseable {
               .withMergePace(configuration.engine().mergeBytesPerSecond())
               .withSnapshotMemory(configuration.engine().snapshotBytes())
               .withFilterMemory(configuration.engine().filterBytes())
+              .withSearchCache(configuration.engine().searchCacheBytes())
               .withEncryption(encryption),
           membership,
           new RootAllocator());

@@ -1,5 +1,6 @@
 package io.vicinal.server;
 
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
@@ -36,6 +37,11 @@ final class ShardedBatches implements BatchDatabase {
     @Override
     public VectorCollection collection() {
       return sharded;
+    }
+
+    @Override
+    public BatchCollection reading(ReadOptions options) {
+      return new Batches(sharded.reading(options));
     }
 
     @Override

@@ -58,7 +58,7 @@ final class SparkFixture implements AutoCloseable {
         NodeConfiguration.Access.BY_KEYS,
         NodeConfiguration.Tls.NONE,
         NodeConfiguration.Backups.NONE,
-        new NodeConfiguration.Engine(Long.MAX_VALUE, 1 << 20, 1 << 20),
+        new NodeConfiguration.Engine(Long.MAX_VALUE, 1 << 20, 1 << 20, 0),
         new NodeConfiguration.Rest("127.0.0.1", 0, 1 << 20, 1000),
         new NodeConfiguration.Flight("127.0.0.1", 0),
         NodeConfiguration.Cluster.NONE,

@@ -134,6 +134,11 @@ public final class EncryptedLogs implements ReplicatedLogs {
     }
 
     @Override
+    public CompletableFuture<Long> committedAsLeader() {
+      return log.committedAsLeader();
+    }
+
+    @Override
     public CompletableFuture<Void> applied(long sequenceNumber) {
       return log.applied(sequenceNumber);
     }

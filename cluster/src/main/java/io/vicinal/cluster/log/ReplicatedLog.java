@@ -39,6 +39,11 @@ public interface ReplicatedLog extends AutoCloseable {
    */
   CompletableFuture<Long> confirm();
 
+  /** As {@link #confirm}, but a node that takes itself for the leader need not ask the others. */
+  default CompletableFuture<Long> committedAsLeader() {
+    return confirm();
+  }
+
   /**
    * Completes when the entry of that number is applied here, at once if it was before; with a
    * {@link io.vicinal.api.VicinalException} when that will not be.

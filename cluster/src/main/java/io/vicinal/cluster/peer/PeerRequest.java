@@ -43,7 +43,10 @@ public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
     END_OFFER(5),
     /** To let a node take part that has a new data directory: {@link Introduction}. */
     INTRODUCE(6),
-    /** Up to which entry a reader must wait to see everything that was acknowledged. */
+    /**
+     * Up to which entry a reader must wait to see everything that was acknowledged. With a body,
+     * the leader need not confirm that it still leads.
+     */
     READ(7),
     /**
      * The keys of an encrypted directory, themselves encrypted, as its {@code KeyRing} has them.

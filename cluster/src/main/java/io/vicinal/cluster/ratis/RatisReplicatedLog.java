@@ -244,6 +244,13 @@ final class RatisReplicatedLog implements ReplicatedLog {
   }
 
   @Override
+  public CompletableFuture<Long> committedAsLeader() {
+    return !closed && machine.failure() == null && division.getInfo().isLeaderReady()
+        ? CompletableFuture.completedFuture(division.getRaftLog().getLastCommittedIndex())
+        : confirm();
+  }
+
+  @Override
   public CompletableFuture<Long> confirm() {
     if (machine.failure() != null) {
       return CompletableFuture.failedFuture(machine.stopped());

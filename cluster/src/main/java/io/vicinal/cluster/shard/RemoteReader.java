@@ -20,6 +20,7 @@ import io.vicinal.core.engine.DatabaseMemory;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.engine.ShardReader;
 import io.vicinal.core.engine.ShardSearch;
+import io.vicinal.core.engine.ShardSearcher;
 import io.vicinal.protocol.ScanDocument;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -68,18 +69,42 @@ final class RemoteReader implements ShardReader {
 
   @Override
   public ShardSearch openSearch(SearchRequest request) {
+    return openSearch(request, new SearchTrace(false, true));
+  }
+
+  private ShardSearch openSearch(SearchRequest request, SearchTrace trace) {
     request.check(schema);
     checkFilter(request.filter());
-    return new RemoteSearch(this, request, schema, memory);
+    return new RemoteSearch(this, request, schema, memory, trace);
   }
 
   @Override
   public List<ShardSearch> openSearches(List<SearchRequest> requests, Optional<Filter> filter) {
+    return openSearches(requests, filter, new SearchTrace(false, true));
+  }
+
+  private List<ShardSearch> openSearches(
+      List<SearchRequest> requests, Optional<Filter> filter, SearchTrace trace) {
     checkFilter(filter);
     return requests.stream()
         .map(request -> filter.map(request::where).orElse(request))
-        .<ShardSearch>map(request -> new RemoteSearch(this, request, schema, memory))
+        .<ShardSearch>map(request -> new RemoteSearch(this, request, schema, memory, trace))
         .toList();
+  }
+
+  /** Searches that tell a trace which replica answers. */
+  ShardSearcher searcher(SearchTrace trace) {
+    return new ShardSearcher() {
+      @Override
+      public ShardSearch openSearch(SearchRequest request) {
+        return RemoteReader.this.openSearch(request, trace);
+      }
+
+      @Override
+      public List<ShardSearch> openSearches(List<SearchRequest> requests, Optional<Filter> filter) {
+        return RemoteReader.this.openSearches(requests, filter, trace);
+      }
+    };
   }
 
   /** Before any other shard does something for it. */

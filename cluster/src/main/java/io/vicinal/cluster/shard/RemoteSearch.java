@@ -41,12 +41,18 @@ final class RemoteSearch implements ShardSearch {
   private final Set<String> wantedFields;
   private final Projection fields;
   private final RowMessages messages;
+  private final SearchTrace trace;
   private long distanceComputations;
   private ShardAnswer.@Nullable Nearest last;
 
   /** A search for a request that fits the schema. */
   RemoteSearch(
-      RemoteReader shard, SearchRequest request, CollectionSchema schema, DatabaseMemory memory) {
+      RemoteReader shard,
+      SearchRequest request,
+      CollectionSchema schema,
+      DatabaseMemory memory,
+      SearchTrace trace) {
+    this.trace = trace;
     this.shard = shard;
     this.request = request;
     this.schema = schema;
@@ -90,7 +96,10 @@ final class RemoteSearch implements ShardSearch {
     Groups groups =
         open == null ? null : Groups.of(open, grouping().attribute(), new RecordCodec(schema));
     return shard
-        .ask(Operation.NEAREST, new Nearest(options, wanted, groups), query())
+        .ask(
+            Operation.NEAREST,
+            new Nearest(options, wanted, groups, trace.isReported() ? trace.usesCache() : null),
+            query())
         .thenApply(answer -> take(answer.message()));
   }
 
@@ -108,6 +117,13 @@ final class RemoteSearch implements ShardSearch {
     ShardAnswer.Nearest found = answer.as(ShardAnswer.Nearest.class);
     distanceComputations += found.distanceComputations();
     last = found;
+    ShardAnswer.Origin origin = found.origin();
+    if (origin != null) {
+      trace.answeredBy(origin.replica());
+      if (origin.searched()) {
+        trace.searched();
+      }
+    }
     return messages.decodeHits(answer.rest()).stream()
         .<Hit>map(row -> new RemoteHit(row.distance(), row.record(), this))
         .toList();

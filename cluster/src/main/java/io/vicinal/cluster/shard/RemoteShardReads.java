@@ -7,6 +7,7 @@ import io.vicinal.cluster.shard.ShardCall.Operation;
 import io.vicinal.core.engine.DatabaseMemory;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.engine.ShardReader;
+import io.vicinal.core.engine.ShardSearcher;
 import io.vicinal.protocol.SnapshotDocument;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +53,11 @@ public final class RemoteShardReads {
   /** Reads of a snapshot, or of the records as they are at each call. */
   public ShardReader reader(Optional<Snapshot> snapshot) {
     return new RemoteReader(replicas, schema, memory, seen, snapshot);
+  }
+
+  /** The searches of a {@link #reader}, which tell a trace which replica answers. */
+  public static ShardSearcher searcher(ShardReader reader, SearchTrace trace) {
+    return ((RemoteReader) reader).searcher(trace);
   }
 
   /** Has a node seal what it has in memory. */

@@ -10,26 +10,21 @@ import io.vicinal.cluster.shard.RemoteShardReads.Place;
 import io.vicinal.core.engine.FutureValue;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the nodes that have a shard, one of which answers: the least busy first, the next when one
- * fails, and beside the first if a small question takes long (hedging, as in Dean and Barroso, "The
- * tail at scale", 2013). For questions that change nothing. Thread safe.
+ * fails, and beside the first if a small question takes longer than 95 % of its kind (hedging, as
+ * in Dean and Barroso, "The tail at scale", 2013). For questions that change nothing. Thread safe.
  */
 final class ReplicaCalls {
-  /** Longer than nearly every answer takes. */
-  private static final long PATIENCE_MILLIS = 500;
-
-  private static final Executor LATER =
-      CompletableFuture.delayedExecutor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
-
   private final Place place;
   private final Peers peers;
   private final PeerLoads loads;
+  private final Map<ShardCall.Operation, Latencies> latencies = new ConcurrentHashMap<>();
 
   /** An answer, and the node that gave it. */
   record Answer(String node, ShardMessage message) {}
@@ -42,7 +37,7 @@ final class ReplicaCalls {
 
   /** Asks any of them. */
   CompletableFuture<Answer> ask(ShardCall call, ByteBuffer rest) {
-    return new Attempts(request(call, rest), call.operation().isSmall()).begin();
+    return new Attempts(request(call, rest), call.operation()).begin();
   }
 
   /** Asks one of them, which alone can tell. */
@@ -56,22 +51,29 @@ final class ReplicaCalls {
   }
 
   private CompletableFuture<Answer> ask(String node, ByteBuffer request) {
-    return loads
-        .count(node, peers.ask(node, request))
+    CompletableFuture<ByteBuffer> answer = peers.ask(node, request);
+    loads.asked(node);
+    return answer
+        .whenComplete(
+            (bytes, failure) ->
+                loads.ended(node, failure != null && isOfNode(FutureValue.cause(failure))))
         .thenApply(bytes -> new Answer(node, ShardMessage.decode(bytes)));
   }
 
   private final class Attempts {
     private final ByteBuffer request;
     private final boolean isHedged;
+    private final Latencies usual;
+    private final long start = loads.nanoTime();
     private final List<String> order = loads.leastFirst(place.nodes());
     private final CompletableFuture<Answer> result = new CompletableFuture<>();
     private int asked;
     private int failed;
 
-    Attempts(ByteBuffer request, boolean isHedged) {
+    Attempts(ByteBuffer request, ShardCall.Operation operation) {
       this.request = request;
-      this.isHedged = isHedged;
+      this.isHedged = operation.isSmall();
+      this.usual = latencies.computeIfAbsent(operation, each -> new Latencies());
     }
 
     CompletableFuture<Answer> begin() {
@@ -80,6 +82,12 @@ final class ReplicaCalls {
             new VicinalException(ErrorCode.UNAVAILABLE, "no other node has " + place.name()));
       }
       askNext();
+      for (String node : order) {
+        if (isHedged && loads.claimProbe(node)) {
+          // Only the loads want to know whether it is back.
+          CompletableFuture<?> unused = ask(node, request);
+        }
+      }
       return result;
     }
 
@@ -93,12 +101,27 @@ final class ReplicaCalls {
       }
       CompletableFuture<?> unused = ask(node, request).whenComplete(this::take);
       if (isHedged) {
-        LATER.execute(this::askNext);
+        // A question that is slow on two nodes is an expensive one, as a rule.
+        hedgeAfter(
+            node.equals(order.get(0))
+                ? usual.p95Nanos()
+                : Math.max(usual.p95Nanos(), Latencies.UNKNOWN_NANOS));
       }
+    }
+
+    private void hedgeAfter(long nanos) {
+      CompletableFuture<Boolean> timer = loads.timer(nanos);
+      CompletableFuture<?> unusedHedge = timer.thenRun(this::askNext);
+      CompletableFuture<?> unusedCancel =
+          result.whenComplete((answer, failure) -> timer.complete(false));
     }
 
     private void take(@Nullable Answer answer, @Nullable Throwable failure) {
       if (answer != null) {
+        if (!result.isDone()) {
+          usual.add(loads.nanoTime() - start);
+          order.subList(0, order.indexOf(answer.node())).forEach(loads::overtaken);
+        }
         result.complete(answer);
         return;
       }

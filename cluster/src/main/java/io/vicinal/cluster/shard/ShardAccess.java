@@ -2,11 +2,13 @@ package io.vicinal.cluster.shard;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.core.engine.EntryBatch;
 import io.vicinal.core.engine.ShardReader;
+import io.vicinal.core.engine.ShardSearcher;
 import io.vicinal.core.io.StorageDirectory;
 import java.util.List;
 import java.util.Set;
@@ -22,6 +24,12 @@ public interface ShardAccess {
 
   /** Reads of a snapshot: of this one, not of a later one that has its name. */
   ShardReader reader(Snapshot snapshot);
+
+  /** The searches of a reader of this shard, through the cache of the replica that answers. */
+  ShardSearcher searcher(ShardReader reader, SearchTrace trace);
+
+  /** Completes when reads meet the level of the options; the caller limits the wait. */
+  CompletableFuture<Void> reach(ReadOptions options);
 
   /** Waits until what was acknowledged before it was opened can be read, which it can as a rule. */
   void awaitReady();

@@ -12,7 +12,11 @@ final class ShardAnswer {
       int rows,
       long distanceComputations,
       String plan,
-      @Nullable ExplanationDocument explanation) {}
+      @Nullable ExplanationDocument explanation,
+      @Nullable Origin origin) {}
+
+  /** The replica that answers, and whether it had to search; for those who ask for it. */
+  record Origin(ReplicaState replica, boolean searched) {}
 
   /**
    * Records.

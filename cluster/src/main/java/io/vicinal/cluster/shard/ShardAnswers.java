@@ -64,7 +64,7 @@ public final class ShardAnswers implements AutoCloseable {
         Optional.ofNullable(call.snapshot()).map(SnapshotDocument::toSnapshot);
     ShardReader reader = snapshot.map(shard::reader).orElseGet(shard::reader);
     return switch (call.operation()) {
-      case NEAREST -> nearest(call.arguments(Nearest.class), rest, shard.schema(), reader);
+      case NEAREST -> nearest(call.arguments(Nearest.class), rest, shard, reader);
       case RECORDS -> records(call.arguments(ShardCall.Records.class), shard.schema(), reader);
       case SCAN ->
           scans.begin(
@@ -94,7 +94,9 @@ public final class ShardAnswers implements AutoCloseable {
   }
 
   private ShardMessage nearest(
-      Nearest call, ByteBuffer rest, CollectionSchema schema, ShardReader reader) {
+      Nearest call, ByteBuffer rest, ShardAccess shard, ShardReader reader) {
+    CollectionSchema schema = shard.schema();
+    SearchTrace trace = new SearchTrace(call.cache() != null, call.cache() == null || call.cache());
     SearchRequest request = call.search().toRequest(schema, query(call, rest, schema));
     OpenGroups open =
         call.groups() == null
@@ -103,7 +105,7 @@ public final class ShardAnswers implements AutoCloseable {
                 .toGroups(
                     request.selection().grouping().orElseThrow().attribute(),
                     new RecordCodec(schema));
-    try (ShardSearch search = reader.openSearch(request)) {
+    try (ShardSearch search = shard.searcher(reader, trace).openSearch(request)) {
       List<Hit> hits = search.nearest(call.wanted(), open);
       ExplanationDocument explanation =
           request.explained()
@@ -111,7 +113,11 @@ public final class ShardAnswers implements AutoCloseable {
               : null;
       return ShardMessage.of(
           new ShardAnswer.Nearest(
-              hits.size(), search.distanceComputations(), search.plan(), explanation),
+              hits.size(),
+              search.distanceComputations(),
+              search.plan(),
+              explanation,
+              trace.origin()),
           new RowMessages(schema, request.projection(), memory).encodeHits(hits));
     }
   }

@@ -70,8 +70,11 @@ record ShardCall(
    * @param search as it was asked for, but for the fields returned
    * @param wanted how many neighbours
    * @param groups those that they may be in; all if absent
+   * @param cache whether the cache may be used. With this key the answer has its origin; without it
+   *     question and answer are those that former releases know
    */
-  record Nearest(SearchOptions search, int wanted, @Nullable Groups groups) {}
+  record Nearest(
+      SearchOptions search, int wanted, @Nullable Groups groups, @Nullable Boolean cache) {}
 
   /**
    * Groups of rows.

@@ -32,7 +32,7 @@ public final class BatchSearch {
       SearchRequest request,
       List<DenseVector> queries,
       CollectionSchema schema,
-      List<? extends ShardReader> shards,
+      List<? extends ShardSearcher> shards,
       Executor searchers) {
     List<SearchRequest> requests = queries.stream().map(request::withQuery).toList();
     requests.forEach(each -> each.check(schema));

@@ -11,6 +11,7 @@ import io.vicinal.core.hnsw.HnswResult;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +90,11 @@ final class EngineSearch implements ShardSearch {
         .findVectorField(request.vectorField())
         .map(VectorField::effort)
         .orElseGet(() -> new SearchEffort.Width(request.selection().depth()));
+  }
+
+  @Override
+  public OptionalLong sequenceNumber() {
+    return OptionalLong.of(view.sequenceNumber());
   }
 
   @Override

@@ -29,7 +29,7 @@ public final class FusedSearch {
   public static FusedResult run(
       FusedRequest request,
       CollectionSchema schema,
-      List<? extends ShardReader> shards,
+      List<? extends ShardSearcher> shards,
       Executor searchers) {
     request.check(schema);
     List<SearchRequest> branches = request.searches();

@@ -12,9 +12,9 @@ final class OpenSearches implements AutoCloseable {
 
   private OpenSearches() {}
 
-  /** Opens them all or none; see {@link ShardReader#openSearches}. */
+  /** Opens them all or none; see {@link ShardSearcher#openSearches}. */
   static OpenSearches of(
-      List<? extends ShardReader> shards, List<SearchRequest> requests, Optional<Filter> filter) {
+      List<? extends ShardSearcher> shards, List<SearchRequest> requests, Optional<Filter> filter) {
     OpenSearches open = new OpenSearches();
     try {
       shards.forEach(shard -> open.byShard.add(shard.openSearches(requests, filter)));

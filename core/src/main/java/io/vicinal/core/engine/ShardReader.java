@@ -5,34 +5,15 @@ import io.vicinal.api.Projection;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
-import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.api.VicinalException;
-import io.vicinal.api.filter.Filter;
 import java.util.List;
-import java.util.Optional;
 import org.apache.arrow.memory.BufferAllocator;
 
 /**
  * Reads of a shard of a collection, wherever it is: as it is, or as it was when a snapshot was
  * made. Thread safe.
  */
-public interface ShardReader {
-  /**
-   * A search as of now, to be run with those of other shards by {@link NearestSearch}. Close it, or
-   * the memory of what it sees stays.
-   *
-   * @throws VicinalException {@link io.vicinal.api.ErrorCode#UNKNOWN_FIELD}, {@link
-   *     io.vicinal.api.ErrorCode#INVALID_VECTOR} or {@link io.vicinal.api.ErrorCode#INVALID_FILTER}
-   */
-  ShardSearch openSearch(SearchRequest request);
-
-  /**
-   * A search for each request, which fit the schema and have that filter; where the shard is here,
-   * all see the same state. For one thread at a time, all of them together.
-   */
-  List<ShardSearch> openSearches(List<SearchRequest> requests, Optional<Filter> filter);
-
+public interface ShardReader extends ShardSearcher {
   /** The records of these ids that exist, in the order of the ids. */
   List<VectorRecord> get(List<RecordId> ids, Projection projection);
 

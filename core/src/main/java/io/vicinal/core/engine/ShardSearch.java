@@ -2,6 +2,7 @@ package io.vicinal.core.engine;
 
 import io.vicinal.api.SearchExplanation;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,11 @@ public interface ShardSearch extends AutoCloseable {
   default CompletableFuture<List<Hit>> nearestLater(
       int wanted, @Nullable OpenGroups open, Executor searchers) {
     return CompletableFuture.supplyAsync(() -> nearest(wanted, open), searchers);
+  }
+
+  /** The log position of the records that it sees, if all its rounds see the same. */
+  default OptionalLong sequenceNumber() {
+    return OptionalLong.empty();
   }
 
   /** Distances computed so far. */

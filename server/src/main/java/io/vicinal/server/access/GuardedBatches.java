@@ -1,5 +1,6 @@
 package io.vicinal.server.access;
 
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
@@ -15,6 +16,11 @@ record GuardedBatches(BatchCollection inner, Caller caller) implements BatchColl
   @Override
   public VectorCollection collection() {
     return new GuardedCollection(inner.collection(), caller);
+  }
+
+  @Override
+  public BatchCollection reading(ReadOptions options) {
+    return new GuardedBatches(inner.reading(options), caller);
   }
 
   @Override

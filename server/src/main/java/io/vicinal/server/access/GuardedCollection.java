@@ -7,6 +7,7 @@ import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
@@ -27,6 +28,11 @@ record GuardedCollection(VectorCollection inner, Caller caller) implements Vecto
   @Override
   public CollectionSpec spec() {
     return inner.spec();
+  }
+
+  @Override
+  public VectorCollection reading(ReadOptions options) {
+    return new GuardedCollection(inner.reading(options), caller);
   }
 
   @Override

@@ -172,8 +172,10 @@ public record NodeConfiguration(
    *     limit
    * @param snapshotBytes what opened snapshots may take of the memory
    * @param filterBytes what the rows that passed recent filters may take of it
+   * @param searchCacheBytes what the answers to repeated searches may take of it; 0 for no cache
    */
-  public record Engine(long mergeBytesPerSecond, long snapshotBytes, long filterBytes) {}
+  public record Engine(
+      long mergeBytesPerSecond, long snapshotBytes, long filterBytes, long searchCacheBytes) {}
 
   /**
    * REST.
@@ -275,7 +277,8 @@ public record NodeConfiguration(
             new Engine(
                 settings.value(Options.MERGE_PACE),
                 settings.value(Options.SNAPSHOT_MEMORY),
-                settings.value(Options.FILTER_MEMORY)),
+                settings.value(Options.FILTER_MEMORY),
+                settings.value(Options.SEARCH_CACHE)),
             new Rest(
                 settings.value(Options.REST_HOST),
                 settings.value(Options.REST_PORT),

@@ -117,6 +117,15 @@ public final class Options {
           "How much memory the rows that passed recent filters may take, those of all collections"
               + " together, so that a filter that comes again need not be evaluated.");
 
+  /** What the answers to repeated searches take of the memory. */
+  public static final Option<Long> SEARCH_CACHE =
+      new Option<>(
+          "search.cache",
+          ValueType.sizeOrNone(),
+          "32MiB",
+          "How much memory the answers to repeated searches may take. They are never stale; switch"
+              + " the cache off to measure searches.");
+
   /** The address of REST. */
   public static final Option<String> REST_HOST =
       new Option<>(
@@ -247,6 +256,7 @@ public final class Options {
           MERGE_PACE,
           SNAPSHOT_MEMORY,
           FILTER_MEMORY,
+          SEARCH_CACHE,
           REST_HOST,
           REST_PORT,
           REST_MAX_BODY,

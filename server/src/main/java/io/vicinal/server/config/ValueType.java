@@ -108,6 +108,14 @@ public record ValueType<T>(
                 .filter(bytes -> bytes > 0));
   }
 
+  /** A number of bytes; 0 for what is switched off. */
+  static ValueType<Long> sizeOrNone() {
+    ValueType<Long> size = size();
+    return new ValueType<>(
+        size.expected() + ", or none",
+        text -> text.equals("none") ? Optional.of(0L) : size.parse().apply(text));
+  }
+
   /** Bytes a second, at least one; {@link Long#MAX_VALUE} where there is no limit. */
   static ValueType<Long> pace() {
     ValueType<Long> size = size();

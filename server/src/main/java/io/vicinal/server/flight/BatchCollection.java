@@ -1,6 +1,7 @@
 package io.vicinal.server.flight;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
@@ -20,6 +21,11 @@ public interface BatchCollection {
 
   /** The number of parts that can be scanned independently, at least 1. */
   int shards();
+
+  /** See {@link VectorCollection#reading}. By way of records, where there is no shorter one. */
+  default BatchCollection reading(ReadOptions options) {
+    return new RecordBatchCollection(collection().reading(options));
+  }
 
   /**
    * Refuses whoever may not write, before anything is done for their sake.

@@ -6,6 +6,7 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.Actions;
+import io.vicinal.protocol.CollectionDefinition;
 import io.vicinal.protocol.CollectionDescription;
 import io.vicinal.protocol.CollectionDocument;
 import io.vicinal.protocol.CollectionList;
@@ -29,6 +30,7 @@ final class FlightActions {
           new ActionType(Actions.DROP_COLLECTION, "Removes a collection and its records."),
           new ActionType(Actions.LIST_COLLECTIONS, "Names the collections."),
           new ActionType(Actions.DESCRIBE_COLLECTION, "Shows schema and counts of a collection."),
+          new ActionType(Actions.COLLECTION_DEFINITION, "Shows a collection without its counts."),
           new ActionType(Actions.AWAIT_LATEST, "Waits for what any node has acknowledged."),
           new ActionType(Actions.LAST_COMMITTED, "Shows the last transaction of a writer."),
           new ActionType(Actions.FLUSH, "Seals what a collection has in memory."),
@@ -63,6 +65,8 @@ final class FlightActions {
       case Actions.LIST_COLLECTIONS -> new CollectionList(database.collectionNames());
       case Actions.DESCRIBE_COLLECTION ->
           describe(database.collection(reference(body).collection()));
+      case Actions.COLLECTION_DEFINITION ->
+          CollectionDefinition.of(database.collection(reference(body).collection()));
       case Actions.AWAIT_LATEST -> {
         CollectionReference reference = reference(body);
         database.collection(reference.collection()).awaitLatest();

@@ -4,6 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Neighbor;
+import io.vicinal.api.ReadReport;
 import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
@@ -12,7 +13,9 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.ExplanationDocument;
+import io.vicinal.protocol.FlightCommand.NearestDocument;
 import io.vicinal.protocol.NearestProgress;
+import io.vicinal.protocol.ReportDocument;
 import io.vicinal.protocol.SearchOptions;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 final class NearestStream {
   private final VectorCollection collection;
   private final SearchOptions options;
+  private final boolean reported;
   private final ClientBatches queries;
   private final RunningCalls.Call call;
   private final ServerStreamListener client;
@@ -56,14 +60,16 @@ final class NearestStream {
 
   private NearestStream(
       VectorCollection collection,
-      SearchOptions options,
+      NearestDocument command,
       RunningCalls.Call call,
       ClientBatches queries,
       ServerStreamListener client,
       Executor searches,
       FlightLimits limits) {
     this.collection = collection;
-    this.options = options;
+    this.options = command.search();
+    // Clients that know no read options refuse the key of the report.
+    this.reported = command.read() != null;
     this.call = call;
     this.queries = queries;
     this.client = client;
@@ -75,13 +81,13 @@ final class NearestStream {
   /** Answers a stream of queries on the calling thread; returns when the call is over. */
   static void answer(
       VectorCollection collection,
-      SearchOptions options,
+      NearestDocument command,
       RunningCalls.Call call,
       ClientBatches queries,
       ServerStreamListener client,
       Executor searches,
       FlightLimits limits) {
-    new NearestStream(collection, options, call, queries, client, searches, limits).run();
+    new NearestStream(collection, command, call, queries, client, searches, limits).run();
   }
 
   private void run() {
@@ -196,15 +202,23 @@ final class NearestStream {
   }
 
   private NearestProgress progress(List<SearchResult> results, long computations) {
+    ReportDocument read =
+        results.stream()
+            .flatMap(result -> result.statistics().read().stream())
+            .reduce(ReadReport::and)
+            .filter(report -> reported)
+            .map(ReportDocument::of)
+            .orElse(null);
     if (results.size() != 1) {
-      return new NearestProgress(answered, computations, null);
+      return new NearestProgress(answered, computations, null, null, read);
     }
     SearchStatistics one = results.get(0).statistics();
     return new NearestProgress(
         answered,
         computations,
         one.plan(),
-        one.explanation().map(ExplanationDocument::of).orElse(null));
+        one.explanation().map(ExplanationDocument::of).orElse(null),
+        read);
   }
 
   /** The next queries, or null after the last and when nobody wants answers any more. */

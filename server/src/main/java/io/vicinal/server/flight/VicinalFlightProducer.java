@@ -15,6 +15,7 @@ import io.vicinal.protocol.FlightCommand.NearestDocument;
 import io.vicinal.protocol.FusedBatches;
 import io.vicinal.protocol.FusedCall;
 import io.vicinal.protocol.Json;
+import io.vicinal.protocol.ReadDocument;
 import io.vicinal.protocol.ScanDocument;
 import io.vicinal.protocol.TicketDocument;
 import io.vicinal.protocol.TicketDocument.RecordsDocument;
@@ -41,6 +42,7 @@ import org.apache.arrow.flight.SchemaResult;
 import org.apache.arrow.flight.Ticket;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.types.pojo.Schema;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -156,9 +158,9 @@ final class VicinalFlightProducer implements FlightProducer {
           if (nearest == null) {
             throw invalid("DoExchange with a scan; expected the key 'nearest'");
           }
-          VectorCollection collection = batches.database().collection(nearest.collection());
-          NearestStream.answer(
-              collection, nearest.search(), call, queries, writer, searches, limits);
+          VectorCollection collection =
+              reading(batches.database().collection(nearest.collection()), nearest.read());
+          NearestStream.answer(collection, nearest, call, queries, writer, searches, limits);
           return true;
         });
   }
@@ -201,7 +203,7 @@ final class VicinalFlightProducer implements FlightProducer {
   }
 
   private Supplier<BatchSource> open(BatchDatabase batches, ScanDocument scan) {
-    BatchCollection collection = batches.collection(scan.collection());
+    BatchCollection collection = scanned(batches, scan);
     Integer shard = scan.shard();
     checkShard(scan, collection);
     if (shard == null && collection.shards() > 1) {
@@ -225,11 +227,22 @@ final class VicinalFlightProducer implements FlightProducer {
   }
 
   private Supplier<BatchSource> open(BatchDatabase batches, FusedCall call) {
-    VectorCollection collection = batches.database().collection(call.collection());
+    VectorCollection collection =
+        reading(batches.database().collection(call.collection()), call.read());
     FusedRequest request = call.search().toRequest(collection.schema());
     request.check(collection.schema());
     FusedBatches layout = FusedBatches.of(collection.schema(), request);
     return () -> new FusedSource(layout, collection.searchFused(request), limits.allocator());
+  }
+
+  private static VectorCollection reading(
+      VectorCollection collection, @Nullable ReadDocument read) {
+    return read == null ? collection : collection.reading(read.toOptions());
+  }
+
+  private static BatchCollection scanned(BatchDatabase batches, ScanDocument scan) {
+    BatchCollection whole = batches.collection(scan.collection());
+    return scan.read() == null ? whole : whole.reading(scan.read().toOptions());
   }
 
   private static void checkShard(ScanDocument scan, BatchCollection collection) {
@@ -259,7 +272,7 @@ final class VicinalFlightProducer implements FlightProducer {
    * What can be known to be wrong with a scan is refused here, before anybody reads an endpoint.
    */
   private FlightInfo info(BatchDatabase batches, ScanDocument scan) {
-    BatchCollection collection = batches.collection(scan.collection());
+    BatchCollection collection = scanned(batches, scan);
     checkShard(scan, collection);
     CollectionSchema fields = collection.collection().schema();
     scan.toRequest().filter().ifPresent(filter -> FilterBinding.bind(filter, fields));

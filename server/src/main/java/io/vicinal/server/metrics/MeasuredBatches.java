@@ -1,5 +1,6 @@
 package io.vicinal.server.metrics;
 
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
@@ -22,6 +23,11 @@ final class MeasuredBatches implements BatchCollection {
   @Override
   public VectorCollection collection() {
     return new MeasuredCollection(inner.collection(), metrics);
+  }
+
+  @Override
+  public BatchCollection reading(ReadOptions options) {
+    return new MeasuredBatches(inner.reading(options), metrics);
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
@@ -34,6 +35,11 @@ final class MeasuredCollection implements VectorCollection {
   @Override
   public CollectionSpec spec() {
     return inner.spec();
+  }
+
+  @Override
+  public VectorCollection reading(ReadOptions options) {
+    return new MeasuredCollection(inner.reading(options), metrics);
   }
 
   @Override

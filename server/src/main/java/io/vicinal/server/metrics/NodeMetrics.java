@@ -15,6 +15,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.cluster.log.LogStatus;
 import io.vicinal.cluster.log.LogStorage;
+import io.vicinal.cluster.read.CacheUse;
 import io.vicinal.core.engine.MemoryUse;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -138,6 +139,11 @@ public final class NodeMetrics {
    */
   public void observeMemory(Supplier<MemoryUse> memory, long snapshotLimit, long filterLimit) {
     registry.register(new MemoryMetrics(memory, snapshotLimit, filterLimit));
+  }
+
+  /** Reports how the cache of repeated searches is doing. */
+  public void observeCache(Supplier<CacheUse> cache) {
+    registry.register(new CacheMetrics(cache));
   }
 
   /**

@@ -1,35 +1,87 @@
 package io.vicinal.server.rest;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.ReadLevel;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
+import io.vicinal.protocol.ReadDocument;
+import io.vicinal.protocol.TypeNames;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
-/**
- * The query parameter {@code consistency} of searches and scans: {@code any} for the records that
- * the node has, {@code linearizable} for everything that any node has acknowledged.
- */
+/** The query parameters of searches and scans, which are the keys of {@link ReadDocument}. */
 final class Consistency {
-  static final String PARAMETER = "consistency";
+  private static final String LEVEL = "consistency";
+  private static final String STALENESS = "maxStaleness";
+  private static final String AFTER = "after";
+  private static final String TIMEOUT = "shardTimeout";
+  private static final String PARTIAL = "partial";
+  private static final String CACHE = "cache";
 
   private Consistency() {}
 
-  /**
-   * Has the collection be as late as the request wants it.
-   *
-   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT}, or as {@link
-   *     VectorCollection#awaitLatest} does
-   */
-  static void await(Exchange exchange, VectorCollection collection) {
-    List<String> wanted = exchange.parameters(PARAMETER);
-    if (wanted.equals(List.of("linearizable"))) {
-      collection.awaitLatest();
-    } else if (!wanted.isEmpty() && !wanted.equals(List.of("any"))) {
+  /** Gives a collection the options of a search; refuses other parameters. */
+  static UnaryOperator<VectorCollection> ofSearch(Exchange exchange) {
+    return of(exchange, LEVEL, STALENESS, AFTER, TIMEOUT, PARTIAL, CACHE);
+  }
+
+  /** The same for a scan, which is neither partial nor cached. */
+  static UnaryOperator<VectorCollection> ofScan(Exchange exchange) {
+    return of(exchange, LEVEL, STALENESS, AFTER, TIMEOUT);
+  }
+
+  private static UnaryOperator<VectorCollection> of(Exchange exchange, String... names) {
+    exchange.allowParameters(names);
+    if (Arrays.stream(names).noneMatch(exchange::hasParameter)) {
+      return UnaryOperator.identity();
+    }
+    ReadOptions options =
+        new ReadDocument(
+                value(
+                        exchange,
+                        LEVEL,
+                        "any|bounded|leader|linearizable",
+                        "'any', 'bounded', 'leader' or 'linearizable'")
+                    .map(name -> TypeNames.parse(ReadLevel.class, name))
+                    .orElse(null),
+                duration(exchange, STALENESS),
+                value(exchange, AFTER, "[0-9]{1,18}", "the sequenceNumber of a write")
+                    .map(Long::valueOf)
+                    .orElse(null),
+                duration(exchange, TIMEOUT),
+                flag(exchange, PARTIAL),
+                flag(exchange, CACHE))
+            .toOptions();
+    return collection -> collection.reading(options);
+  }
+
+  private static @Nullable String duration(Exchange exchange, String name) {
+    return value(exchange, name, "P.+", "a duration such as PT5S or PT0.2S").orElse(null);
+  }
+
+  private static @Nullable Boolean flag(Exchange exchange, String name) {
+    return value(exchange, name, "true|false", "'true' or 'false'")
+        .map(Boolean::valueOf)
+        .orElse(null);
+  }
+
+  private static Optional<String> value(
+      Exchange exchange, String name, String pattern, String expected) {
+    List<String> values = exchange.parameters(name);
+    if (exchange.hasParameter(name) && (values.size() != 1 || !values.get(0).matches(pattern))) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          "query parameter 'consistency' is '"
-              + String.join("' and '", wanted)
-              + "'; expected 'any' or 'linearizable'");
+          "query parameter '"
+              + name
+              + "' is '"
+              + String.join("' and '", values)
+              + "'; expected "
+              + expected);
     }
+    return values.stream().findFirst();
   }
 }

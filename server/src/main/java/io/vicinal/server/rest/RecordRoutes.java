@@ -25,6 +25,7 @@ import io.vicinal.server.access.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** Records: writing, reading by id, deleting, scanning. */
 final class RecordRoutes {
@@ -119,7 +120,7 @@ final class RecordRoutes {
   }
 
   private void scan(Exchange exchange) {
-    exchange.allowParameters(Consistency.PARAMETER);
+    UnaryOperator<VectorCollection> reading = Consistency.ofScan(exchange);
     ScanRequest request = exchange.body(ScanOptions.class).toRequest();
     VectorCollection collection = collection(exchange);
     request.projection().check(collection.schema());
@@ -133,8 +134,7 @@ final class RecordRoutes {
               + scanLimit
               + " (rest.scan-limit). Arrow Flight streams as many as there are");
     }
-    Consistency.await(exchange, collection);
-    exchange.answer(200, scan(collection, request, limit));
+    exchange.answer(200, scan(reading.apply(collection), request, limit));
   }
 
   private static RecordList scan(VectorCollection collection, ScanRequest request, long limit) {

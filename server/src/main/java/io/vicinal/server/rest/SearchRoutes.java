@@ -24,6 +24,7 @@ import io.vicinal.server.access.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** Searches, one query after the other, and those that are fused. */
 final class SearchRoutes {
@@ -43,10 +44,10 @@ final class SearchRoutes {
   }
 
   private void search(Exchange exchange) {
-    exchange.allowParameters(Consistency.PARAMETER);
+    UnaryOperator<VectorCollection> reading = Consistency.ofSearch(exchange);
     SearchDocument document = exchange.body(SearchDocument.class);
     VectorCollection collection =
-        database.apply(exchange.caller()).collection(exchange.collectionName());
+        reading.apply(database.apply(exchange.caller()).collection(exchange.collectionName()));
     CollectionSchema schema = collection.schema();
     SearchOptions options = document.options();
     List<? extends SearchQuery> queries = document.queries(schema);
@@ -56,7 +57,6 @@ final class SearchRoutes {
         checkVector(vector, i, options, schema);
       }
     }
-    Consistency.await(exchange, collection);
     RecordCodec codec = new RecordCodec(schema);
     List<QueryAnswer> answers = new ArrayList<>();
     for (SearchQuery query : queries) {
@@ -75,13 +75,12 @@ final class SearchRoutes {
   }
 
   private void searchFused(Exchange exchange) {
-    exchange.allowParameters(Consistency.PARAMETER);
+    UnaryOperator<VectorCollection> reading = Consistency.ofSearch(exchange);
     FusedDocument document = exchange.body(FusedDocument.class);
     VectorCollection collection =
-        database.apply(exchange.caller()).collection(exchange.collectionName());
+        reading.apply(database.apply(exchange.caller()).collection(exchange.collectionName()));
     CollectionSchema schema = collection.schema();
     FusedRequest request = document.toRequest(schema);
-    Consistency.await(exchange, collection);
     FusedResult result = collection.searchFused(request);
     exchange.answer(200, FusedAnswer.of(result, new RecordCodec(schema)));
   }

@@ -35,6 +35,7 @@ import io.vicinal.protocol.NodeDocument;
 import io.vicinal.protocol.NodeReference;
 import io.vicinal.protocol.Problem;
 import io.vicinal.protocol.RecordList;
+import io.vicinal.protocol.ReportDocument;
 import io.vicinal.protocol.RestoreDocument;
 import io.vicinal.protocol.RestoreTarget;
 import io.vicinal.protocol.ScanOptions;
@@ -144,6 +145,8 @@ class OpenApiTest {
             Map.entry("Examples", ExamplesDocument.class),
             Map.entry("SearchAnswer", SearchAnswer.class),
             Map.entry("QueryAnswer", SearchAnswer.QueryAnswer.class),
+            Map.entry("ReadReport", ReportDocument.class),
+            Map.entry("ShardReport", ReportDocument.ShardPart.class),
             Map.entry("FusedSearch", FusedDocument.class),
             Map.entry("FusedBranch", FusedDocument.BranchDocument.class),
             Map.entry("FusedAnswer", FusedAnswer.class),

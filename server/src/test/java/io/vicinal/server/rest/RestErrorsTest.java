@@ -257,7 +257,8 @@ class RestErrorsTest {
             "{'vector': [1, 0], 'k': 1}",
             400,
             "INVALID_ARGUMENT",
-            "query parameter 'consistency' is 'quorum'; expected 'any' or 'linearizable'"),
+            "query parameter 'consistency' is 'quorum'; expected 'any', 'bounded', 'leader' or"
+                + " 'linearizable'"),
         post(
             search,
             "{'vector': [1], 'k': 1}",

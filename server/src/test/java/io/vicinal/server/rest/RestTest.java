@@ -3,6 +3,17 @@ package io.vicinal.server.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.FusedBranch;
+import io.vicinal.api.FusedRequest;
+import io.vicinal.api.ReadLevel;
+import io.vicinal.api.ReadOptions;
+import io.vicinal.api.ReadReport;
+import io.vicinal.api.RecordCursor;
+import io.vicinal.api.ScanRequest;
+import io.vicinal.api.SearchRequest;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.client.RemoteDatabase;
 import io.vicinal.server.TestNode;
 import io.vicinal.server.TestNode.Answer;
 import java.net.URI;
@@ -142,7 +153,12 @@ class RestTest {
   @Test
   void searchesAndScansAsLateAsIsWanted() {
     books("late");
-    for (String consistency : List.of("any", "linearizable")) {
+    for (String consistency :
+        List.of(
+            "any&after=1",
+            "bounded&maxStaleness=PT5S",
+            "leader&shardTimeout=PT1M",
+            "linearizable")) {
       String suffix = "?consistency=" + consistency;
       assertThat(node.post("/v1/collections/late/scan" + suffix, "{}").json().at("/records"))
           .hasSize(3);
@@ -319,5 +335,44 @@ class RestTest {
   private static String book(int id, String vector, String title, int year) {
     return "{'id': %d, 'vectors': {'v': [%s]}, 'attributes': {'title': '%s', 'year': %d}}"
         .formatted(id, vector, title, year);
+  }
+
+  @Test
+  void reportsOnShardsOverRestAndFlightToThoseWhoSendReadOptions() {
+    books("reported");
+    String search = "/v1/collections/reported/search";
+    String query = "{'vector': [1, 0], 'k': 2}";
+    assertThat(node.post(search, query).body()).doesNotContain("shards");
+    assertThat(
+            node.post(search + "?partial=true&cache=false", query)
+                .json()
+                .at("/results/0/read/shards/0/outcome")
+                .asText())
+        .isEqualTo("searched");
+    assertThat(node.post(search + "?consistency=bounded", query).body())
+        .contains("'bounded' without maxStaleness");
+
+    try (RemoteDatabase client = node.connect()) {
+      VectorCollection books = client.collection("reported", ReadOptions.of(ReadLevel.LEADER));
+      String field = books.schema().vectorFields().get(0).name();
+      DenseVector vector = DenseVector.of(1, 0);
+      SearchRequest near = SearchRequest.nearest(field, vector, 1);
+      FusedBranch branch = FusedBranch.of(field, vector, 2);
+      assertThat(
+              List.of(
+                  books.search(near).statistics(),
+                  books.searchEach(near, List.of(vector, vector, vector)).get(2).statistics(),
+                  books.searchFused(FusedRequest.of(1, branch, branch)).statistics()))
+          .allSatisfy(
+              each -> assertThat(each.read().map(ReadReport::level)).contains(ReadLevel.LEADER));
+      try (RecordCursor records = books.scan(ScanRequest.ALL)) {
+        assertThat(records.hasNext()).isTrue();
+      }
+      assertThat(client.collection("reported").search(near).statistics().read()).isEmpty();
+      assertThat(client.collection("reported").search(near.explain()).statistics().read())
+          .isPresent();
+    }
+    assertThat(node.get("/metrics").body())
+        .containsPattern("vicinal_search_cache_misses_total [1-9]");
   }
 }

@@ -1,0 +1,221 @@
+package io.vicinal.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.Existing;
+import io.vicinal.api.Neighbor;
+import io.vicinal.api.Projection;
+import io.vicinal.api.ReadOptions;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.SearchMode;
+import io.vicinal.api.SearchRequest;
+import io.vicinal.api.SearchResult;
+import io.vicinal.api.ShardOutcome;
+import io.vicinal.api.ShardReport;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.filter.FilterParser;
+import io.vicinal.cluster.log.SimulatedReplicatedLogs;
+import io.vicinal.cluster.read.Coordinator;
+import io.vicinal.cluster.shard.ShardAccess;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Cache, choice of shards and time limits, on one node. */
+class CoordinatedSearchTest {
+  private static final int CACHE_BYTES = 64 << 10;
+  private static final SearchRequest NEAR = near(0);
+
+  private final ShardedDatabase database =
+      SimulatedDatabase.open(
+          SimulatedDatabase.OPTIONS.withSearchCache(CACHE_BYTES), SimulatedReplicatedLogs.create());
+  private final ShardedCollection points = filled(0);
+
+  private static SearchRequest near(float x) {
+    return SearchRequest.nearest("v", DenseVector.of(x, 0), 3)
+        .in(SearchMode.EXACT)
+        .returning(Projection.ATTRIBUTES);
+  }
+
+  private ShardedCollection filled(int from) {
+    ShardedCollection created = database.createCollection(Points.spec(2));
+    created.upsert(Points.points(from, from + 400));
+    return created.reading(ReadOptions.DEFAULT);
+  }
+
+  @AfterEach
+  void close() {
+    database.close();
+  }
+
+  private static List<ShardOutcome> outcomes(SearchResult result) {
+    return result.statistics().read().orElseThrow().shards().stream()
+        .map(ShardReport::outcome)
+        .toList();
+  }
+
+  private static List<VectorRecord> records(SearchResult result) {
+    return result.neighbors().stream().map(Neighbor::record).toList();
+  }
+
+  private static SearchResult third(VectorCollection collection, SearchRequest request) {
+    collection.search(request);
+    collection.search(request);
+    return collection.search(request);
+  }
+
+  @Test
+  void keepsWhatComesAgainUntilItsShardIsWrittenTo() {
+    SearchResult first = points.search(NEAR);
+    assertThat(database.cacheUse().bytes()).isZero();
+    SearchResult again = third(points, NEAR);
+    assertThat(outcomes(again)).containsOnly(ShardOutcome.CACHED);
+    assertThat(again.neighbors()).isEqualTo(first.neighbors());
+    assertThat(again.statistics().distanceComputations()).isZero();
+    assertThat(outcomes(points.reading(ReadOptions.DEFAULT.withoutCache()).search(NEAR)))
+        .containsOnly(ShardOutcome.SEARCHED);
+    SearchResult explained = points.search(NEAR.explain());
+    assertThat(outcomes(explained)).containsOnly(ShardOutcome.CACHED);
+    assertThat(explained.statistics().explanation().orElseThrow().segments()).hasSize(2);
+
+    points.delete(List.of(RecordId.of(0)));
+    SearchResult after = points.search(NEAR);
+    assertThat(outcomes(after))
+        .containsExactlyInAnyOrder(ShardOutcome.CACHED, ShardOutcome.SEARCHED);
+    assertThat(records(after).get(0).id()).isEqualTo(RecordId.of(1));
+  }
+
+  @Test
+  void anotherCollectionOfTheSameNameAndPositionHasItsOwnAnswers() {
+    third(points, NEAR);
+    database.dropCollection("points");
+    assertThat(database.cacheUse().bytes()).isZero();
+    assertThatThrownBy(() -> points.search(NEAR)).hasMessageContaining("dropped");
+
+    assertThat(records(filled(1000).search(NEAR)).get(0).id()).isEqualTo(RecordId.of(1000));
+  }
+
+  @Test
+  void snapshotsAndRestoredCollectionsHaveTheirOwnAnswers() {
+    List<Neighbor> before = points.search(NEAR).neighbors();
+    points.createSnapshot("before", Optional.empty());
+    points.delete(List.of(RecordId.of(0)));
+    assertThat(third(points, NEAR).neighbors()).isNotEqualTo(before);
+
+    assertThat(third(database.collection("points@before"), NEAR).neighbors()).isEqualTo(before);
+    assertThat(
+            database
+                .restoreCollection("points@before", "points", Existing.REPLACED)
+                .search(NEAR)
+                .neighbors())
+        .isEqualTo(before);
+  }
+
+  @Test
+  void showsEachWriteAtOnceWhileAnotherThreadFillsTheCache() {
+    AtomicBoolean done = new AtomicBoolean();
+    CompletableFuture<Void> other =
+        CompletableFuture.runAsync(
+            () -> {
+              while (!done.get()) {
+                points.search(NEAR);
+              }
+            });
+    try {
+      for (long n = 0; n < 100; n++) {
+        points.upsert(List.of(Points.point(0, n)));
+        for (int i = 0; i < 3; i++) {
+          assertThat(records(points.search(NEAR)).get(0).attributes()).containsEntry("n", n);
+        }
+      }
+    } finally {
+      done.set(true);
+      other.join();
+    }
+    assertThat(database.cacheUse().hits()).isPositive();
+  }
+
+  @Test
+  void staysWithinItsBytesAndKeepsNothingCheapOrLarge() {
+    third(points, NEAR.where(FilterParser.parse("n < 50")));
+    third(points, NEAR.withK(15));
+    assertThat(database.cacheUse().bytes()).isZero();
+
+    for (int x = 0; x < 50; x++) {
+      third(points, near(x));
+    }
+    assertThat(database.cacheUse().bytes()).isBetween(CACHE_BYTES / 2L, (long) CACHE_BYTES);
+    assertThat(database.cacheUse().evictions()).isPositive();
+  }
+
+  @Test
+  void skipsOnlyShardsThatTheIdsOfAFilterRuleOut() {
+    assertThat(outcomes(points.search(NEAR.where(FilterParser.parse("id = 7 AND n > 0")))))
+        .containsExactlyInAnyOrder(ShardOutcome.SKIPPED, ShardOutcome.SEARCHED);
+    Map.of(
+            "id = 7",
+            1,
+            "id IN (1, 2, 3) OR id = 4",
+            4,
+            "id = 7 OR n < 50",
+            6,
+            "NOT id = 7",
+            399,
+            "id <= 7",
+            8)
+        .forEach(
+            (filter, count) ->
+                assertThat(
+                        points
+                            .search(NEAR.withK(400).where(FilterParser.parse(filter)))
+                            .neighbors())
+                    .as(filter)
+                    .hasSize(count));
+  }
+
+  /** Of each search, the first shard that is handed to a thread never gets one. */
+  private Coordinator stalled(ReadOptions options) {
+    AtomicBoolean first = new AtomicBoolean(true);
+    return new Coordinator(
+        points.spec(),
+        points.parts(),
+        id -> 0,
+        ShardAccess::reader,
+        Optional.of(options.withShardTimeout(Duration.ofMillis(1))),
+        task -> {
+          if (!first.getAndSet(false)) {
+            task.run();
+          }
+        });
+  }
+
+  @Test
+  void aShardThatTimesOutFailsTheSearchUnlessItMayBePartial() {
+    assertThatThrownBy(() -> stalled(ReadOptions.DEFAULT).search(NEAR))
+        .isInstanceOf(VicinalException.class)
+        .hasMessage("collection 'points', shard 1 did not answer within 1 ms");
+
+    ReadOptions partial = ReadOptions.DEFAULT.allowingPartial();
+    for (SearchRequest request : List.of(NEAR, NEAR, NEAR, NEAR.groupBy("n", 2).explain())) {
+      SearchResult result = stalled(partial).search(request);
+      assertThat(result.statistics().read().orElseThrow().missing()).containsExactly(1);
+      assertThat(records(result))
+          .hasSize(3)
+          .allMatch(record -> Placement.shard(record.id(), 2) == 0);
+    }
+    assertThat(records(points.search(NEAR)))
+        .extracting(VectorRecord::id)
+        .containsExactly(RecordId.of(0), RecordId.of(1), RecordId.of(2));
+    assertThatThrownBy(() -> stalled(partial).search(NEAR.where(FilterParser.parse("nope = 1"))))
+        .hasMessageContaining("nope");
+  }
+}

@@ -1,0 +1,21 @@
+package io.vicinal.protocol;
+
+import io.vicinal.api.VectorCollection;
+
+/**
+ * What a collection is, without its counts: the answer to {@link Actions#COLLECTION_DEFINITION},
+ * which needs none of its shards.
+ *
+ * @param collection what it was created from
+ */
+public record CollectionDefinition(CollectionDocument collection) {
+  /** Refuses a document without a collection. */
+  public CollectionDefinition {
+    collection = Required.present(collection, "collection");
+  }
+
+  /** The definition of a collection. */
+  public static CollectionDefinition of(VectorCollection collection) {
+    return new CollectionDefinition(CollectionDocument.of(collection.spec()));
+  }
+}
