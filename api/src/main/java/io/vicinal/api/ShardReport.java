@@ -9,7 +9,8 @@ import java.util.OptionalLong;
  *
  * @param shard its number, from 0
  * @param outcome what it contributed
- * @param replica the node that answered; empty if none did, or the node is alone
+ * @param replica the node that answered; empty if none did, or the node is alone. In a federation,
+ *     the name of the member
  * @param lag log entries that the replica knew to be committed and had not applied
  * @param leaderSilence how long the replica had not heard from its leader, and so how old that
  *     knowledge is; zero on the leader, empty if it knew no leader

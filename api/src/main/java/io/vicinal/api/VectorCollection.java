@@ -29,6 +29,11 @@ public interface VectorCollection {
     return spec().schema();
   }
 
+  /** The members of a {@linkplain VectorDatabase#createFederation federation}; otherwise none. */
+  default List<FederationMember> members() {
+    return List.of();
+  }
+
   /**
    * Applies the changes in their order. An empty list changes nothing.
    *

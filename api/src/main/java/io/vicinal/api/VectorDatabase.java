@@ -12,6 +12,21 @@ public interface VectorDatabase extends AutoCloseable {
   VectorCollection createCollection(CollectionSpec spec);
 
   /**
+   * Creates a federation: a read-only collection whose records are those of collections in other
+   * clusters. It is listed, read and dropped like any collection; its members are its shards.
+   *
+   * @param members 1 to 64, which have the same fields and are no federations themselves
+   * @throws VicinalException {@link ErrorCode#COLLECTION_EXISTS}; {@link ErrorCode#UNAVAILABLE} if
+   *     a member does not answer; {@link ErrorCode#INVALID_ARGUMENT} if one does not fit, or this
+   *     database is not served by a node
+   */
+  default VectorCollection createFederation(String name, List<FederationMember> members) {
+    throw new VicinalException(
+        ErrorCode.INVALID_ARGUMENT,
+        "federation '" + name + "' in a database that knows no other clusters; expected a node");
+  }
+
+  /**
    * The collection of that name, or the snapshot of that {@link SnapshotAddress}, which can be read
    * like a collection and takes no writes.
    *

@@ -5,6 +5,7 @@ import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.Condition;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.FederationMember;
 import io.vicinal.api.FusedNeighbor;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
@@ -30,6 +31,7 @@ import io.vicinal.protocol.Actions;
 import io.vicinal.protocol.CollectionDefinition;
 import io.vicinal.protocol.CollectionDescription;
 import io.vicinal.protocol.CollectionReference;
+import io.vicinal.protocol.FederationMemberDocument;
 import io.vicinal.protocol.FlightCommand;
 import io.vicinal.protocol.FlightCommand.NearestDocument;
 import io.vicinal.protocol.FusedBatches;
@@ -74,11 +76,17 @@ public final class RemoteCollection implements VectorCollection {
   private final Connection connection;
   private final String name;
   private final CollectionSpec spec;
+  private final List<FederationMember> members;
   private final WriteBatches writes;
   private final @Nullable ReadDocument read;
 
   private RemoteCollection(
-      Connection connection, String name, CollectionSpec spec, @Nullable ReadDocument read) {
+      Connection connection,
+      String name,
+      CollectionSpec spec,
+      List<FederationMember> members,
+      @Nullable ReadDocument read) {
+    this.members = members;
     this.read = read;
     this.connection = connection;
     this.name = name;
@@ -89,16 +97,26 @@ public final class RemoteCollection implements VectorCollection {
   /** The collection, or the snapshot, of that name. */
   static RemoteCollection of(
       Connection connection, String name, CollectionDescription description) {
-    return new RemoteCollection(connection, name, description.collection().toSpec(), null);
+    return new RemoteCollection(
+        connection,
+        name,
+        description.collection().toSpec(),
+        FederationMemberDocument.toMembers(description.members()),
+        null);
   }
 
   static RemoteCollection of(Connection connection, String name, CollectionDefinition definition) {
-    return new RemoteCollection(connection, name, definition.collection().toSpec(), null);
+    return new RemoteCollection(
+        connection,
+        name,
+        definition.collection().toSpec(),
+        FederationMemberDocument.toMembers(definition.members()),
+        null);
   }
 
   @Override
   public RemoteCollection reading(ReadOptions options) {
-    return new RemoteCollection(connection, name, spec, ReadDocument.of(options));
+    return new RemoteCollection(connection, name, spec, members, ReadDocument.of(options));
   }
 
   @Override
@@ -109,6 +127,11 @@ public final class RemoteCollection implements VectorCollection {
   @Override
   public CollectionSpec spec() {
     return spec;
+  }
+
+  @Override
+  public List<FederationMember> members() {
+    return members;
   }
 
   @Override

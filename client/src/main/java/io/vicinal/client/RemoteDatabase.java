@@ -3,6 +3,7 @@ package io.vicinal.client;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.FederationMember;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
@@ -13,6 +14,8 @@ import io.vicinal.protocol.CollectionDescription;
 import io.vicinal.protocol.CollectionDocument;
 import io.vicinal.protocol.CollectionList;
 import io.vicinal.protocol.CollectionReference;
+import io.vicinal.protocol.FederationDocument;
+import io.vicinal.protocol.FederationMemberDocument;
 import io.vicinal.protocol.Json;
 import io.vicinal.protocol.RestoreDocument;
 import java.util.List;
@@ -79,6 +82,15 @@ public final class RemoteDatabase implements VectorDatabase {
   public RemoteCollection createCollection(CollectionSpec spec) {
     byte[] answer = action(Effect.WRITE, Actions.CREATE_COLLECTION, CollectionDocument.of(spec));
     return RemoteCollection.of(connection, spec.name(), description(answer));
+  }
+
+  @Override
+  public RemoteCollection createFederation(String name, List<FederationMember> members) {
+    FederationDocument wanted =
+        new FederationDocument(name, members.stream().map(FederationMemberDocument::of).toList());
+    byte[] answer = action(Effect.WRITE, Actions.CREATE_FEDERATION, wanted);
+    return RemoteCollection.of(
+        connection, name, Json.read(answer, CollectionDefinition.class, "answer"));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.vicinal.cluster;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.entry.FederationEntries;
 import io.vicinal.cluster.entry.LogEntry;
 import io.vicinal.cluster.entry.MetadataEntries;
 import io.vicinal.cluster.entry.MetadataEntries.Creation;
@@ -20,6 +21,7 @@ import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.ClusterNode;
+import io.vicinal.core.catalog.FederationEntry;
 import io.vicinal.core.engine.FutureValue;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -147,6 +149,19 @@ final class MetadataLog {
 
   MetadataResult move(ShardMove move) {
     return submit(move.entry());
+  }
+
+  /** The federations, the oldest first. */
+  List<FederationEntry> federations() {
+    return machine.federations();
+  }
+
+  MetadataResult createFederation(FederationEntry federation) {
+    return submit(FederationEntries.create(federation));
+  }
+
+  MetadataResult dropFederation(UUID federation) {
+    return submit(FederationEntries.drop(federation));
   }
 
   /** The API keys, the oldest first. */

@@ -1,5 +1,6 @@
 package io.vicinal.cluster;
 
+import io.vicinal.cluster.entry.FederationEntries;
 import io.vicinal.cluster.entry.LogEntry;
 import io.vicinal.cluster.entry.MetadataEntries;
 import io.vicinal.cluster.entry.MetadataEntries.Creation;
@@ -11,6 +12,7 @@ import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.ClusterNode;
+import io.vicinal.core.catalog.FederationEntry;
 import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.log.LogPosition;
@@ -18,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -35,6 +38,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
   private LogPosition applied;
   private volatile List<CatalogEntry> entries;
   private volatile List<ApiKey> keys;
+  private volatile List<FederationEntry> federations;
   private volatile List<ClusterNode> nodes;
   private volatile LogPosition durable;
   private volatile Runnable changed = () -> {};
@@ -45,6 +49,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     this.durable = catalog.position();
     this.entries = catalog.entries();
     this.keys = catalog.apiKeys();
+    this.federations = catalog.federations();
     this.nodes = catalog.nodes();
   }
 
@@ -56,6 +61,11 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
   /** The collections, the oldest first. */
   List<CatalogEntry> entries() {
     return entries;
+  }
+
+  /** The federations, the oldest first. */
+  List<FederationEntry> federations() {
+    return federations;
   }
 
   /** The API keys, the oldest first. */
@@ -81,6 +91,9 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
         switch (entry.type()) {
           case CREATE_COLLECTION -> create(position, MetadataEntries.creation(entry, location));
           case DROP_COLLECTION -> drop(position, MetadataEntries.droppedId(entry, location));
+          case CREATE_FEDERATION -> federate(position, FederationEntries.created(entry, location));
+          case DROP_FEDERATION ->
+              dropFederation(position, FederationEntries.dropped(entry, location));
           case CREATE_KEY -> createKey(position, MetadataEntries.createdKey(entry, location));
           case REVOKE_KEY ->
               revokeKey(
@@ -114,6 +127,9 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
   }
 
   private MetadataResult create(LogPosition position, Creation creation) {
+    if (isFederation(creation.spec().name())) {
+      return MetadataResult.NAME_TAKEN;
+    }
     Optional<CatalogEntry> present = find(creation.spec().name());
     if (present.isPresent() && !creation.replaced().equals(OptionalLong.of(present.get().id()))) {
       return MetadataResult.NAME_TAKEN;
@@ -172,6 +188,31 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     return MetadataResult.DONE;
   }
 
+  private boolean isFederation(String name) {
+    return federations.stream().anyMatch(each -> each.spec().name().equals(name));
+  }
+
+  private MetadataResult federate(LogPosition position, FederationEntry created) {
+    if (isFederation(created.spec().name()) || find(created.spec().name()).isPresent()) {
+      return MetadataResult.NAME_TAKEN;
+    }
+    catalog.setFederations(
+        Stream.concat(federations.stream(), Stream.of(created)).toList(), position);
+    publish();
+    return MetadataResult.DONE;
+  }
+
+  private MetadataResult dropFederation(LogPosition position, UUID uuid) {
+    List<FederationEntry> left =
+        federations.stream().filter(each -> !each.uuid().equals(uuid)).toList();
+    if (left.size() == federations.size()) {
+      return MetadataResult.NO_COLLECTION;
+    }
+    catalog.setFederations(left, position);
+    publish();
+    return MetadataResult.DONE;
+  }
+
   private MetadataResult createKey(LogPosition position, ApiKey key) {
     if (keys.stream().anyMatch(each -> each.name().equals(key.name()))) {
       return MetadataResult.NAME_TAKEN;
@@ -200,6 +241,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     nodes = catalog.nodes();
     entries = catalog.entries();
     keys = catalog.apiKeys();
+    federations = catalog.federations();
     durable = catalog.position();
     changed.run();
   }

@@ -77,7 +77,14 @@ final class ShardStateMachine implements ReplicatedStateMachine {
       }
       case KEEP_SNAPSHOT -> keep(SnapshotEntries.named(entry, location));
       case FORGET_SNAPSHOT -> forget(SnapshotEntries.named(entry, location));
-      case CREATE_COLLECTION, DROP_COLLECTION, CREATE_KEY, REVOKE_KEY, MOVE_SHARD, CHANGE_NODES ->
+      case CREATE_COLLECTION,
+          DROP_COLLECTION,
+          CREATE_FEDERATION,
+          DROP_FEDERATION,
+          CREATE_KEY,
+          REVOKE_KEY,
+          MOVE_SHARD,
+          CHANGE_NODES ->
           throw new DamagedFileException(location, 0, "a write", entry.type().name());
     };
   }

@@ -343,6 +343,11 @@ public final class ShardedDatabase implements VectorDatabase {
     return collections.cacheUse();
   }
 
+  /** The views over collections of other clusters, which the server reads. */
+  public Federations federations() {
+    return new Federations(changes.metadata());
+  }
+
   /** The keys of those who may use it over a network. */
   public ApiKeys apiKeys() {
     return new ApiKeys(changes.metadata());

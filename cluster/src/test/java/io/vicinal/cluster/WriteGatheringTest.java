@@ -2,6 +2,7 @@ package io.vicinal.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
@@ -68,6 +69,8 @@ class WriteGatheringTest {
         }
         case CREATE_COLLECTION,
             DROP_COLLECTION,
+            CREATE_FEDERATION,
+            DROP_FEDERATION,
             CREATE_KEY,
             REVOKE_KEY,
             KEEP_SNAPSHOT,

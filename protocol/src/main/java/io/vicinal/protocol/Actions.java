@@ -5,6 +5,9 @@ public final class Actions {
   /** {@link CollectionDocument} to {@link CollectionDescription}. */
   public static final String CREATE_COLLECTION = "create-collection";
 
+  /** {@link FederationDocument} to {@link CollectionDefinition}. */
+  public static final String CREATE_FEDERATION = "create-federation";
+
   /** {@link CollectionReference} to {@link CollectionReference}. */
   public static final String DROP_COLLECTION = "drop-collection";
 

@@ -23,6 +23,8 @@ import io.vicinal.server.access.GuardedDatabase;
 import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.NodeVersion;
 import io.vicinal.server.config.Options;
+import io.vicinal.server.federation.FederatedDatabase;
+import io.vicinal.server.federation.RemoteClusters;
 import io.vicinal.server.flight.BatchDatabase;
 import io.vicinal.server.flight.FlightOptions;
 import io.vicinal.server.flight.FlightService;
@@ -64,6 +66,7 @@ public final class Node implements AutoCloseable {
   private final NodeConfiguration configuration;
   private final Readiness readiness = new Readiness();
   private final Gate gate;
+  private final RemoteClusters remotes;
   private final NodeMetrics metrics;
   private final AtomicBoolean stopping = new AtomicBoolean();
   private final CountDownLatch stopped = new CountDownLatch(1);
@@ -81,6 +84,7 @@ public final class Node implements AutoCloseable {
   private Node(NodeConfiguration configuration) {
     this.configuration = configuration;
     this.gate = Gate.of(this::apiKeys, configuration.access().adminKeyFile());
+    this.remotes = RemoteClusters.read(configuration.federation().clustersFile());
     this.metrics = NodeMetrics.create(NodeVersion.current(), this::openDatabase, this::logs);
     this.metrics.observeLogStorage(this::logStorage);
     this.metrics.observeCopies(this::openDatabase, this::newestBackups);
@@ -205,7 +209,10 @@ public final class Node implements AutoCloseable {
     database = opened;
     configuration.keys().key().ifPresent(place -> watch(place, encryption));
     requireNotStopping();
-    BatchDatabase batches = new MeasuredDatabase(new ShardedBatches(opened), metrics);
+    BatchDatabase batches =
+        new MeasuredDatabase(
+            new FederatedDatabase(new ShardedBatches(opened), opened.federations(), remotes),
+            metrics);
     served = batches;
     readiness.requireOpened(() -> names(opened.unopened()));
     readiness.recovered(opened::isCaughtUp);
@@ -324,6 +331,7 @@ public final class Node implements AutoCloseable {
     if (openFlight != null) {
       attempt("closing Arrow Flight", openFlight::close);
     }
+    remotes.close();
     KeyWatch watching = keyWatch;
     if (watching != null) {
       watching.close();

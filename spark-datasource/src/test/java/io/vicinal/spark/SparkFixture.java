@@ -62,6 +62,7 @@ final class SparkFixture implements AutoCloseable {
         new NodeConfiguration.Rest("127.0.0.1", 0, 1 << 20, 1000),
         new NodeConfiguration.Flight("127.0.0.1", 0),
         NodeConfiguration.Cluster.NONE,
+        NodeConfiguration.Federation.NONE,
         new NodeConfiguration.Log(LogFormat.TEXT, LogLevel.INFO),
         new NodeConfiguration.Shutdown(Duration.ZERO, Duration.ofSeconds(10)));
   }

@@ -44,7 +44,7 @@ final class EntryDescriptor {
    * the nodes have, version 7 that of nodes that come and go, and of shards that move, version 8
    * that of transactions.
    */
-  static final FormatVersions VERSIONS = new FormatVersions(1, 8);
+  static final FormatVersions VERSIONS = new FormatVersions(1, 10);
 
   /** Of replaced collections, and of writes with patches or conditions. */
   static final int WITH_CONDITIONS = 3;
@@ -59,6 +59,9 @@ final class EntryDescriptor {
 
   /** Of writes among which is a transaction. */
   static final int WITH_TRANSACTIONS = 8;
+
+  /** Of federations that are created and dropped. */
+  static final int WITH_FEDERATIONS = 10;
 
   private EntryDescriptor() {}
 

@@ -26,7 +26,11 @@ public enum EntryType {
   /** Changes which nodes have a shard: one part, a JSON object that says from which to which. */
   MOVE_SHARD(9),
   /** Changes which nodes there are: one part, a JSON object with those before and after. */
-  CHANGE_NODES(10);
+  CHANGE_NODES(10),
+  /** Creates a federation: one part, a JSON object as the catalog has it. */
+  CREATE_FEDERATION(16),
+  /** Drops a federation: one part, a JSON object with its UUID. */
+  DROP_FEDERATION(17);
 
   private final int code;
 

@@ -139,6 +139,16 @@ public final class Catalog {
     write(content.withKeys(others, logEntry));
   }
 
+  /** The federations, the oldest first. */
+  public List<FederationEntry> federations() {
+    return content.federations();
+  }
+
+  /** Replaces the federations, durably and in one step with the position of the log entry. */
+  public void setFederations(List<FederationEntry> others, LogPosition logEntry) {
+    write(content.withFederations(others, logEntry));
+  }
+
   /** The nodes of the cluster, if they are others than those it began with. */
   public List<ClusterNode> nodes() {
     return content.nodes();

@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param entries the collections, the oldest first
  * @param keys of those who may use them
  * @param nodes of the cluster, if they are others than at first
+ * @param federations the oldest first
  * @param nextId larger than the number of every collection there ever was
  * @param position of the last log entry whose effect is in here
  */
@@ -28,10 +29,11 @@ record CatalogContent(
     List<CatalogEntry> entries,
     List<ApiKey> keys,
     List<ClusterNode> nodes,
+    List<FederationEntry> federations,
     long nextId,
     LogPosition position) {
   static final CatalogContent EMPTY =
-      new CatalogContent(List.of(), List.of(), List.of(), 1, LogPosition.START);
+      new CatalogContent(List.of(), List.of(), List.of(), List.of(), 1, LogPosition.START);
 
   /** The first version with API keys; those before are of {@link SpecJson}. */
   private static final int WITH_KEYS = 4;
@@ -45,33 +47,43 @@ record CatalogContent(
   /** The first version with nodes that come and go, and shards that move. */
   private static final int WITH_NODES = 7;
 
-  static final FormatVersions VERSIONS = new FormatVersions(1, WITH_NODES);
+  /** The first version with federations. */
+  private static final int WITH_FEDERATIONS = 9;
+
+  static final FormatVersions VERSIONS = new FormatVersions(1, WITH_FEDERATIONS);
   private static final String ORIGIN = "origin";
   private static final String KEYS = "apiKeys";
+  private static final String FEDERATIONS = "federations";
   private static final String NODES = "nodes";
 
   /** Copies the lists. */
   CatalogContent {
     entries = List.copyOf(entries);
     keys = List.copyOf(keys);
+    federations = List.copyOf(federations);
     nodes = List.copyOf(nodes);
   }
 
   CatalogContent withEntries(List<CatalogEntry> others, LogPosition logEntry) {
-    return new CatalogContent(others, keys, nodes, nextId, logEntry);
+    return new CatalogContent(others, keys, nodes, federations, nextId, logEntry);
   }
 
   CatalogContent withKeys(List<ApiKey> others, LogPosition logEntry) {
-    return new CatalogContent(entries, others, nodes, nextId, logEntry);
+    return new CatalogContent(entries, others, nodes, federations, nextId, logEntry);
   }
 
   CatalogContent withNodes(List<ClusterNode> others, LogPosition logEntry) {
-    return new CatalogContent(entries, keys, others, nextId, logEntry);
+    return new CatalogContent(entries, keys, others, federations, nextId, logEntry);
+  }
+
+  CatalogContent withFederations(List<FederationEntry> others, LogPosition logEntry) {
+    return new CatalogContent(entries, keys, nodes, others, nextId, logEntry);
   }
 
   /** The same where numbers up to one are used up. */
   CatalogContent behind(long id) {
-    return new CatalogContent(entries, keys, nodes, Math.max(nextId, id + 1), position);
+    return new CatalogContent(
+        entries, keys, nodes, federations, Math.max(nextId, id + 1), position);
   }
 
   ObjectNode toJson() {
@@ -96,11 +108,18 @@ record CatalogContent(
     if (!nodes.isEmpty()) {
       ClusterNode.write(nodes, json.putArray(NODES));
     }
+    if (!federations.isEmpty()) {
+      ArrayNode array = json.putArray(FEDERATIONS);
+      federations.forEach(each -> each.write(array.addObject()));
+    }
     return json;
   }
 
   /** The oldest that all of it can be written in: what needs no newer release goes without. */
   private int version() {
+    if (!federations.isEmpty()) {
+      return WITH_FEDERATIONS;
+    }
     boolean moves =
         entries.stream()
             .flatMap(entry -> entry.nodes().stream())
@@ -143,6 +162,9 @@ record CatalogContent(
         entries,
         keys,
         ClusterNode.read(json.node().path(NODES)),
+        json.node().has(FEDERATIONS)
+            ? json.list(FEDERATIONS).stream().map(FederationEntry::read).toList()
+            : List.of(),
         json.number("nextCollectionId"),
         position);
   }

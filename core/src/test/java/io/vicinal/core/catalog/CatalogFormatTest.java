@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.FederationMember;
 import io.vicinal.api.HnswParameters;
 import io.vicinal.api.IdType;
 import io.vicinal.api.ListType;
@@ -23,6 +24,7 @@ import io.vicinal.core.io.GoldenFile;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.manifest.ChecksummedJson;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -62,6 +64,10 @@ class CatalogFormatTest {
   private static final CollectionSpec NEWEST =
       new CollectionSpec("films", LATER.schema().withVersionField("year"), 1);
 
+  private static final FederationEntry FEDERATION =
+      new FederationEntry(
+          OWNER, SPEC, List.of(new FederationMember("east", "films", Duration.ofSeconds(2))));
+
   private static final ApiKey KEY =
       new ApiKey(
           "loader",
@@ -89,6 +95,7 @@ class CatalogFormatTest {
     catalog.add(catalog.prepare(POSITION, OWNER, NEWEST, Optional.of("a"), MOVING));
     catalog.setApiKeys(List.of(KEY), POSITION);
     catalog.setNodes(NODES, catalog.entries(), POSITION);
+    catalog.setFederations(List.of(FEDERATION), POSITION);
     JsonNode json = ChecksummedJson.read(directory, "catalog.json");
     assertThat(PAGE.rowsUnder("field"))
         .extracting(row -> row.get(0).replace("`", ""))
@@ -174,6 +181,15 @@ class CatalogFormatTest {
     Catalog read = Catalog.open(directory);
     assertThat(read.entries()).containsExactly(moving);
     assertThat(read.nodes()).isEqualTo(NODES);
+  }
+
+  /** An older reader would lose the federations with its next write. */
+  @Test
+  void writesAndReadsVersion9AsItWasReleased() {
+    Catalog.open(directory).setFederations(List.of(FEDERATION), POSITION);
+    assertThat(directory.bytes("catalog.json"))
+        .isEqualTo(GoldenFile.read("catalog/v9/catalog.json"));
+    assertThat(Catalog.open(directory).federations()).containsExactly(FEDERATION);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.vicinal.server.access;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.FederationMember;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
 import io.vicinal.api.Mutation;
@@ -28,6 +29,11 @@ record GuardedCollection(VectorCollection inner, Caller caller) implements Vecto
   @Override
   public CollectionSpec spec() {
     return inner.spec();
+  }
+
+  @Override
+  public List<FederationMember> members() {
+    return inner.members();
   }
 
   @Override

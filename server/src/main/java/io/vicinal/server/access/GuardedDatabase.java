@@ -3,6 +3,7 @@ package io.vicinal.server.access;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.FederationMember;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
@@ -58,6 +59,13 @@ public final class GuardedDatabase implements BatchDatabase {
     public VectorCollection createCollection(CollectionSpec spec) {
       caller.require(Role.ADMIN, spec.name());
       return guarded(inner.database().createCollection(spec));
+    }
+
+    @Override
+    public VectorCollection createFederation(String name, List<FederationMember> members) {
+      // It reads other clusters with the node's credentials, not with the caller's.
+      caller.requireEverything();
+      return guarded(inner.database().createFederation(name, members));
     }
 
     @Override

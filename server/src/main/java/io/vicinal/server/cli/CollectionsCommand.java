@@ -42,6 +42,7 @@ import picocli.CommandLine.Spec;
       CollectionsCommand.ListAll.class,
       CollectionsCommand.Describe.class,
       CollectionsCommand.Create.class,
+      FederateCommand.class,
       CollectionsCommand.Drop.class
     })
 final class CollectionsCommand implements Runnable {
@@ -54,7 +55,7 @@ final class CollectionsCommand implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "no command; expected list, describe, create or drop");
+        spec.commandLine(), "no command; expected list, describe, create, federate or drop");
   }
 
   /** Names them. */
@@ -258,8 +259,11 @@ final class CollectionsCommand implements Runnable {
     /** A collection that is damaged cannot be described; it can be dropped all the same. */
     private String recordsOf(NodeClient client) {
       try {
-        return client.get(target.path(name), CollectionDescription.class).statistics().records()
-            + " records";
+        CollectionDescription described =
+            client.get(target.path(name), CollectionDescription.class);
+        return described.members() == null
+            ? described.statistics().records() + " records"
+            : "the federation, but no record of its members,";
       } catch (VicinalException e) {
         if (ExitCodes.of(e.code()) != ExitCodes.DAMAGED) {
           throw e;

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  * @param rest the REST listener
  * @param flight the Flight listener
  * @param cluster which nodes it works with
+ * @param federation which other clusters it may read
  * @param log what it logs
  * @param shutdown how it stops
  */
@@ -40,6 +41,7 @@ public record NodeConfiguration(
     Rest rest,
     Flight flight,
     Cluster cluster,
+    Federation federation,
     Log log,
     Shutdown shutdown) {
 
@@ -239,6 +241,16 @@ public record NodeConfiguration(
   }
 
   /**
+   * Other clusters.
+   *
+   * @param clustersFile names them, with their addresses and credentials
+   */
+  public record Federation(Optional<Path> clustersFile) {
+    /** There are none. */
+    public static final Federation NONE = new Federation(Optional.empty());
+  }
+
+  /**
    * Log lines.
    *
    * @param format how they look
@@ -291,6 +303,7 @@ public record NodeConfiguration(
                 settings.value(Options.CLUSTER_MEMBERS),
                 settings.value(Options.CLUSTER_REPLICAS),
                 settings.value(Options.CLUSTER_AUTHORITIES)),
+            new Federation(settings.value(Options.FEDERATION_CLUSTERS_FILE)),
             new Log(settings.value(Options.LOG_FORMAT), settings.value(Options.LOG_LEVEL)),
             new Shutdown(
                 settings.value(Options.SHUTDOWN_DRAIN), settings.value(Options.SHUTDOWN_DEADLINE)))

@@ -210,6 +210,15 @@ public final class Options {
           "Certificates in PEM. With them the nodes talk over TLS, and each shows tls.certificate,"
               + " which one of these must have signed. Needed for nodes on several machines.");
 
+  /** The clusters that federations may read. */
+  public static final Option<Optional<Path>> FEDERATION_CLUSTERS_FILE =
+      new Option<>(
+          "federation.clusters-file",
+          ValueType.optionalPath(),
+          "",
+          "A YAML file with the names, addresses and API key files of the other clusters that"
+              + " federations may read; the same names on each node. Read at the start.");
+
   /** How log lines look. */
   public static final Option<LogFormat> LOG_FORMAT =
       new Option<>(
@@ -268,6 +277,7 @@ public final class Options {
           CLUSTER_MEMBERS,
           CLUSTER_REPLICAS,
           CLUSTER_AUTHORITIES,
+          FEDERATION_CLUSTERS_FILE,
           LOG_FORMAT,
           LOG_LEVEL,
           SHUTDOWN_DRAIN,

@@ -22,6 +22,11 @@ public interface BatchCollection {
   /** The number of parts that can be scanned independently, at least 1. */
   int shards();
 
+  /** Any collection, its batches taken apart into records and put together again. */
+  static BatchCollection ofRecords(VectorCollection collection) {
+    return new RecordBatchCollection(collection);
+  }
+
   /** See {@link VectorCollection#reading}. By way of records, where there is no shorter one. */
   default BatchCollection reading(ReadOptions options) {
     return new RecordBatchCollection(collection().reading(options));

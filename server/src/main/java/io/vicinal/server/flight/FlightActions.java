@@ -11,6 +11,7 @@ import io.vicinal.protocol.CollectionDescription;
 import io.vicinal.protocol.CollectionDocument;
 import io.vicinal.protocol.CollectionList;
 import io.vicinal.protocol.CollectionReference;
+import io.vicinal.protocol.FederationDocument;
 import io.vicinal.protocol.Json;
 import io.vicinal.protocol.RestoreDocument;
 import io.vicinal.protocol.SnapshotCreation;
@@ -27,6 +28,7 @@ final class FlightActions {
   private static final List<ActionType> TYPES =
       List.of(
           new ActionType(Actions.CREATE_COLLECTION, "Creates an empty collection."),
+          new ActionType(Actions.CREATE_FEDERATION, "Creates a view over other clusters."),
           new ActionType(Actions.DROP_COLLECTION, "Removes a collection and its records."),
           new ActionType(Actions.LIST_COLLECTIONS, "Names the collections."),
           new ActionType(Actions.DESCRIBE_COLLECTION, "Shows schema and counts of a collection."),
@@ -57,6 +59,8 @@ final class FlightActions {
         CollectionSpec spec = Json.read(body, CollectionDocument.class, "collection").toSpec();
         yield describe(database.createCollection(spec));
       }
+      case Actions.CREATE_FEDERATION ->
+          Json.read(body, FederationDocument.class, "federation").createIn(database);
       case Actions.DROP_COLLECTION -> {
         CollectionReference reference = reference(body);
         database.dropCollection(reference.collection());
@@ -118,8 +122,7 @@ final class FlightActions {
   }
 
   private static CollectionDescription describe(VectorCollection collection) {
-    return new CollectionDescription(
-        CollectionDocument.of(collection.spec()), collection.statistics());
+    return CollectionDescription.of(collection);
   }
 
   private static CollectionReference reference(byte[] body) {

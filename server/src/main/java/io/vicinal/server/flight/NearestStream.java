@@ -73,7 +73,11 @@ final class NearestStream {
     this.call = call;
     this.queries = queries;
     this.client = client;
-    this.search = new ParallelSearch(collection, options, searches, limits.searchThreads());
+    // A federation waits for other clusters, which must not hold the threads that compute.
+    this.search =
+        !collection.members().isEmpty()
+            ? new ParallelSearch(collection, options, Runnable::run, 1)
+            : new ParallelSearch(collection, options, searches, limits.searchThreads());
     this.allocator = limits.allocator();
     this.maxBatchRows = limits.maxBatchRows();
   }

@@ -3,6 +3,7 @@ package io.vicinal.server.metrics;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.FederationMember;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
 import io.vicinal.api.Mutation;
@@ -35,6 +36,11 @@ final class MeasuredCollection implements VectorCollection {
   @Override
   public CollectionSpec spec() {
     return inner.spec();
+  }
+
+  @Override
+  public List<FederationMember> members() {
+    return inner.members();
   }
 
   @Override

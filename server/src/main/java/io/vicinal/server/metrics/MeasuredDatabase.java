@@ -2,6 +2,7 @@ package io.vicinal.server.metrics;
 
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.Existing;
+import io.vicinal.api.FederationMember;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.server.flight.BatchCollection;
@@ -36,6 +37,13 @@ public final class MeasuredDatabase implements BatchDatabase {
       return metrics.measure(
           Operation.CREATE_COLLECTION,
           () -> new MeasuredCollection(inner.database().createCollection(spec), metrics));
+    }
+
+    @Override
+    public VectorCollection createFederation(String name, List<FederationMember> members) {
+      return metrics.measure(
+          Operation.CREATE_COLLECTION,
+          () -> new MeasuredCollection(inner.database().createFederation(name, members), metrics));
     }
 
     @Override

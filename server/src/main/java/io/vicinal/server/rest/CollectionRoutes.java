@@ -7,6 +7,7 @@ import io.vicinal.protocol.CollectionDescription;
 import io.vicinal.protocol.CollectionDocument;
 import io.vicinal.protocol.CollectionList;
 import io.vicinal.protocol.CollectionReference;
+import io.vicinal.protocol.FederationDocument;
 import io.vicinal.server.access.Caller;
 import java.util.List;
 import java.util.function.Function;
@@ -26,6 +27,7 @@ final class CollectionRoutes {
     return List.of(
         Route.get(COLLECTIONS, this::list),
         Route.post(COLLECTIONS, this::create),
+        Route.post("/v1/federations", this::federate),
         Route.get(COLLECTION, this::describe),
         Route.delete(COLLECTION, this::drop),
         Route.post(COLLECTION + "/flush", this::flush));
@@ -40,6 +42,12 @@ final class CollectionRoutes {
     exchange.allowParameters();
     CollectionSpec spec = exchange.body(CollectionDocument.class).toSpec();
     exchange.answer(201, describe(database.apply(exchange.caller()).createCollection(spec)));
+  }
+
+  private void federate(Exchange exchange) {
+    exchange.allowParameters();
+    exchange.answer(
+        201, exchange.body(FederationDocument.class).createIn(database.apply(exchange.caller())));
   }
 
   private void describe(Exchange exchange) {
@@ -63,7 +71,6 @@ final class CollectionRoutes {
   }
 
   static CollectionDescription describe(VectorCollection collection) {
-    return new CollectionDescription(
-        CollectionDocument.of(collection.spec()), collection.statistics());
+    return CollectionDescription.of(collection);
   }
 }

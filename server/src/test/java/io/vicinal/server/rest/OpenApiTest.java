@@ -13,11 +13,14 @@ import io.vicinal.protocol.BackupList;
 import io.vicinal.protocol.BackupReference;
 import io.vicinal.protocol.ChangeDocument;
 import io.vicinal.protocol.ClusterDocument;
+import io.vicinal.protocol.CollectionDefinition;
 import io.vicinal.protocol.CollectionDescription;
 import io.vicinal.protocol.CollectionDocument;
 import io.vicinal.protocol.CreatedKey;
 import io.vicinal.protocol.DeleteDocument;
 import io.vicinal.protocol.ExamplesDocument;
+import io.vicinal.protocol.FederationDocument;
+import io.vicinal.protocol.FederationMemberDocument;
 import io.vicinal.protocol.FusedAnswer;
 import io.vicinal.protocol.FusedDocument;
 import io.vicinal.protocol.IdsDocument;
@@ -109,6 +112,9 @@ class OpenApiTest {
             Map.entry("VectorField", CollectionDocument.VectorDocument.class),
             Map.entry("Hnsw", CollectionDocument.HnswDocument.class),
             Map.entry("CollectionDescription", CollectionDescription.class),
+            Map.entry("Federation", FederationDocument.class),
+            Map.entry("FederationMember", FederationMemberDocument.class),
+            Map.entry("CollectionDefinition", CollectionDefinition.class),
             Map.entry("Upsert", UpsertDocument.class),
             Map.entry("Ids", IdsDocument.class),
             Map.entry("Delete", DeleteDocument.class),

@@ -1,0 +1,197 @@
+package io.vicinal.server.federation;
+
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.CollectionStatistics;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.FederationMember;
+import io.vicinal.api.FusedRequest;
+import io.vicinal.api.FusedResult;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.Projection;
+import io.vicinal.api.ReadOptions;
+import io.vicinal.api.RecordCursor;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.ScanRequest;
+import io.vicinal.api.SearchRequest;
+import io.vicinal.api.SearchResult;
+import io.vicinal.api.Snapshot;
+import io.vicinal.api.TransactionId;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorDatabase;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.WriteResult;
+import io.vicinal.api.filter.Filter;
+import io.vicinal.api.filter.FilterBinding;
+import io.vicinal.cluster.Federations;
+import io.vicinal.core.catalog.FederationEntry;
+import io.vicinal.core.engine.FusedSearch;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** A federation as a collection: see {@link VectorDatabase#createFederation}. Thread safe. */
+record FederatedCollection(
+    FederationEntry entry, Federations federations, RemoteClusters clusters, ReadOptions options)
+    implements VectorCollection {
+  @Override
+  public CollectionSpec spec() {
+    return entry.spec();
+  }
+
+  @Override
+  public List<FederationMember> members() {
+    return entry.members();
+  }
+
+  @Override
+  public VectorCollection reading(ReadOptions others) {
+    if (others.after() != 0) {
+      throw refused("has no sequence numbers for 'after'; expected consistency 'linearizable'");
+    }
+    return new FederatedCollection(entry, federations, clusters, others);
+  }
+
+  private MemberCalls calls() {
+    if (!federations.all().contains(entry)) {
+      throw new VicinalException(
+          ErrorCode.UNKNOWN_COLLECTION, "federation '" + name() + "' was dropped");
+    }
+    return new MemberCalls(name(), Optional.of(schema()), clusters, options, ErrorCode.UNAVAILABLE);
+  }
+
+  @Override
+  public SearchResult search(SearchRequest request) {
+    request.check(schema());
+    SearchRequest resolved = request.resolve(this);
+    SearchRequest asked = forMembers(resolved);
+    return MemberAnswers.gather(entry, calls(), member -> List.of(member.search(asked)))
+        .result(resolved, 0);
+  }
+
+  @Override
+  public List<SearchResult> searchEach(SearchRequest request, List<DenseVector> queries) {
+    queries.forEach(query -> request.withQuery(query).check(schema()));
+    SearchRequest asked = forMembers(request);
+    MemberAnswers answers =
+        MemberAnswers.gather(entry, calls(), member -> member.searchEach(asked, queries));
+    return IntStream.range(0, queries.size())
+        .mapToObj(i -> answers.result(request.withQuery(queries.get(i)), i))
+        .toList();
+  }
+
+  @Override
+  public FusedResult searchFused(FusedRequest request) {
+    request.check(schema());
+    check(request.filter());
+    MemberAnswers answers =
+        MemberAnswers.gather(
+            entry, calls(), member -> request.searches().stream().map(member::search).toList());
+    return FusedSearch.run(request, schema(), List.of(answers), Runnable::run)
+        .with(answers.report());
+  }
+
+  private SearchRequest forMembers(SearchRequest request) {
+    if (request.selection().grouping().isPresent()) {
+      throw refused("cannot group neighbours; expected a search without groupBy");
+    }
+    check(request.filter());
+    return MergedSearch.forMembers(request, schema());
+  }
+
+  /** Here, so that a mistake of the caller does not pass for a failure of the members. */
+  private void check(Optional<Filter> filter) {
+    filter.ifPresent(condition -> FilterBinding.bind(condition, schema()));
+  }
+
+  @Override
+  public List<VectorRecord> get(List<RecordId> ids, Projection projection) {
+    ids.forEach(schema()::checkId);
+    projection.check(schema());
+    Map<RecordId, VectorRecord> found = new HashMap<>();
+    for (List<VectorRecord> records :
+        calls().askAll(members(), member -> member.get(ids, projection))) {
+      records.forEach(record -> found.putIfAbsent(record.id(), record));
+    }
+    return ids.stream().filter(found::containsKey).map(found::get).toList();
+  }
+
+  @Override
+  public RecordCursor scan(ScanRequest request) {
+    check(request.filter());
+    request.projection().check(schema());
+    return new FederatedScan(members(), calls(), request);
+  }
+
+  /** The next call may reach another node of a member, which has waited for nothing. */
+  @Override
+  public void awaitLatest() {
+    throw refused("cannot wait ahead of a read; expected a read with consistency 'linearizable'");
+  }
+
+  @Override
+  public CollectionStatistics statistics() {
+    List<CollectionStatistics> each = calls().askAll(members(), VectorCollection::statistics);
+    return new CollectionStatistics(
+        each.stream().mapToLong(CollectionStatistics::records).sum(),
+        each.stream().mapToLong(CollectionStatistics::deletedRows).sum(),
+        each.stream().mapToInt(CollectionStatistics::segments).sum(),
+        each.stream().mapToLong(CollectionStatistics::bytes).sum(),
+        0,
+        each.stream()
+            .map(CollectionStatistics::fields)
+            .reduce(Map.of(), CollectionStatistics::sum));
+  }
+
+  @Override
+  public List<Snapshot> snapshots() {
+    return List.of();
+  }
+
+  @Override
+  public WriteResult write(List<Mutation> mutations) {
+    throw readOnly();
+  }
+
+  @Override
+  public WriteResult commit(TransactionId transaction, List<Mutation> mutations) {
+    throw readOnly();
+  }
+
+  @Override
+  public long lastCommitted(String writer) {
+    throw readOnly();
+  }
+
+  @Override
+  public void flush() {
+    throw readOnly();
+  }
+
+  @Override
+  public Snapshot createSnapshot(String snapshot, Optional<Duration> keepFor) {
+    throw readOnly();
+  }
+
+  @Override
+  public void verifySnapshot(String snapshot) {
+    throw readOnly();
+  }
+
+  @Override
+  public void deleteSnapshot(String snapshot) {
+    throw readOnly();
+  }
+
+  private VicinalException readOnly() {
+    return refused("is read-only; expected one of its members, in its own cluster");
+  }
+
+  private VicinalException refused(String why) {
+    return new VicinalException(ErrorCode.INVALID_ARGUMENT, "federation '" + name() + "' " + why);
+  }
+}
