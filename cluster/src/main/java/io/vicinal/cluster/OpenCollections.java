@@ -9,6 +9,7 @@ import io.vicinal.cluster.log.ReplicatedLogs;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.read.CacheUse;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.core.bulk.SegmentUpload;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.UnopenedCollection;
 import io.vicinal.core.engine.Ending;
@@ -139,6 +140,11 @@ final class OpenCollections {
    */
   void upkeep(long now) {
     open.values().forEach(each -> each.upkeep(now));
+  }
+
+  /** Begins what committers have left undone. For one thread; it holds no lock. */
+  void tendTransactions(long now) {
+    open.values().forEach(each -> each.tendTransactions(now));
   }
 
   /** Lets go of snapshots whose time is over. For one thread; it holds no lock. */
@@ -272,10 +278,12 @@ final class OpenCollections {
 
   private OpenCollection opened(CatalogEntry entry, Map<Integer, Shard> shards, Peers peers) {
     StorageDirectory home = directory.subdirectory(entry.directory());
+    SegmentUpload.deleteAll(home);
     OpenCollection opened = new OpenCollection(entry, home, context, options, peers, shards);
     if (context.membership().isAlone()) {
       // Another member may be about to complete them.
       opened.collection().deleteIncompleteSnapshots();
+      opened.tendTransactions(System.nanoTime());
     }
     return opened;
   }

@@ -8,6 +8,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.read.Freshness;
+import io.vicinal.cluster.shard.ReadPoint;
 import io.vicinal.cluster.shard.RemoteShardReads;
 import io.vicinal.cluster.shard.SearchTrace;
 import io.vicinal.cluster.shard.ShardAccess;
@@ -16,6 +17,9 @@ import io.vicinal.core.engine.EntryBatch;
 import io.vicinal.core.engine.ShardReader;
 import io.vicinal.core.engine.ShardSearcher;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.ledger.CommitRange;
+import io.vicinal.core.ledger.Step;
+import io.vicinal.core.ledger.StepOutcome;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -159,6 +163,27 @@ final class RemoteShard implements ShardAccess {
   public CompletableFuture<Void> reach(ReadOptions options) {
     requireOpen();
     return freshness.reach(options);
+  }
+
+  @Override
+  public ShardReader reader(ReadPoint point) {
+    return reads.reader(point);
+  }
+
+  @Override
+  public CommitRange commits() {
+    return reads.commits();
+  }
+
+  @Override
+  public CompletableFuture<CommitRange> askCommits(long atLeast) {
+    return reads.askCommits(atLeast);
+  }
+
+  @Override
+  public CompletableFuture<StepOutcome> step(Step step) {
+    requireOpen();
+    return changes.step(step);
   }
 
   @Override

@@ -18,6 +18,7 @@ import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.read.Freshness;
 import io.vicinal.cluster.read.SearchCache;
+import io.vicinal.cluster.shard.ReadPoint;
 import io.vicinal.cluster.shard.ReplicaState;
 import io.vicinal.cluster.shard.SearchTrace;
 import io.vicinal.cluster.shard.ShardAccess;
@@ -26,9 +27,13 @@ import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.CollectionReader;
 import io.vicinal.core.engine.Ending;
 import io.vicinal.core.engine.EntryBatch;
+import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.engine.ShardReader;
 import io.vicinal.core.engine.ShardSearcher;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.ledger.CommitRange;
+import io.vicinal.core.ledger.Step;
+import io.vicinal.core.ledger.StepOutcome;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -300,6 +305,14 @@ final class Shard implements ShardAccess {
   }
 
   @Override
+  public CollectionReader reader(ReadPoint point) {
+    if (commits().newest() < point.commit()) {
+      FutureValue.of(askCommits(point.commit()));
+    }
+    return engine.commits().reader(point.commit());
+  }
+
+  @Override
   public CollectionReader reader(Snapshot snapshot) {
     awaitEntry(seen.dueHere());
     return engine.snapshotReader(snapshot);
@@ -311,12 +324,7 @@ final class Shard implements ShardAccess {
       trace.answeredBy(
           membership.isAlone() ? ReplicaState.ALONE : ReplicaState.of(membership.node(), log));
     }
-    if (reader.equals(engine.reader())) {
-      return cache.around(reader, cached, trace);
-    }
-    // A snapshot that came with a restoration has a position of another log.
-    trace.searched();
-    return reader;
+    return cache.around(reader, cached, trace);
   }
 
   @Override
@@ -332,6 +340,25 @@ final class Shard implements ShardAccess {
     return ready
         .thenCompose(nothing -> due > engine.appliedSequence() ? log.applied(due) : ready)
         .thenCompose(nothing -> freshness.reach(options));
+  }
+
+  @Override
+  public CommitRange commits() {
+    awaitEntry(seen.dueHere());
+    return engine.commits().range();
+  }
+
+  @Override
+  public CompletableFuture<CommitRange> askCommits(long atLeast) {
+    awaitEntry(seen.dueHere());
+    return Futures.inTime(engine.commits().reached(atLeast), "commit " + atLeast + " of " + name)
+        .thenApply(nothing -> engine.commits().range());
+  }
+
+  @Override
+  public CompletableFuture<StepOutcome> step(Step step) {
+    writes.requireOpen();
+    return changes.step(step);
   }
 
   @Override
@@ -382,6 +409,7 @@ final class Shard implements ShardAccess {
           writes
               .write(request.body(), request.kind() == Kind.WRITE_CONDITIONALLY)
               .thenApply(Shard::applied);
+      case STEP -> writes.step(request.body());
       case READ ->
           (request.body().hasRemaining() ? log.committedAsLeader() : log.confirm())
               .thenApply(Shard::read);

@@ -5,6 +5,7 @@ import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.entry.EntrySlices;
 import io.vicinal.cluster.entry.LogEntry;
 import io.vicinal.cluster.entry.SnapshotEntries;
+import io.vicinal.cluster.entry.StepEntries;
 import io.vicinal.cluster.entry.WriteOutcomes;
 import io.vicinal.cluster.log.ReplicatedStateMachine;
 import io.vicinal.core.engine.CollectionEngine;
@@ -63,7 +64,10 @@ final class ShardStateMachine implements ReplicatedStateMachine {
   public ByteBuffer apply(LogPosition position, ByteBuffer bytes) {
     appliedBytes.addAndGet(bytes.remaining());
     String location = name + ", entry " + position.sequenceNumber();
-    LogEntry entry = LogEntry.decode(bytes, location);
+    return apply(position, LogEntry.decode(bytes, location), location);
+  }
+
+  private ByteBuffer apply(LogPosition position, LogEntry entry, String location) {
     return switch (entry.type()) {
       case WRITE -> {
         slices.clear();
@@ -73,7 +77,11 @@ final class ShardStateMachine implements ReplicatedStateMachine {
         ByteBuffer whole = slices.add(entry, location);
         yield whole == null
             ? NO_RESULT
-            : write(position, LogEntry.decode(whole, location), location);
+            : apply(position, LogEntry.decode(whole, location), location);
+      }
+      case STAGE, DECIDE, CLAIM, APPLY, FINISH -> {
+        slices.clear();
+        yield StepEntries.result(engine.applyStep(position, StepEntries.decode(entry, location)));
       }
       case KEEP_SNAPSHOT -> keep(SnapshotEntries.named(entry, location));
       case FORGET_SNAPSHOT -> forget(SnapshotEntries.named(entry, location));

@@ -24,6 +24,7 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.read.Coordinator;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.cluster.transaction.AtomicRead;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.BatchValidator;
 import io.vicinal.core.engine.DatabaseMemory;
@@ -46,11 +47,12 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  * A collection of a {@link ShardedDatabase}, or a snapshot of one, which also takes and gives Arrow
  * batches.
  *
- * <p>A record is on the shard that a hash of its id says. A write is atomic on each shard. The
- * sequence numbers of {@link WriteResult} and {@link CollectionStatistics} are the sum of the
- * positions in the logs of all shards: whatever shards they went to, of two writes one after the
- * other the later has the larger number. Of shards that are on other nodes a write counts what this
- * node was told of, so that only writes through one node can be compared then.
+ * <p>A record is on the shard that a hash of its id says. A write is atomic on each shard, a
+ * transaction on all of them. The sequence numbers of {@link WriteResult} and {@link
+ * CollectionStatistics} are the sum of the positions in the logs of all shards: whatever shards
+ * they went to, of two writes one after the other the later has the larger number. Of shards that
+ * are on other nodes a write counts what this node was told of, so that only writes through one
+ * node can be compared then.
  */
 public final class ShardedCollection implements VectorCollection {
   private final CollectionSpec spec;
@@ -58,28 +60,31 @@ public final class ShardedCollection implements VectorCollection {
   private final List<ShardAccess> shards;
   private final Function<ShardAccess, ShardReader> view;
   private final ShardedSnapshots snapshots;
+  private final ShardedStaging staging;
   private final WriteBatches batches;
   private final BatchValidator validator;
   private final DatabaseMemory memory;
   private final Executor searchers;
-  private final Optional<ReadOptions> read;
+  private final Optional<ReadOptions> options;
 
   /**
    * A collection.
    *
    * @param shards in their order; a shard may be replaced by another way to it at any time
    */
-  ShardedCollection(CollectionSpec spec, List<ShardAccess> shards, ShardContext context) {
+  ShardedCollection(
+      CollectionSpec spec, List<ShardAccess> shards, ShardedStaging staging, ShardContext context) {
     this.spec = spec;
     this.snapshot = Optional.empty();
     this.shards = shards;
     this.view = ShardAccess::reader;
     this.snapshots = new ShardedSnapshots(this.shards, context);
+    this.staging = staging;
     this.batches = WriteBatches.of(spec.schema());
     this.validator = new BatchValidator(spec.schema());
     this.memory = context.memory();
     this.searchers = context.searchers();
-    this.read = Optional.empty();
+    this.options = Optional.empty();
   }
 
   /** Another way to read a collection. */
@@ -87,17 +92,18 @@ public final class ShardedCollection implements VectorCollection {
       ShardedCollection present,
       Optional<SnapshotAddress> snapshot,
       Function<ShardAccess, ShardReader> view,
-      Optional<ReadOptions> read) {
+      Optional<ReadOptions> options) {
     this.spec = present.spec;
     this.snapshot = snapshot;
     this.shards = present.shards;
     this.view = view;
     this.snapshots = present.snapshots;
+    this.staging = present.staging;
     this.batches = present.batches;
     this.validator = present.validator;
     this.memory = present.memory;
     this.searchers = present.searchers;
-    this.read = read;
+    this.options = options;
   }
 
   /** The snapshot of that name, or of that moment. */
@@ -107,12 +113,12 @@ public final class ShardedCollection implements VectorCollection {
         this,
         Optional.of(new SnapshotAddress(spec.name(), chosen.name())),
         shard -> shard.reader(chosen),
-        read);
+        options);
   }
 
   @Override
-  public ShardedCollection reading(ReadOptions options) {
-    return new ShardedCollection(this, snapshot, view, Optional.of(options));
+  public ShardedCollection reading(ReadOptions others) {
+    return new ShardedCollection(this, snapshot, view, Optional.of(others));
   }
 
   /** The snapshot that an address means. */
@@ -149,7 +155,21 @@ public final class ShardedCollection implements VectorCollection {
   public long lastCommitted(String writer) {
     TransactionId.checkWriter(writer);
     awaitLatest(shards);
-    return readers().stream().mapToLong(reader -> reader.lastCommitted(writer)).min().orElseThrow();
+    long number = reader(0).lastCommitted(writer);
+    if (number > 0 && snapshot.isEmpty()) {
+      AtomicRead.awaitDecided(shards);
+    }
+    return number;
+  }
+
+  /**
+   * Transactions in two phases, and bulk commits.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} of a snapshot
+   */
+  public ShardedStaging staging() {
+    requireChangeable();
+    return staging;
   }
 
   private WriteResult change(List<Mutation> mutations, Optional<TransactionId> transaction) {
@@ -185,7 +205,9 @@ public final class ShardedCollection implements VectorCollection {
 
   private WriteResult submit(EntryBatch batch) {
     requireChangeable();
-    batch.transaction().ifPresent(transaction -> transaction.check(spec));
+    if (batch.transaction().isPresent() && shards.size() > 1) {
+      return staging.commitAtOnce(batch.transaction().get(), batch.changes());
+    }
     validator.validate(batch.changes());
     if (batch.isEmpty()) {
       return new WriteResult(sequenceNumber(), 0, 0);
@@ -220,14 +242,21 @@ public final class ShardedCollection implements VectorCollection {
       int shard = Placement.shard(id, shards.size());
       byShard.computeIfAbsent(shard, each -> new ArrayList<>()).add(id);
     }
-    awaitLatest(byShard.keySet().stream().map(shards::get).toList());
-    Map<RecordId, VectorRecord> found = new HashMap<>();
-    byShard.forEach(
-        (shard, wanted) ->
-            reader(shard)
-                .get(wanted, projection)
-                .forEach(record -> found.put(record.id(), record)));
+    List<ShardAccess> asked = byShard.keySet().stream().map(shards::get).toList();
+    awaitLatest(asked);
+    List<List<RecordId>> wanted = List.copyOf(byShard.values());
+    Map<RecordId, VectorRecord> found =
+        read(AtomicRead.LATEST, asked, readers -> get(readers, wanted, projection));
     return ids.stream().filter(found::containsKey).map(found::get).toList();
+  }
+
+  private static Map<RecordId, VectorRecord> get(
+      List<ShardReader> readers, List<List<RecordId>> ids, Projection projection) {
+    Map<RecordId, VectorRecord> found = new HashMap<>();
+    for (int i = 0; i < readers.size(); i++) {
+      readers.get(i).get(ids.get(i), projection).forEach(record -> found.put(record.id(), record));
+    }
+    return found;
   }
 
   @Override
@@ -262,19 +291,21 @@ public final class ShardedCollection implements VectorCollection {
 
   private Coordinator coordinator() {
     return new Coordinator(
-        spec, shards, id -> Placement.shard(id, shards.size()), view, read, searchers);
+        spec,
+        shards,
+        id -> Placement.shard(id, shards.size()),
+        snapshot.map(address -> view),
+        options,
+        searchers);
   }
 
   @Override
   public RecordCursor scan(ScanRequest request) {
     coordinator().awaitLevel(shard -> true);
-    List<RecordCursor> cursors = new ArrayList<>();
-    try {
-      readers().forEach(reader -> cursors.add(reader.scan(request)));
-    } catch (RuntimeException e) {
-      cursors.forEach(RecordCursor::close);
-      throw e;
-    }
+    List<RecordCursor> cursors =
+        read(
+            readers ->
+                ShardedScan.openAll(readers, reader -> reader.scan(request), RecordCursor::close));
     return new ShardedScan(cursors, request.limit().orElse(Long.MAX_VALUE));
   }
 
@@ -295,9 +326,22 @@ public final class ShardedCollection implements VectorCollection {
     return reader(shard).scanBatches(request, target);
   }
 
+  /**
+   * As above, of every shard, between the same transactions. A limit holds for each; the caller
+   * closes all.
+   */
+  public List<BatchScan> scanBatches(ScanRequest request, BufferAllocator target) {
+    coordinator().awaitLevel(shard -> true);
+    return read(
+        readers ->
+            ShardedScan.openAll(
+                readers, reader -> reader.scanBatches(request, target), BatchScan::close));
+  }
+
   @Override
   public CollectionStatistics statistics() {
-    List<CollectionStatistics> each = readers().stream().map(ShardReader::statistics).toList();
+    List<CollectionStatistics> each =
+        read(readers -> readers.stream().map(ShardReader::statistics).toList());
     return new CollectionStatistics(
         each.stream().mapToLong(CollectionStatistics::records).sum(),
         each.stream().mapToLong(CollectionStatistics::deletedRows).sum(),
@@ -366,8 +410,12 @@ public final class ShardedCollection implements VectorCollection {
     snapshots.deleteIncomplete();
   }
 
-  private List<ShardReader> readers() {
-    return shards.stream().map(view).toList();
+  private <T> T read(Function<List<ShardReader>, T> read) {
+    return read(AtomicRead.WITHOUT_WAITING, shards, read);
+  }
+
+  private <T> T read(AtomicRead how, List<ShardAccess> some, Function<List<ShardReader>, T> read) {
+    return snapshot.isPresent() ? read.apply(some.stream().map(view).toList()) : how.of(some, read);
   }
 
   private ShardReader reader(int shard) {

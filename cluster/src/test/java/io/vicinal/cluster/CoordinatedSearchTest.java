@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.Existing;
+import io.vicinal.api.Mutation;
 import io.vicinal.api.Neighbor;
 import io.vicinal.api.Projection;
 import io.vicinal.api.ReadOptions;
@@ -14,19 +15,20 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.ShardOutcome;
 import io.vicinal.api.ShardReport;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.cluster.log.SimulatedReplicatedLogs;
 import io.vicinal.cluster.read.Coordinator;
-import io.vicinal.cluster.shard.ShardAccess;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -145,6 +147,43 @@ class CoordinatedSearchTest {
   }
 
   @Test
+  void cachedAndPartialSearchesSeeTransactionsWhole() {
+    SearchRequest all = NEAR.withK(6);
+    CompletableFuture<Void> writer =
+        CompletableFuture.runAsync(
+            () -> {
+              for (long n = 1; n <= 30; n++) {
+                commit(n);
+              }
+            });
+    for (int i = 0; !writer.isDone(); i++) {
+      ReadOptions options =
+          i % 2 == 0 ? ReadOptions.DEFAULT : ReadOptions.DEFAULT.allowingPartial();
+      // Six values before the first commit, and one after each.
+      assertThat(
+              records(points.reading(options).search(all)).stream()
+                  .map(VectorRecord::attributes)
+                  .distinct()
+                  .count())
+          .isIn(1L, 6L);
+    }
+    writer.join();
+    assertThat(outcomes(third(points, NEAR))).containsOnly(ShardOutcome.CACHED);
+    commit(31);
+    assertThat(records(points.search(NEAR)))
+        .map(VectorRecord::attributes)
+        .containsOnly(Map.of("n", -31L));
+  }
+
+  private void commit(long n) {
+    points.commit(
+        new TransactionId("writer", n),
+        IntStream.range(0, 6)
+            .<Mutation>mapToObj(id -> new Mutation.Upsert(Points.point(id, -n)))
+            .toList());
+  }
+
+  @Test
   void staysWithinItsBytesAndKeepsNothingCheapOrLarge() {
     third(points, NEAR.where(FilterParser.parse("n < 50")));
     third(points, NEAR.withK(15));
@@ -189,7 +228,7 @@ class CoordinatedSearchTest {
         points.spec(),
         points.parts(),
         id -> 0,
-        ShardAccess::reader,
+        Optional.empty(),
         Optional.of(options.withShardTimeout(Duration.ofMillis(1))),
         task -> {
           if (!first.getAndSet(false)) {

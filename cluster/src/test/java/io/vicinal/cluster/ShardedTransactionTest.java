@@ -10,6 +10,7 @@ import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.log.SimulatedReplicatedLog.Outcome;
 import io.vicinal.cluster.log.SimulatedReplicatedLogs;
+import io.vicinal.core.ledger.Ledger;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -31,18 +32,15 @@ class ShardedTransactionTest {
 
   /** Shards that had their part before a crash would drop what came under its number next. */
   @Test
-  void refusesATransactionOnSeveralShards() {
+  void commitsOnSeveralShardsOnce() {
     ShardedCollection points = database.createCollection(Points.spec(3));
 
-    assertRefused(
-        ErrorCode.INVALID_ARGUMENT,
-        () -> points.commit(FIRST, CHANGES),
-        "'loader'",
-        "3 shards",
-        "expected one");
+    assertThat(points.commit(FIRST, CHANGES).upserted()).isEqualTo(20);
+    assertThat(points.commit(FIRST, Points.upserts(0, 30, 7)).replayed()).isTrue();
 
-    assertThat(Points.all(points)).isEmpty();
-    assertThat(points.lastCommitted("loader")).isZero();
+    assertThat(Points.all(points).values()).containsExactlyElementsOf(Points.points(0, 20));
+    assertThat(points.lastCommitted("loader")).isOne();
+    assertThat(Points.ledgers(points)).allMatch(Ledger::isIdle);
   }
 
   @Test

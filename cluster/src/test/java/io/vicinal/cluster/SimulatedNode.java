@@ -336,6 +336,7 @@ final class SimulatedNode {
           WRITE,
           WRITE_CONDITIONALLY,
           COMMIT,
+          STEP,
           INTRODUCE,
           DATA_KEYS,
           READ_SHARD,

@@ -8,9 +8,11 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.Mutation;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.backup.BackupStore;
@@ -83,7 +85,13 @@ class SpreadClusterIT {
   /** An answer without its part would be a wrong one. */
   @Test
   void aNodeThatIsGoneIsMissedAndComesBackWithItsPart() {
-    cluster.node("a").createCollection(Points.spec(SHARDS)).upsert(Points.points(0, 100));
+    // Through another node, so that what a knows of the commits of other shards is out of date.
+    cluster
+        .node("b")
+        .createCollection(Points.spec(SHARDS))
+        .commit(
+            new TransactionId("writer", 1),
+            Points.points(0, 100).stream().<Mutation>map(Mutation.Upsert::new).toList());
     int lost = shardsOn("c");
     cluster.stop("c");
     assertThatThrownBy(() -> Points.all(points("a")))

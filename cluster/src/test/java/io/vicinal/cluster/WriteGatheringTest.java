@@ -75,6 +75,11 @@ class WriteGatheringTest {
             REVOKE_KEY,
             KEEP_SNAPSHOT,
             FORGET_SNAPSHOT,
+            STAGE,
+            DECIDE,
+            CLAIM,
+            APPLY,
+            FINISH,
             MOVE_SHARD,
             CHANGE_NODES ->
             throw new AssertionError(entry);

@@ -44,8 +44,8 @@ final class CachedSearch implements ShardSearch {
   @Override
   public List<Hit> nearest(int wanted, @Nullable OpenGroups open) {
     Selection selection = request.selection();
-    OptionalLong position = search.sequenceNumber();
-    if (position.isEmpty()
+    OptionalLong version = search.version();
+    if (version.isEmpty()
         || selection.grouping().isPresent()
         || selection.mmr().isPresent()
         || wanted != selection.depth()) {
@@ -53,15 +53,15 @@ final class CachedSearch implements ShardSearch {
       return run(wanted, open);
     }
     SearchCache.Key key = new SearchCache.Key(replica, request);
-    Optional<List<Hit>> known = cache.find(key, position.getAsLong());
+    Optional<List<Hit>> known = cache.find(key, version.getAsLong());
     if (known.isPresent()) {
       return request.explained() ? run(wanted, open) : known.get();
     }
     trace.searched();
     List<Hit> hits = run(wanted, open);
     if (search.distanceComputations() >= LEAST_DISTANCES + (long) DISTANCES_PER_RECORD * hits.size()
-        && cache.isRepeated(key, position.getAsLong())) {
-      keep(key, position.getAsLong(), hits);
+        && cache.isRepeated(key, version.getAsLong())) {
+      keep(key, version.getAsLong(), hits);
     }
     return hits;
   }
@@ -71,7 +71,7 @@ final class CachedSearch implements ShardSearch {
     return search.nearest(wanted, open);
   }
 
-  private void keep(SearchCache.Key key, long position, List<Hit> hits) {
+  private void keep(SearchCache.Key key, long version, List<Hit> hits) {
     List<Hit> kept = new ArrayList<>();
     long bytes = HeapSize.of(request);
     for (int i = 0; i < hits.size() && bytes <= cache.largestAnswer(); i++) {
@@ -80,7 +80,7 @@ final class CachedSearch implements ShardSearch {
       bytes += HeapSize.of(record);
     }
     if (bytes <= cache.largestAnswer()) {
-      cache.keep(key, new SearchCache.Answer(position, List.copyOf(kept), bytes));
+      cache.keep(key, new SearchCache.Answer(version, List.copyOf(kept), bytes));
     }
   }
 

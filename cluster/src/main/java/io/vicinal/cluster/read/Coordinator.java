@@ -14,21 +14,29 @@ import io.vicinal.api.SearchResult;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.Filter;
+import io.vicinal.cluster.shard.ReadPoint;
 import io.vicinal.cluster.shard.SearchTrace;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.cluster.transaction.AtomicRead;
 import io.vicinal.core.engine.BatchSearch;
 import io.vicinal.core.engine.FusedSearch;
+import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.engine.NearestSearch;
 import io.vicinal.core.engine.ShardReader;
 import io.vicinal.core.engine.ShardSearch;
+import io.vicinal.core.ledger.CommitRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 
 /**
  * Runs a search over the shards of a collection: chooses the shards, brings them to the read level,
@@ -37,7 +45,7 @@ import java.util.function.ToIntFunction;
  * @param spec of the collection
  * @param shards in their order
  * @param placement the shard of an id
- * @param view what is read of a shard
+ * @param snapshot the reader of each shard, if a snapshot is read
  * @param asked the options of the caller; without any, only explained searches have a report
  * @param searchers the threads for shards on this node
  */
@@ -45,7 +53,7 @@ public record Coordinator(
     CollectionSpec spec,
     List<ShardAccess> shards,
     ToIntFunction<RecordId> placement,
-    Function<ShardAccess, ShardReader> view,
+    Optional<Function<ShardAccess, ShardReader>> snapshot,
     Optional<ReadOptions> asked,
     Executor searchers) {
   /** Copies the list: a level that one way to a shard has reached holds for that way. */
@@ -55,12 +63,18 @@ public record Coordinator(
 
   /** See {@link VectorCollection#search}; the query is a vector. */
   public SearchResult search(SearchRequest request) {
-    Scatter scatter = scatter(request.filter(), request.explained());
+    return scatter(
+        request.filter(),
+        request.explained(),
+        reads -> nearest(request, reads),
+        SearchResult::with);
+  }
+
+  private SearchResult nearest(SearchRequest request, List<ShardRead> reads) {
     List<ShardSearch> searches = new ArrayList<>();
     try {
-      scatter.reads().forEach(shard -> searches.add(shard.openSearch(request)));
-      SearchResult result = NearestSearch.run(request, spec.schema(), searches, searchers);
-      return scatter.finish().map(result::with).orElse(result);
+      reads.forEach(shard -> searches.add(shard.openSearch(request)));
+      return NearestSearch.run(request, spec.schema(), searches, searchers);
     } finally {
       searches.forEach(ShardSearch::close);
     }
@@ -68,20 +82,20 @@ public record Coordinator(
 
   /** See {@link VectorCollection#searchEach}. */
   public List<SearchResult> searchEach(SearchRequest request, List<DenseVector> queries) {
-    Scatter scatter = scatter(request.filter(), request.explained());
-    List<SearchResult> results =
-        BatchSearch.run(request, queries, spec.schema(), scatter.reads(), searchers);
-    return scatter
-        .finish()
-        .map(report -> results.stream().map(each -> each.with(report)).toList())
-        .orElse(results);
+    return scatter(
+        request.filter(),
+        request.explained(),
+        reads -> BatchSearch.run(request, queries, spec.schema(), reads, searchers),
+        (results, report) -> results.stream().map(each -> each.with(report)).toList());
   }
 
   /** See {@link VectorCollection#searchFused}. */
   public FusedResult searchFused(FusedRequest request) {
-    Scatter scatter = scatter(request.filter(), false);
-    FusedResult result = FusedSearch.run(request, spec.schema(), scatter.reads(), searchers);
-    return scatter.finish().map(result::with).orElse(result);
+    return scatter(
+        request.filter(),
+        false,
+        reads -> FusedSearch.run(request, spec.schema(), reads, searchers),
+        FusedResult::with);
   }
 
   /**
@@ -120,53 +134,82 @@ public record Coordinator(
             options.cache());
   }
 
-  private Scatter scatter(Optional<Filter> filter, boolean explained) {
+  private <T> T scatter(
+      Optional<Filter> filter,
+      boolean explained,
+      Function<List<ShardRead>, T> search,
+      BiFunction<T, ReadReport, T> withReport) {
     ReadOptions options = options();
     boolean reported = explained || asked.isPresent();
     Optional<Set<Integer>> chosen =
         shards.size() == 1
             ? Optional.empty()
             : filter.flatMap(new ShardPruning(spec.schema().idType(), placement)::shards);
-    IntPredicate wanted = shard -> chosen.isEmpty() || chosen.get().contains(shard);
-    List<ShardRead> reads = reach(options, wanted, reported);
-    List<ShardRead> needed = new ArrayList<>();
-    for (int shard = 0; shard < shards.size(); shard++) {
-      if (wanted.test(shard)) {
-        reads.get(shard).open(shards.get(shard), view);
-        needed.add(reads.get(shard));
-      }
+    List<ShardRead> reads =
+        reach(options, shard -> chosen.isEmpty() || chosen.get().contains(shard), reported);
+    List<ShardRead> needed =
+        chosen.map(some -> some.stream().map(reads::get).toList()).orElse(reads);
+    T result = atOneCommit(needed, options, () -> search.apply(reads));
+    if (!reported) {
+      return result;
     }
-    return new Scatter(options.level(), reads, needed, reported);
+    if (needed.stream().allMatch(read -> read.failure().isPresent())) {
+      throw needed.get(0).failure().orElseThrow();
+    }
+    return withReport.apply(
+        result, new ReadReport(options.level(), reads.stream().map(ShardRead::report).toList()));
+  }
+
+  /** Opens the shards so that those which answer show the same transactions, and searches. */
+  private <T> T atOneCommit(List<ShardRead> needed, ReadOptions options, Supplier<T> search) {
+    if (snapshot.isPresent() || needed.size() == 1) {
+      needed.forEach(read -> read.open(snapshot.orElse(ShardAccess::reader)));
+      return search.get();
+    }
+    // What was last heard of a shard that turns out missing must not hold the others back.
+    AtomicRead how =
+        options.partial() || options.level() == ReadLevel.LINEARIZABLE
+            ? AtomicRead.LATEST
+            : AtomicRead.WITHOUT_WAITING;
+    return how.at(
+        () -> needed.stream().flatMap(read -> read.commits().stream()).toList(),
+        () -> askCommits(needed.stream(), 0),
+        point -> {
+          askCommits(needed.stream().filter(read -> isBehind(read, point)), point.commit());
+          needed.forEach(read -> read.open(shard -> shard.reader(point)));
+          return search.get();
+        });
+  }
+
+  private static boolean isBehind(ShardRead read, ReadPoint point) {
+    return read.commits().filter(range -> range.newest() < point.commit()).isPresent();
+  }
+
+  private static List<CommitRange> askCommits(Stream<ShardRead> reads, long atLeast) {
+    List<CompletableFuture<Optional<CommitRange>>> answers =
+        reads.map(read -> read.askCommits(atLeast)).toList();
+    return answers.stream().flatMap(answer -> FutureValue.of(answer).stream()).toList();
   }
 
   /** All leaders are asked before the first is waited for. */
   private List<ShardRead> reach(ReadOptions options, IntPredicate wanted, boolean reported) {
     List<ShardRead> reads = new ArrayList<>();
-    List<Runnable> waits = new ArrayList<>();
+    List<CompletableFuture<?>> waits = new ArrayList<>();
     for (int shard = 0; shard < shards.size(); shard++) {
       ShardRead read =
           new ShardRead(
-              spec.name(), shard, options, new SearchTrace(reported, options.cache()), searchers);
+              spec.name(),
+              shard,
+              shards.get(shard),
+              options,
+              new SearchTrace(reported, options.cache() && snapshot.isEmpty()),
+              searchers);
       reads.add(read);
       if (wanted.test(shard)) {
-        waits.add(read.reach(shards.get(shard)));
+        waits.add(read.reach());
       }
     }
-    waits.forEach(Runnable::run);
+    waits.forEach(FutureValue::of);
     return reads;
-  }
-
-  private record Scatter(
-      ReadLevel level, List<ShardRead> reads, List<ShardRead> needed, boolean reported) {
-    /** The report, if one is wanted. An answer of no shard at all is an error. */
-    Optional<ReadReport> finish() {
-      if (!reported) {
-        return Optional.empty();
-      }
-      if (needed.stream().allMatch(read -> read.failure().isPresent())) {
-        throw needed.get(0).failure().orElseThrow();
-      }
-      return Optional.of(new ReadReport(level, reads.stream().map(ShardRead::report).toList()));
-    }
   }
 }

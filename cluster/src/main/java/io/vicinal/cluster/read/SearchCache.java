@@ -20,7 +20,8 @@ import java.util.stream.IntStream;
  * first. Thread safe.
  *
  * <p>It is never stale, at any level: a search is opened as without a cache, and an answer takes
- * its place only if it was found in the same open replica at the same log position (decision 0045).
+ * its place only if it was found in the same open replica at the same log position and commit
+ * number (decision 0045).
  */
 public final class SearchCache {
   /** More queries at once are a join, whose queries do not come again. */
@@ -63,7 +64,7 @@ public final class SearchCache {
     }
   }
 
-  record Answer(long sequenceNumber, List<Hit> hits, long bytes) {}
+  record Answer(long version, List<Hit> hits, long bytes) {}
 
   /** A cache of at most so many bytes; 0 switches it off. */
   public SearchCache(long limit) {
@@ -73,8 +74,8 @@ public final class SearchCache {
   /**
    * Searches through this cache.
    *
-   * @param replica stands for the records of the searcher: equal only where equal sequence numbers
-   *     mean equal records
+   * @param replica stands for the records of the searcher: equal only where equal versions mean
+   *     equal records
    */
   public ShardSearcher around(ShardSearcher searcher, Object replica, SearchTrace trace) {
     if (limit == 0 || !trace.usesCache()) {
@@ -108,13 +109,13 @@ public final class SearchCache {
     };
   }
 
-  synchronized Optional<List<Hit>> find(Key key, long sequenceNumber) {
+  synchronized Optional<List<Hit>> find(Key key, long version) {
     Answer answer = answers.get(key);
-    if (answer != null && answer.sequenceNumber() == sequenceNumber) {
+    if (answer != null && answer.version() == version) {
       hits++;
       return Optional.of(answer.hits());
     }
-    if (answer != null && answer.sequenceNumber() < sequenceNumber) {
+    if (answer != null && answer.version() < version) {
       answers.remove(key);
       bytes -= answer.bytes();
     }
@@ -123,9 +124,9 @@ public final class SearchCache {
   }
 
   /** Notes a search; says whether it was probably made before, with no write in between. */
-  boolean isRepeated(Key key, long sequenceNumber) {
+  boolean isRepeated(Key key, long version) {
     // Fibonacci hashing: the low bits of the hashes of round floats are all alike.
-    long mixed = (31L * key.hashCode() + sequenceNumber) * 0x9E3779B97F4A7C15L;
+    long mixed = (31L * key.hashCode() + version) * 0x9E3779B97F4A7C15L;
     int mark = (int) (mixed >>> 16);
     return seen.getAndSet((int) (mixed >>> 48) % REMEMBERED, mark) == mark;
   }

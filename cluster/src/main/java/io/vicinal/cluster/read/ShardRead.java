@@ -17,6 +17,8 @@ import io.vicinal.core.engine.OpenGroups;
 import io.vicinal.core.engine.ShardReader;
 import io.vicinal.core.engine.ShardSearch;
 import io.vicinal.core.engine.ShardSearcher;
+import io.vicinal.core.ledger.CommitRange;
+import io.vicinal.core.ledger.ReadOvertakenException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -41,44 +43,67 @@ final class ShardRead implements ShardSearcher {
 
   private final String collection;
   private final int number;
+  private final ShardAccess shard;
   private final ReadOptions options;
   private final SearchTrace trace;
   private final Executor searchers;
-  private final ShardWork work = new ShardWork();
+  private volatile ShardWork work = new ShardWork();
   private @Nullable ShardSearcher searcher;
   private volatile @Nullable VicinalException failure;
 
   /** A shard that is skipped unless it is opened. */
   ShardRead(
-      String collection, int number, ReadOptions options, SearchTrace trace, Executor searchers) {
+      String collection,
+      int number,
+      ShardAccess shard,
+      ReadOptions options,
+      SearchTrace trace,
+      Executor searchers) {
     this.collection = collection;
     this.number = number;
+    this.shard = shard;
     this.options = options;
     this.trace = trace;
     this.searchers = searchers;
   }
 
-  /** Begins to bring the shard to the level; whoever runs the result waits for that. */
-  Runnable reach(ShardAccess shard) {
-    Optional<CompletableFuture<Void>> reached =
-        attempt(
-            () ->
-                limited(
-                    shard.reach(options),
-                    options.shardTimeout().orElse(ELECTION),
-                    "did not catch up with a leader, which needs more than half of its replicas,"));
-    return () ->
-        reached.ifPresent(
-            future ->
-                FutureValue.of(
-                    future.exceptionally(
-                        cause -> {
-                          tolerate(cause);
-                          return null;
-                        })));
+  /** Begins to bring the shard to the level. */
+  CompletableFuture<?> reach() {
+    return begin(
+        () -> shard.reach(options),
+        "did not catch up with a leader, which needs more than half of its replicas,");
   }
 
-  void open(ShardAccess shard, Function<ShardAccess, ShardReader> view) {
+  /** See {@link ShardAccess#commits}; empty if it is left out. */
+  Optional<CommitRange> commits() {
+    return attempt(shard::commits);
+  }
+
+  /** See {@link ShardAccess#askCommits}; empty if it is left out. */
+  CompletableFuture<Optional<CommitRange>> askCommits(long atLeast) {
+    return begin(
+        () -> shard.askCommits(atLeast),
+        atLeast == 0 ? "did not answer" : "did not apply commit " + atLeast);
+  }
+
+  private <T> CompletableFuture<Optional<T>> begin(
+      Supplier<CompletableFuture<T>> step, String late) {
+    return attempt(step)
+        .map(
+            begun ->
+                limited(begun, options.shardTimeout().orElse(ELECTION), late)
+                    .thenApply(Optional::ofNullable))
+        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()))
+        .exceptionally(
+            cause -> {
+              tolerate(cause);
+              return Optional.empty();
+            });
+  }
+
+  /** Before each attempt of the call. */
+  void open(Function<ShardAccess, ShardReader> view) {
+    work = new ShardWork();
     searcher = attempt(() -> shard.searcher(view.apply(shard), trace)).orElse(null);
   }
 
@@ -137,9 +162,14 @@ final class ShardRead implements ShardSearcher {
     failure = known;
   }
 
-  /** A request that is wrong, or is for a collection that is gone, has no partial answer. */
+  /**
+   * A request that is wrong, or is for a collection that is gone, has no partial answer. One that a
+   * commit overtook is repeated.
+   */
   private boolean isTolerated(VicinalException error) {
-    return options.partial() && error.category() != ErrorCategory.USER;
+    return options.partial()
+        && error.category() != ErrorCategory.USER
+        && !(error instanceof ReadOvertakenException);
   }
 
   private <T> CompletableFuture<T> limited(CompletableFuture<T> step, Duration limit, String late) {
@@ -217,8 +247,8 @@ final class ShardRead implements ShardSearcher {
     }
 
     @Override
-    public List<SearchExplanation.Segment> explanations(int shard) {
-      return usable().map(search -> search.explanations(shard)).orElse(List.of());
+    public List<SearchExplanation.Segment> explanations(int numbered) {
+      return usable().map(search -> search.explanations(numbered)).orElse(List.of());
     }
 
     @Override

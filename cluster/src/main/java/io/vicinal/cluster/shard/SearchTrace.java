@@ -18,7 +18,8 @@ public final class SearchTrace {
    * A trace.
    *
    * @param reported whether anybody will ask for the {@link #report}
-   * @param cache whether replicas may use their cache; false only if it is reported
+   * @param cache whether replicas may use their cache; never for a snapshot, whose position may be
+   *     one of the log before a restoration
    */
   public SearchTrace(boolean reported, boolean cache) {
     this.reported = reported;

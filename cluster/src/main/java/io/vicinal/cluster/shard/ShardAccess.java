@@ -10,6 +10,10 @@ import io.vicinal.core.engine.EntryBatch;
 import io.vicinal.core.engine.ShardReader;
 import io.vicinal.core.engine.ShardSearcher;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.ledger.CommitRange;
+import io.vicinal.core.ledger.ReadOvertakenException;
+import io.vicinal.core.ledger.Step;
+import io.vicinal.core.ledger.StepOutcome;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +25,12 @@ public interface ShardAccess {
 
   /** Reads of the records as they are at each call. */
   ShardReader reader();
+
+  /**
+   * Reads at a commit number, which the shard is waited for to reach. They may throw {@link
+   * ReadOvertakenException}.
+   */
+  ShardReader reader(ReadPoint point);
 
   /** Reads of a snapshot: of this one, not of a later one that has its name. */
   ShardReader reader(Snapshot snapshot);
@@ -58,6 +68,15 @@ public interface ShardAccess {
 
   /** Writes a batch that fits the schema of the collection; it is copied at once. */
   CompletableFuture<WriteResult> write(EntryBatch batch);
+
+  /** Logs a step of a transaction; one that is refused fails with its conflict. */
+  CompletableFuture<StepOutcome> step(Step step);
+
+  /** Where it can be read, as far as this node knows without asking. */
+  CommitRange commits();
+
+  /** Where it can be read, as soon as it has applied a commit; fails if that takes too long. */
+  CompletableFuture<CommitRange> askCommits(long atLeast);
 
   /** The last entry of its log that reads see, as far as this node knows. */
   long appliedSequence();

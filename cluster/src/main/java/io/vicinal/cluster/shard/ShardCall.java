@@ -7,6 +7,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.engine.OpenGroups;
+import io.vicinal.core.ledger.CommitRange;
 import io.vicinal.protocol.Json;
 import io.vicinal.protocol.RecordCodec;
 import io.vicinal.protocol.SearchOptions;
@@ -23,12 +24,14 @@ import org.jspecify.annotations.Nullable;
  * @param atLeast the entry of the shard's log whose effect the answer has to have, 0 if any
  * @param snapshot that is read in place of the records as they are
  * @param arguments depend on the operation
+ * @param commit the commit number at which it is read; the latest if absent
  */
 record ShardCall(
     Operation operation,
     long atLeast,
     @Nullable SnapshotDocument snapshot,
-    @Nullable JsonNode arguments) {
+    @Nullable JsonNode arguments,
+    @Nullable Long commit) {
   /** What can be asked. */
   enum Operation {
     /** For {@link Nearest} neighbours. */
@@ -41,6 +44,8 @@ record ShardCall(
     NEXT,
     /** To end a {@link Scan} before its last record. */
     END,
+    /** For its {@link CommitRange}. */
+    COMMITS,
     /** For the counts. */
     STATISTICS,
     /** For the number of the last transaction of a {@link Committer}. */
@@ -59,6 +64,7 @@ record ShardCall(
       return this == NEAREST
           || this == RECORDS
           || this == STATISTICS
+          || this == COMMITS
           || this == LAST_COMMITTED
           || this == SNAPSHOTS;
     }
@@ -113,7 +119,12 @@ record ShardCall(
         operation,
         atLeast,
         snapshot.map(SnapshotDocument::of).orElse(null),
-        arguments == null ? null : Json.writeTree(arguments));
+        arguments == null ? null : Json.writeTree(arguments),
+        null);
+  }
+
+  ShardCall at(long number) {
+    return new ShardCall(operation, atLeast, snapshot, arguments, number);
   }
 
   <T> T arguments(Class<T> type) {

@@ -3,6 +3,7 @@ package io.vicinal.cluster.log;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.io.DamagedFileException;
+import io.vicinal.core.io.PowerFailure;
 import io.vicinal.core.log.LogPosition;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -27,7 +28,7 @@ public final class SimulatedReplicatedLog implements ReplicatedLog {
   private boolean lacking;
   private boolean draining;
   private boolean closed;
-  private @Nullable RuntimeException failure;
+  private @Nullable Throwable failure;
   private Outcome next = Outcome.APPLIED;
   private int left = Integer.MAX_VALUE;
 
@@ -271,7 +272,7 @@ public final class SimulatedReplicatedLog implements ReplicatedLog {
       ByteBuffer answer = machine.apply(stored.position(), stored.bytes().duplicate());
       checkedDurable();
       return new Applied(stored.position().sequenceNumber(), answer);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | PowerFailure e) {
       failure = e;
       return null;
     }

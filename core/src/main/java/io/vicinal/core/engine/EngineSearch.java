@@ -93,8 +93,9 @@ final class EngineSearch implements ShardSearch {
   }
 
   @Override
-  public OptionalLong sequenceNumber() {
-    return OptionalLong.of(view.sequenceNumber());
+  public OptionalLong version() {
+    // One entry may apply several commits, each visible before the position moves.
+    return OptionalLong.of(view.sequenceNumber() + view.ledger().applied());
   }
 
   @Override

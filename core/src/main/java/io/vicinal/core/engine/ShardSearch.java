@@ -24,8 +24,11 @@ public interface ShardSearch extends AutoCloseable {
     return CompletableFuture.supplyAsync(() -> nearest(wanted, open), searchers);
   }
 
-  /** The log position of the records that it sees, if all its rounds see the same. */
-  default OptionalLong sequenceNumber() {
+  /**
+   * The version of the records that it sees, if all its rounds see the same. It grows with every
+   * change of an open engine.
+   */
+  default OptionalLong version() {
     return OptionalLong.empty();
   }
 

@@ -17,6 +17,7 @@ import io.vicinal.protocol.FusedCall;
 import io.vicinal.protocol.Json;
 import io.vicinal.protocol.ReadDocument;
 import io.vicinal.protocol.ScanDocument;
+import io.vicinal.protocol.StageCommand;
 import io.vicinal.protocol.TicketDocument;
 import io.vicinal.protocol.TicketDocument.RecordsDocument;
 import java.util.List;
@@ -135,6 +136,18 @@ final class VicinalFlightProducer implements FlightProducer {
             BatchDatabase batches = batches(context);
             ClientBatches sent = clientBatches(stream, context, call);
             FlightDescriptor descriptor = sent.descriptor();
+            if (descriptor.isCommand()) {
+              StageCommand command =
+                  Json.read(descriptor.getCommand(), StageCommand.class, "command");
+              new StageStream(
+                      batches.collection(command.collection()),
+                      sent,
+                      acknowledgements,
+                      limits,
+                      watch)
+                  .run(command);
+              return true;
+            }
             BatchCollection target = batches.collection(writtenTo(descriptor));
             // A fence ends the stream of the writer who had the name before.
             target.requireWritable();
@@ -171,7 +184,7 @@ final class VicinalFlightProducer implements FlightProducer {
         context,
         FlightMethod.DO_ACTION,
         () -> {
-          FlightActions actions = new FlightActions(batches(context).database());
+          FlightActions actions = new FlightActions(batches(context));
           listener.onNext(new Result(Json.write(actions.run(action.getType(), action.getBody()))));
           listener.onCompleted();
         });
@@ -207,7 +220,7 @@ final class VicinalFlightProducer implements FlightProducer {
     Integer shard = scan.shard();
     checkShard(scan, collection);
     if (shard == null && collection.shards() > 1) {
-      return () -> new AllShardsScan(collection, scan.toRequest(), limits.allocator());
+      return () -> collection.scanAll(scan.toRequest(), limits.allocator());
     }
     int one = shard == null ? 0 : shard;
     return () -> collection.scan(one, scan.toRequest(), limits.allocator());
@@ -312,9 +325,7 @@ final class VicinalFlightProducer implements FlightProducer {
 
   /** The collection that a stream of writes is for. */
   private static String writtenTo(FlightDescriptor descriptor) {
-    if (descriptor.isCommand()
-        || descriptor.getPath().isEmpty()
-        || descriptor.getPath().size() > 2) {
+    if (descriptor.getPath().isEmpty() || descriptor.getPath().size() > 2) {
       throw invalid(
           "descriptor "
               + descriptor
