@@ -12,8 +12,8 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.api.WriterClaim;
 import io.vicinal.arrow.BatchMessages;
 import io.vicinal.arrow.WriteBatches;
-import io.vicinal.cluster.transaction.FilePieces;
 import io.vicinal.cluster.transaction.TwoPhaseCommit;
+import io.vicinal.core.bulk.FilePieces;
 import io.vicinal.core.bulk.SegmentUpload;
 import io.vicinal.core.engine.BatchValidator;
 import io.vicinal.core.engine.DatabaseMemory;
@@ -90,8 +90,8 @@ public final class ShardedStaging implements Staging {
           ErrorCode.INVALID_ARGUMENT,
           "a condition in a transaction on collection '"
               + spec.name()
-              + "' that is staged, as all are on several shards; expected none: write that record"
-              + " by itself, or let a version field decide");
+              + "' that is staged, as all are on several shards; expected none: write that record by"
+              + " itself, or let a version field decide");
     }
     return commits.stage(withMemory(allocator -> messages(batch, allocator)), keepFor);
   }
