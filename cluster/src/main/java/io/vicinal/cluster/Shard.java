@@ -17,9 +17,8 @@ import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.read.Freshness;
-import io.vicinal.cluster.read.SearchCache;
+import io.vicinal.cluster.read.ReplicaSearches;
 import io.vicinal.cluster.shard.ReadPoint;
-import io.vicinal.cluster.shard.ReplicaState;
 import io.vicinal.cluster.shard.SearchTrace;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.engine.BatchOutcome;
@@ -66,8 +65,7 @@ final class Shard implements ShardAccess {
   private final ShardChanges changes;
   private final ReadBarrier barrier;
   private final Freshness freshness;
-  private final SearchCache cache;
-  private final Object cached = new Object();
+  private final ReplicaSearches searches;
   private final long state;
   private final CompletableFuture<Void> complete;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -96,7 +94,7 @@ final class Shard implements ShardAccess {
     this.changes = new ShardChanges(name, group, leader, home.context().forwarded());
     this.barrier = new ReadBarrier(() -> leader.latest(group));
     this.freshness = leader.freshness(group, barrier);
-    this.cache = home.context().cache();
+    this.searches = home.context().searches(log);
     this.state = membership.isAlone() || witness.hasBegun() ? 0 : engine.durableSequence();
     this.complete = log.ready();
   }
@@ -320,11 +318,7 @@ final class Shard implements ShardAccess {
 
   @Override
   public ShardSearcher searcher(ShardReader reader, SearchTrace trace) {
-    if (trace.isReported()) {
-      trace.answeredBy(
-          membership.isAlone() ? ReplicaState.ALONE : ReplicaState.of(membership.node(), log));
-    }
-    return cache.around(reader, cached, trace);
+    return searches.searcher(reader, trace);
   }
 
   @Override
@@ -497,7 +491,7 @@ final class Shard implements ShardAccess {
         bearWitness();
       }
     } finally {
-      cache.forget(cached);
+      searches.forget();
       witness.close();
       engine.close(how);
     }

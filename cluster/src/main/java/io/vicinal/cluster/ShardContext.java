@@ -1,10 +1,13 @@
 package io.vicinal.cluster;
 
+import io.vicinal.cluster.log.ReplicatedLog;
+import io.vicinal.cluster.read.ReplicaSearches;
 import io.vicinal.cluster.read.SearchCache;
 import io.vicinal.cluster.shard.PeerLoads;
 import io.vicinal.core.engine.DatabaseMemory;
 import io.vicinal.core.engine.EngineOptions;
 import io.vicinal.core.io.StorageDirectory;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
@@ -58,5 +61,11 @@ record ShardContext(
         new BegunShards(node),
         new PeerLoads(),
         new SearchCache(options.searchCacheBytes()));
+  }
+
+  /** The searches of a replica that has just opened its log. */
+  ReplicaSearches searches(ReplicatedLog log) {
+    return new ReplicaSearches(
+        cache, membership.isAlone() ? Optional.empty() : Optional.of(membership.node()), log);
   }
 }

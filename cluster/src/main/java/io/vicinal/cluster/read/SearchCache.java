@@ -77,7 +77,7 @@ public final class SearchCache {
    * @param replica stands for the records of the searcher: equal only where equal versions mean
    *     equal records
    */
-  public ShardSearcher around(ShardSearcher searcher, Object replica, SearchTrace trace) {
+  ShardSearcher around(ShardSearcher searcher, Object replica, SearchTrace trace) {
     if (limit == 0 || !trace.usesCache()) {
       trace.searched();
       return searcher;
@@ -147,7 +147,7 @@ public final class SearchCache {
   }
 
   /** Frees the answers of a replica that was closed. */
-  public synchronized void forget(Object replica) {
+  synchronized void forget(Object replica) {
     answers.keySet().removeIf(key -> key.replica.equals(replica));
     bytes = answers.values().stream().mapToLong(Answer::bytes).sum();
   }
