@@ -90,8 +90,8 @@ public final class ShardedStaging implements Staging {
           ErrorCode.INVALID_ARGUMENT,
           "a condition in a transaction on collection '"
               + spec.name()
-              + "' that is staged, as all are on several shards; expected none: write that record by"
-              + " itself, or let a version field decide");
+              + "' that is staged, as all are on several shards; expected none: write that record"
++ " by itself, or let a version field decide");
     }
     return commits.stage(withMemory(allocator -> messages(batch, allocator)), keepFor);
   }

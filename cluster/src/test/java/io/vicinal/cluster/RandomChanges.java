@@ -118,9 +118,8 @@ final class RandomChanges {
           Optional.empty(),
           plain.message());
     }
-    Decision.Action action =
-        Decision.Action.values()[random.nextInt(Decision.Action.values().length)];
-    return new Step.Apply(List.of(new Decision(lastCommit + 1, action, List.of(part(random)))));
+    Decision.Action action = ValueGenerator.oneOf(List.of(Decision.Action.values()), random);
+return new Step.Apply(List.of(new Decision(lastCommit + 1, action, List.of(part(random)))));
   }
 
   private static UUID part(SplittableRandom random) {

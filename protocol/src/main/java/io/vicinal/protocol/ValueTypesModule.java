@@ -1,5 +1,6 @@
 package io.vicinal.protocol;
 
+import io.vicinal.api.CommitMode;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -54,7 +55,9 @@ final class ValueTypesModule extends SimpleModule {
         TypeNames::ofConstant,
         name -> TypeNames.parse(ExampleStrategy.class, name));
     named(FusionName.class, TypeNames::ofConstant, name -> TypeNames.parse(FusionName.class, name));
-    named(AttributeType.class, TypeNames::of, TypeNames::attributeType);
+    named(CommitMode.class, TypeNames::ofConstant, name -> TypeNames.parse(CommitMode.class, name));
+named(StageCommand.Content.class, TypeNames::ofConstant, name -> TypeNames.parse(StageCommand.Content.class, name));
+named(AttributeType.class, TypeNames::of, TypeNames::attributeType);
     addSerializer(ScalarType.class, new NameSerializer<>(TypeNames::of));
     addSerializer(ListType.class, new NameSerializer<>(TypeNames::of));
     addSerializer(RecordId.class, new IdSerializer());

@@ -1,5 +1,6 @@
 package io.vicinal.core.engine;
 
+import java.util.stream.Stream;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.BatchMessages;
@@ -106,8 +107,7 @@ final class StepApplication {
 
   private List<HeldPart> held(Decision decision) {
     return decision.parts().stream()
-        .map(state.ledger().parts()::get)
-        .filter(Objects::nonNull)
+        .flatMap(id -> Stream.ofNullable(state.ledger().parts().get(id)))
         .toList();
   }
 
