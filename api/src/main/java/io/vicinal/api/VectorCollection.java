@@ -29,6 +29,11 @@ public interface VectorCollection {
     return spec().schema();
   }
 
+  /** The members of a {@linkplain VectorDatabase#createFederation federation}; otherwise none. */
+  default List<FederationMember> members() {
+    return List.of();
+  }
+
   /**
    * Applies the changes in their order. An empty list changes nothing.
    *
@@ -120,6 +125,16 @@ public interface VectorCollection {
    *     can be reached for as long as it takes them to find a leader
    */
   void awaitLatest();
+
+  /**
+   * This collection with options for its searches and scans, in place of former ones. They throw
+   * {@link ErrorCode#UNAVAILABLE} where a shard cannot meet them, unless the answer may be partial
+   * and another shard can. Reads by id stay linearizable. An embedded collection meets every level
+   * and ignores the options.
+   */
+  default VectorCollection reading(ReadOptions options) {
+    return this;
+  }
 
   /** The records that pass a filter, as of the moment of the call. */
   RecordCursor scan(ScanRequest request);

@@ -8,6 +8,7 @@ import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.backup.Backup;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.backup.ClusterBackup;
+import io.vicinal.core.catalog.FederationEntry;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -16,9 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +39,10 @@ public final class ClusterBackups {
 
   /** What a backup has of the catalog; where shards are does not matter. */
   private record Contents(
-      SortedMap<String, UUID> collections, List<ApiKey> keys, Map<String, String> aliases) {}
+      SortedMap<String, UUID> collections,
+      List<ApiKey> keys,
+      Map<String, String> aliases,
+      List<FederationEntry> federations) {}
 
   ClusterBackups(
       CollectionChanges changes, Restoration restoration, BackupStore store, InstantSource clock) {
@@ -81,7 +87,13 @@ public final class ClusterBackups {
         moments.put(part.spec().name(), part.snapshot().createdAt());
       }
       ClusterBackup backup =
-          new ClusterBackup(name, wanted.createdAt(), moments, contents.keys(), contents.aliases());
+          new ClusterBackup(
+              name,
+              wanted.createdAt(),
+              moments,
+              contents.keys(),
+              contents.aliases(),
+              contents.federations());
       store.clusters().add(backup);
       return backup;
     } catch (RuntimeException e) {
@@ -99,7 +111,11 @@ public final class ClusterBackups {
         .metadata()
         .entries()
         .forEach(entry -> collections.put(entry.spec().name(), entry.uuid()));
-    return new Contents(collections, changes.metadata().apiKeys(), changes.aliases().list());
+    return new Contents(
+        collections,
+        changes.metadata().apiKeys(),
+        changes.aliases().list(),
+        changes.metadata().federations());
   }
 
   private static void deleteSnapshot(ShardedCollection collection, String name) {
@@ -122,11 +138,8 @@ public final class ClusterBackups {
    */
   public List<String> restore(ClusterBackup backup, Existing existing, Optional<ApiKeys> keys) {
     changes.catchUp();
-    for (String alias : backup.aliases().keySet()) {
-      if (changes.entry(alias).isPresent()) {
-        throw CollectionChanges.exists(alias);
-      }
-    }
+    Federations federations = new Federations(changes.metadata());
+    requireFreeNames(backup, federations);
     List<String> skipped = new ArrayList<>();
     restoration.restoreBackups(
         store,
@@ -135,15 +148,34 @@ public final class ClusterBackups {
         () -> keys.ifPresent(present -> skipped.addAll(present.restore(backup.keys()))));
     try {
       backup.aliases().forEach(changes.aliases()::set);
+      backup.federations().stream()
+          .filter(each -> federations.find(each.spec().name()).isEmpty())
+          .forEach(federations::create);
     } catch (VicinalException e) {
       throw new VicinalException(
           ErrorCode.UNKNOWN_OUTCOME,
-          "the collections are restored, but not all of the aliases "
-              + backup.aliases()
-              + ": "
-              + e.getMessage(),
+          "the collections are restored, but not all aliases and federations: " + e.getMessage(),
           e);
     }
     return skipped;
+  }
+
+  /**
+   * Collections, aliases and federations share their names, and none replaces one of another kind.
+   */
+  private void requireFreeNames(ClusterBackup backup, Federations federations) {
+    List<String> views = backup.federations().stream().map(each -> each.spec().name()).toList();
+    views.forEach(changes.aliases()::requireNone);
+    Set<String> aliases = backup.aliases().keySet();
+    Stream<String> byCollections =
+        Stream.concat(aliases.stream(), views.stream())
+            .filter(name -> changes.entry(name).isPresent());
+    Stream<String> byFederations =
+        Stream.concat(aliases.stream(), backup.collections().keySet().stream())
+            .filter(name -> federations.find(name).isPresent());
+    Optional<String> taken = Stream.concat(byCollections, byFederations).findFirst();
+    if (taken.isPresent()) {
+      throw CollectionChanges.exists(taken.get());
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.vicinal.cluster;
 
 import io.vicinal.cluster.entry.AliasChange;
+import io.vicinal.cluster.entry.FederationEntries;
 import io.vicinal.cluster.entry.LogEntry;
 import io.vicinal.cluster.entry.MetadataEntries;
 import io.vicinal.cluster.entry.MetadataEntries.Creation;
@@ -12,6 +13,7 @@ import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.ClusterNode;
+import io.vicinal.core.catalog.FederationEntry;
 import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.log.LogPosition;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -38,6 +41,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
   private LogPosition applied;
   private volatile List<CatalogEntry> entries;
   private volatile List<ApiKey> keys;
+  private volatile List<FederationEntry> federations;
   private volatile List<ClusterNode> nodes;
   private volatile Map<String, String> aliases;
   private volatile LogPosition durable;
@@ -49,6 +53,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     this.durable = catalog.position();
     this.entries = catalog.entries();
     this.keys = catalog.apiKeys();
+    this.federations = catalog.federations();
     this.aliases = catalog.aliases();
     this.nodes = catalog.nodes();
   }
@@ -61,6 +66,11 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
   /** The collections, the oldest first. */
   List<CatalogEntry> entries() {
     return entries;
+  }
+
+  /** The federations, the oldest first. */
+  List<FederationEntry> federations() {
+    return federations;
   }
 
   /** The API keys, the oldest first. */
@@ -91,6 +101,9 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
         switch (entry.type()) {
           case CREATE_COLLECTION -> create(position, MetadataEntries.creation(entry, location));
           case DROP_COLLECTION -> drop(position, MetadataEntries.droppedId(entry, location));
+          case CREATE_FEDERATION -> federate(position, FederationEntries.created(entry, location));
+          case DROP_FEDERATION ->
+              dropFederation(position, FederationEntries.dropped(entry, location));
           case CREATE_KEY -> createKey(position, MetadataEntries.createdKey(entry, location));
           case REVOKE_KEY ->
               revokeKey(
@@ -125,7 +138,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
   }
 
   private MetadataResult create(LogPosition position, Creation creation) {
-    if (aliases.containsKey(creation.spec().name())) {
+    if (isFederation(creation.spec().name()) || aliases.containsKey(creation.spec().name())) {
       return MetadataResult.NAME_TAKEN;
     }
     Optional<CatalogEntry> present = find(creation.spec().name());
@@ -186,8 +199,35 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     return MetadataResult.DONE;
   }
 
+  private boolean isFederation(String name) {
+    return federations.stream().anyMatch(each -> each.spec().name().equals(name));
+  }
+
+  private MetadataResult federate(LogPosition position, FederationEntry created) {
+    if (isFederation(created.spec().name())
+        || find(created.spec().name()).isPresent()
+        || aliases.containsKey(created.spec().name())) {
+      return MetadataResult.NAME_TAKEN;
+    }
+    catalog.setFederations(
+        Stream.concat(federations.stream(), Stream.of(created)).toList(), position);
+    publish();
+    return MetadataResult.DONE;
+  }
+
+  private MetadataResult dropFederation(LogPosition position, UUID uuid) {
+    List<FederationEntry> left =
+        federations.stream().filter(each -> !each.uuid().equals(uuid)).toList();
+    if (left.size() == federations.size()) {
+      return MetadataResult.NO_COLLECTION;
+    }
+    catalog.setFederations(left, position);
+    publish();
+    return MetadataResult.DONE;
+  }
+
   private MetadataResult setAlias(LogPosition position, AliasChange change) {
-    if (find(change.alias()).isPresent()) {
+    if (find(change.alias()).isPresent() || isFederation(change.alias())) {
       return MetadataResult.NAME_TAKEN;
     }
     Map<String, String> next = new HashMap<>(aliases);
@@ -229,6 +269,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     nodes = catalog.nodes();
     entries = catalog.entries();
     keys = catalog.apiKeys();
+    federations = catalog.federations();
     aliases = catalog.aliases();
     durable = catalog.position();
     changed.run();

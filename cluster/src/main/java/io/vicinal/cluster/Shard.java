@@ -2,6 +2,7 @@ package io.vicinal.cluster;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
@@ -17,7 +18,10 @@ import io.vicinal.cluster.peer.CutStep;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
+import io.vicinal.cluster.read.Freshness;
+import io.vicinal.cluster.read.ReplicaSearches;
 import io.vicinal.cluster.shard.ReadPoint;
+import io.vicinal.cluster.shard.SearchTrace;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.engine.BatchOutcome;
 import io.vicinal.core.engine.CollectionEngine;
@@ -25,6 +29,8 @@ import io.vicinal.core.engine.CollectionReader;
 import io.vicinal.core.engine.Ending;
 import io.vicinal.core.engine.EntryBatch;
 import io.vicinal.core.engine.FutureValue;
+import io.vicinal.core.engine.ShardReader;
+import io.vicinal.core.engine.ShardSearcher;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.ledger.CommitRange;
 import io.vicinal.core.ledger.Step;
@@ -60,6 +66,8 @@ final class Shard implements ShardAccess {
   private final WriteGathering writes;
   private final ShardChanges changes;
   private final ReadBarrier barrier;
+  private final Freshness freshness;
+  private final ReplicaSearches searches;
   private final CutAnswers cuts;
   private final long state;
   private final CompletableFuture<Void> complete;
@@ -88,6 +96,8 @@ final class Shard implements ShardAccess {
     LeaderCalls leader = new LeaderCalls(known, peers, membership, this::answer);
     this.changes = new ShardChanges(name, group, leader, home.context().forwarded());
     this.barrier = new ReadBarrier(() -> leader.latest(group));
+    this.freshness = leader.freshness(group, barrier);
+    this.searches = home.context().searches(log);
     this.cuts =
         membership.isAlone() ? CutAnswers.alone(log, engine) : CutAnswers.replicated(log, engine);
     this.state = membership.isAlone() || witness.hasBegun() ? 0 : engine.durableSequence();
@@ -326,6 +336,26 @@ final class Shard implements ShardAccess {
   }
 
   @Override
+  public ShardSearcher searcher(ShardReader reader, SearchTrace trace) {
+    return searches.searcher(reader, trace);
+  }
+
+  @Override
+  public CompletableFuture<Void> reach(ReadOptions options) {
+    Ending how = ending;
+    if (how != null) {
+      throw how.error(name);
+    }
+    if (membership.isAlone()) {
+      return ready;
+    }
+    long due = seen.dueHere();
+    return ready
+        .thenCompose(nothing -> due > engine.appliedSequence() ? log.applied(due) : ready)
+        .thenCompose(nothing -> freshness.reach(options));
+  }
+
+  @Override
   public CommitRange commits() {
     awaitEntry(seen.dueHere());
     return engine.commits().range();
@@ -395,8 +425,10 @@ final class Shard implements ShardAccess {
                       .write(request.body(), request.kind() == Kind.WRITE_CONDITIONALLY)
                       .thenApply(Shard::applied));
       case CUT -> cuts.answer(CutStep.decode(request.body()));
-      case READ -> log.confirm().thenApply(Shard::read);
       case STEP -> cuts.admitStep(request.body(), writes::step);
+      case READ ->
+          (request.body().hasRemaining() ? log.committedAsLeader() : log.confirm())
+              .thenApply(Shard::read);
       case OFFER_STATE,
           READ_STATE,
           END_OFFER,
@@ -482,6 +514,7 @@ final class Shard implements ShardAccess {
         bearWitness();
       }
     } finally {
+      searches.forget();
       witness.close();
       engine.close(how);
     }

@@ -88,6 +88,8 @@ final class ShardStateMachine implements ReplicatedStateMachine {
       case FORGET_SNAPSHOT -> forget(SnapshotEntries.named(entry, location));
       case CREATE_COLLECTION,
           DROP_COLLECTION,
+          CREATE_FEDERATION,
+          DROP_FEDERATION,
           CREATE_KEY,
           REVOKE_KEY,
           SET_ALIAS,

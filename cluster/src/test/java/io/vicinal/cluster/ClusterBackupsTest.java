@@ -5,20 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.FederationMember;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.cluster.log.SimulatedReplicatedLogs;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.Role;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.backup.Compression;
+import io.vicinal.core.catalog.FederationEntry;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.FaultyDirectory.Unsynced;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.segment.SegmentFiles;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +47,12 @@ class ClusterBackupsTest {
     String app = source.apiKeys().create("app", Role.READ, List.of("odd"));
     target.apiKeys().create("ops", Role.ADMIN, List.of("*"));
     source.clusterChanges().aliases().set("current", "odd");
+    FederationEntry world =
+        new FederationEntry(
+            new UUID(0, 1),
+            odd.spec().named("world"),
+            List.of(new FederationMember("east", "odd", Duration.ofSeconds(1))));
+    source.federations().create(world);
     long before;
     try (CountingWriter writer = CountingWriter.start(even, odd)) {
       before = writer.awaitMore();
@@ -54,6 +64,7 @@ class ClusterBackupsTest {
     CountingWriter.assertWithoutGap(before, target.collection("even"), target.collection("odd"));
     assertThat(target.apiKeys().find(ApiKey.hashOf(app))).isPresent();
     assertThat(target.clusterChanges().aliases().resolve("current")).isEqualTo("odd");
+    assertThat(target.federations().all()).containsExactly(world);
     assertThat(even.snapshots()).isEmpty();
   }
 

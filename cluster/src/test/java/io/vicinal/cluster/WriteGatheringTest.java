@@ -69,6 +69,8 @@ class WriteGatheringTest {
         }
         case CREATE_COLLECTION,
             DROP_COLLECTION,
+            CREATE_FEDERATION,
+            DROP_FEDERATION,
             CREATE_KEY,
             REVOKE_KEY,
             SET_ALIAS,

@@ -1,5 +1,6 @@
 package io.vicinal.protocol;
 
+import io.vicinal.api.CommitMode;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -16,11 +17,13 @@ import io.vicinal.api.ListType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Projection;
 import io.vicinal.api.Quantization.Scheme;
+import io.vicinal.api.ReadLevel;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.SearchExplanation.Source;
 import io.vicinal.api.SearchExplanation.Way;
 import io.vicinal.api.SearchMode;
+import io.vicinal.api.ShardOutcome;
 import io.vicinal.api.Storage;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.FusedDocument.FusionName;
@@ -40,6 +43,11 @@ final class ValueTypesModule extends SimpleModule {
     named(Storage.class, TypeNames::ofConstant, name -> TypeNames.parse(Storage.class, name));
     named(IdType.class, TypeNames::ofConstant, name -> TypeNames.parse(IdType.class, name));
     named(SearchMode.class, TypeNames::ofConstant, name -> TypeNames.parse(SearchMode.class, name));
+    named(ReadLevel.class, TypeNames::ofConstant, name -> TypeNames.parse(ReadLevel.class, name));
+    named(
+        ShardOutcome.class,
+        TypeNames::ofConstant,
+        name -> TypeNames.parse(ShardOutcome.class, name));
     named(Way.class, TypeNames::ofConstant, name -> TypeNames.parse(Way.class, name));
     named(Source.class, TypeNames::ofConstant, name -> TypeNames.parse(Source.class, name));
     named(
@@ -47,7 +55,9 @@ final class ValueTypesModule extends SimpleModule {
         TypeNames::ofConstant,
         name -> TypeNames.parse(ExampleStrategy.class, name));
     named(FusionName.class, TypeNames::ofConstant, name -> TypeNames.parse(FusionName.class, name));
-    named(AttributeType.class, TypeNames::of, TypeNames::attributeType);
+    named(CommitMode.class, TypeNames::ofConstant, name -> TypeNames.parse(CommitMode.class, name));
+named(StageCommand.Content.class, TypeNames::ofConstant, name -> TypeNames.parse(StageCommand.Content.class, name));
+named(AttributeType.class, TypeNames::of, TypeNames::attributeType);
     addSerializer(ScalarType.class, new NameSerializer<>(TypeNames::of));
     addSerializer(ListType.class, new NameSerializer<>(TypeNames::of));
     addSerializer(RecordId.class, new IdSerializer());

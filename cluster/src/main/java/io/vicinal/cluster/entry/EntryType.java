@@ -40,6 +40,10 @@ public enum EntryType {
   APPLY(14),
   /** Forgets decisions that every shard has applied. */
   FINISH(15),
+  /** Creates a federation: one part, a JSON object as the catalog has it. */
+  CREATE_FEDERATION(16),
+  /** Drops a federation: one part, a JSON object with its UUID. */
+  DROP_FEDERATION(17),
   /** Creates, switches or drops an alias: one part, a JSON object; see {@link AliasChange}. */
   SET_ALIAS(25);
 

@@ -37,6 +37,11 @@ public abstract class ForwardingLog implements ReplicatedLog {
   }
 
   @Override
+  public CompletableFuture<Long> committedAsLeader() {
+    return log.committedAsLeader();
+  }
+
+  @Override
   public CompletableFuture<Void> applied(long sequenceNumber) {
     return log.applied(sequenceNumber);
   }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.ApiKeyJson;
+import io.vicinal.core.catalog.FederationEntry;
 import io.vicinal.core.io.FormatVersions;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.manifest.ChecksummedJson;
@@ -24,19 +25,22 @@ import java.util.TreeMap;
  *     of that name
  * @param keys what was known of the API keys
  * @param aliases each with the name of its collection
+ * @param federations their definitions
  */
 public record ClusterBackup(
     String name,
     Instant createdAt,
     Map<String, Instant> collections,
     List<ApiKey> keys,
-    Map<String, String> aliases) {
+    Map<String, String> aliases,
+    List<FederationEntry> federations) {
   private static final FormatVersions VERSIONS = FormatVersions.only(1);
 
   /** Copies, and sorts by name. */
   public ClusterBackup {
     collections = Collections.unmodifiableMap(new TreeMap<>(collections));
     keys = List.copyOf(keys);
+    federations = List.copyOf(federations);
     aliases = Collections.unmodifiableMap(new TreeMap<>(aliases));
   }
 
@@ -55,6 +59,8 @@ public record ClusterBackup(
     ArrayNode list = json.putArray("apiKeys");
     keys.forEach(key -> ApiKeyJson.write(key, list.addObject()));
     aliases.forEach(json.putObject("aliases")::put);
+    ArrayNode views = json.putArray("federations");
+    federations.forEach(each -> each.write(views.addObject()));
     return json;
   }
 
@@ -69,6 +75,7 @@ public record ClusterBackup(
         Instant.ofEpochMilli(json.number("createdAt")),
         collections,
         json.list("apiKeys").stream().map(ApiKeyJson::read).toList(),
-        json.object("aliases").texts());
+        json.object("aliases").texts(),
+        json.list("federations").stream().map(FederationEntry::read).toList());
   }
 }

@@ -140,6 +140,16 @@ public final class Catalog {
     write(content.withKeys(others, logEntry));
   }
 
+  /** The federations, the oldest first. */
+  public List<FederationEntry> federations() {
+    return content.federations();
+  }
+
+  /** Replaces the federations, durably and in one step with the position of the log entry. */
+  public void setFederations(List<FederationEntry> others, LogPosition logEntry) {
+    write(content.withFederations(others, logEntry));
+  }
+
   /** Other names of collections, sorted, each with the name of its collection. */
   public Map<String, String> aliases() {
     return content.aliases();

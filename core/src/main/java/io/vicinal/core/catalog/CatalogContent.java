@@ -25,6 +25,7 @@ import java.util.TreeMap;
  * @param entries the collections, the oldest first
  * @param keys of those who may use them
  * @param nodes of the cluster, if they are others than at first
+ * @param federations the oldest first
  * @param nextId larger than the number of every collection there ever was
  * @param position of the last log entry whose effect is in here
  * @param aliases other names of collections, each with the name of its collection
@@ -33,11 +34,13 @@ record CatalogContent(
     List<CatalogEntry> entries,
     List<ApiKey> keys,
     List<ClusterNode> nodes,
+    List<FederationEntry> federations,
     long nextId,
     LogPosition position,
     Map<String, String> aliases) {
   static final CatalogContent EMPTY =
-      new CatalogContent(List.of(), List.of(), List.of(), 1, LogPosition.START, Map.of());
+      new CatalogContent(
+          List.of(), List.of(), List.of(), List.of(), 1, LogPosition.START, Map.of());
 
   /** The first version with API keys; those before are of {@link SpecJson}. */
   private static final int WITH_KEYS = 4;
@@ -51,12 +54,16 @@ record CatalogContent(
   /** The first version with nodes that come and go, and shards that move. */
   private static final int WITH_NODES = 7;
 
+  /** The first version with federations. */
+  private static final int WITH_FEDERATIONS = 9;
+
   /** The first version with aliases. */
-  private static final int WITH_ALIASES = 9;
+  private static final int WITH_ALIASES = 10;
 
   static final FormatVersions VERSIONS = new FormatVersions(1, WITH_ALIASES);
   private static final String ORIGIN = "origin";
   private static final String KEYS = "apiKeys";
+  private static final String FEDERATIONS = "federations";
   private static final String NODES = "nodes";
   private static final String ALIASES = "aliases";
 
@@ -64,6 +71,7 @@ record CatalogContent(
   CatalogContent {
     entries = List.copyOf(entries);
     keys = List.copyOf(keys);
+    federations = List.copyOf(federations);
     nodes = List.copyOf(nodes);
     SortedMap<String, String> kept = new TreeMap<>(aliases);
     kept.values().retainAll(entries.stream().map(entry -> entry.spec().name()).toList());
@@ -71,24 +79,29 @@ record CatalogContent(
   }
 
   CatalogContent withEntries(List<CatalogEntry> others, LogPosition logEntry) {
-    return new CatalogContent(others, keys, nodes, nextId, logEntry, aliases);
+    return new CatalogContent(others, keys, nodes, federations, nextId, logEntry, aliases);
   }
 
   CatalogContent withKeys(List<ApiKey> others, LogPosition logEntry) {
-    return new CatalogContent(entries, others, nodes, nextId, logEntry, aliases);
+    return new CatalogContent(entries, others, nodes, federations, nextId, logEntry, aliases);
   }
 
   CatalogContent withNodes(List<ClusterNode> others, LogPosition logEntry) {
-    return new CatalogContent(entries, keys, others, nextId, logEntry, aliases);
+    return new CatalogContent(entries, keys, others, federations, nextId, logEntry, aliases);
+  }
+
+  CatalogContent withFederations(List<FederationEntry> others, LogPosition logEntry) {
+    return new CatalogContent(entries, keys, nodes, others, nextId, logEntry, aliases);
   }
 
   CatalogContent withAliases(Map<String, String> others, LogPosition logEntry) {
-    return new CatalogContent(entries, keys, nodes, nextId, logEntry, others);
+    return new CatalogContent(entries, keys, nodes, federations, nextId, logEntry, others);
   }
 
   /** The same where numbers up to one are used up. */
   CatalogContent behind(long id) {
-    return new CatalogContent(entries, keys, nodes, Math.max(nextId, id + 1), position, aliases);
+    return new CatalogContent(
+        entries, keys, nodes, federations, Math.max(nextId, id + 1), position, aliases);
   }
 
   ObjectNode toJson() {
@@ -113,6 +126,10 @@ record CatalogContent(
     if (!nodes.isEmpty()) {
       ClusterNode.write(nodes, json.putArray(NODES));
     }
+    if (!federations.isEmpty()) {
+      ArrayNode array = json.putArray(FEDERATIONS);
+      federations.forEach(each -> each.write(array.addObject()));
+    }
     if (!aliases.isEmpty()) {
       aliases.forEach(json.putObject(ALIASES)::put);
     }
@@ -123,6 +140,9 @@ record CatalogContent(
   private int version() {
     if (!aliases.isEmpty()) {
       return WITH_ALIASES;
+    }
+    if (!federations.isEmpty()) {
+      return WITH_FEDERATIONS;
     }
     boolean moves =
         entries.stream()
@@ -166,6 +186,9 @@ record CatalogContent(
         entries,
         keys,
         ClusterNode.read(json.node().path(NODES)),
+        json.node().has(FEDERATIONS)
+            ? json.list(FEDERATIONS).stream().map(FederationEntry::read).toList()
+            : List.of(),
         json.number("nextCollectionId"),
         position,
         json.findObject(ALIASES).map(StoredJson::texts).orElse(Map.of()));

@@ -22,7 +22,8 @@ class ClusterBackupFormatTest {
             Instant.ofEpochSecond(1),
             Map.of("films", Instant.ofEpochSecond(2)),
             List.of(),
-            Map.of("movies", "films"));
+            Map.of("movies", "films"),
+            List.of());
 
     ChecksummedJson.write(directory, file, backup.toJson());
 

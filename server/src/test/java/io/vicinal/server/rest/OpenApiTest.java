@@ -15,11 +15,14 @@ import io.vicinal.protocol.BackupReference;
 import io.vicinal.protocol.ChangeDocument;
 import io.vicinal.protocol.ClusterBackupDocument;
 import io.vicinal.protocol.ClusterDocument;
+import io.vicinal.protocol.CollectionDefinition;
 import io.vicinal.protocol.CollectionDescription;
 import io.vicinal.protocol.CollectionDocument;
 import io.vicinal.protocol.CreatedKey;
 import io.vicinal.protocol.DeleteDocument;
 import io.vicinal.protocol.ExamplesDocument;
+import io.vicinal.protocol.FederationDocument;
+import io.vicinal.protocol.FederationMemberDocument;
 import io.vicinal.protocol.FusedAnswer;
 import io.vicinal.protocol.FusedDocument;
 import io.vicinal.protocol.IdsDocument;
@@ -37,6 +40,7 @@ import io.vicinal.protocol.NodeDocument;
 import io.vicinal.protocol.NodeReference;
 import io.vicinal.protocol.Problem;
 import io.vicinal.protocol.RecordList;
+import io.vicinal.protocol.ReportDocument;
 import io.vicinal.protocol.RestoreDocument;
 import io.vicinal.protocol.RestoreTarget;
 import io.vicinal.protocol.ScanOptions;
@@ -111,6 +115,9 @@ class OpenApiTest {
             Map.entry("VectorField", CollectionDocument.VectorDocument.class),
             Map.entry("Hnsw", CollectionDocument.HnswDocument.class),
             Map.entry("CollectionDescription", CollectionDescription.class),
+            Map.entry("Federation", FederationDocument.class),
+            Map.entry("FederationMember", FederationMemberDocument.class),
+            Map.entry("CollectionDefinition", CollectionDefinition.class),
             Map.entry("Upsert", UpsertDocument.class),
             Map.entry("Ids", IdsDocument.class),
             Map.entry("Delete", DeleteDocument.class),
@@ -155,6 +162,8 @@ class OpenApiTest {
             Map.entry("Examples", ExamplesDocument.class),
             Map.entry("SearchAnswer", SearchAnswer.class),
             Map.entry("QueryAnswer", SearchAnswer.QueryAnswer.class),
+            Map.entry("ReadReport", ReportDocument.class),
+            Map.entry("ShardReport", ReportDocument.ShardPart.class),
             Map.entry("FusedSearch", FusedDocument.class),
             Map.entry("FusedBranch", FusedDocument.BranchDocument.class),
             Map.entry("FusedAnswer", FusedAnswer.class),
