@@ -7,7 +7,6 @@ import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.cluster.cut.CutAnswers;
-import io.vicinal.cluster.entry.WriteOutcomes;
 import io.vicinal.cluster.log.Applied;
 import io.vicinal.cluster.log.LogEvidence;
 import io.vicinal.cluster.log.LogStatus;
@@ -16,14 +15,12 @@ import io.vicinal.cluster.log.ReplicatedLog;
 import io.vicinal.cluster.log.ReplicatedLogs;
 import io.vicinal.cluster.peer.CutStep;
 import io.vicinal.cluster.peer.PeerRequest;
-import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.read.Freshness;
 import io.vicinal.cluster.read.ReplicaSearches;
 import io.vicinal.cluster.shard.ReadPoint;
 import io.vicinal.cluster.shard.SearchTrace;
 import io.vicinal.cluster.shard.ShardAccess;
-import io.vicinal.core.engine.BatchOutcome;
 import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.CollectionReader;
 import io.vicinal.core.engine.Ending;
@@ -68,7 +65,7 @@ final class Shard implements ShardAccess {
   private final ReadBarrier barrier;
   private final Freshness freshness;
   private final ReplicaSearches searches;
-  private final CutAnswers cuts;
+  private final LeaderAnswers answers;
   private final long state;
   private final CompletableFuture<Void> complete;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -98,8 +95,9 @@ final class Shard implements ShardAccess {
     this.barrier = new ReadBarrier(() -> leader.latest(group));
     this.freshness = leader.freshness(group, barrier);
     this.searches = home.context().searches(log);
-    this.cuts =
+    CutAnswers cuts =
         membership.isAlone() ? CutAnswers.alone(log, engine) : CutAnswers.replicated(log, engine);
+    this.answers = new LeaderAnswers(log, engine, writes, cuts);
     this.state = membership.isAlone() || witness.hasBegun() ? 0 : engine.durableSequence();
     this.complete = log.ready();
   }
@@ -412,45 +410,12 @@ final class Shard implements ShardAccess {
 
   /** Does what only the leader of the log can, if this node is that. */
   CompletableFuture<Applied> answer(PeerRequest request) {
-    return switch (request.kind()) {
-      case SUBMIT -> {
-        // What an entry about a snapshot has to seal keeps those behind it waiting.
-        engine.checkpoint();
-        yield log.submit(request.body());
-      }
-      case WRITE, WRITE_CONDITIONALLY, COMMIT ->
-          cuts.admit(
-              () ->
-                  writes
-                      .write(request.body(), request.kind() == Kind.WRITE_CONDITIONALLY)
-                      .thenApply(Shard::applied));
-      case CUT -> cuts.answer(CutStep.decode(request.body()));
-      case STEP -> cuts.admitStep(request.body(), writes::step);
-      case READ ->
-          (request.body().hasRemaining() ? log.committedAsLeader() : log.confirm())
-              .thenApply(Shard::read);
-      case OFFER_STATE,
-          READ_STATE,
-          END_OFFER,
-          INTRODUCE,
-          VERSIONS,
-          DATA_KEYS,
-          READ_SHARD,
-          PREPARE_SHARD,
-          DISCARD_PREPARED,
-          HAS_LOG ->
-          throw new IllegalArgumentException(request.kind() + " is not for a log");
-    };
+    return answers.answer(request);
   }
 
   /** Up to where a reader has to wait. */
   static Applied read(long last) {
     return new Applied(last, ByteBuffer.allocate(0));
-  }
-
-  private static Applied applied(WriteResult result) {
-    return new Applied(
-        result.sequenceNumber(), WriteOutcomes.encode(List.of(BatchOutcome.of(result))));
   }
 
   @Override

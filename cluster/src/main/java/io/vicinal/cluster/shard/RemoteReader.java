@@ -174,4 +174,8 @@ final class RemoteReader implements ShardReader {
     Answer answer = askNow(Operation.LAST_COMMITTED, new ShardCall.Committer(writer));
     return answer.message().as(ShardAnswer.LastCommitted.class).number();
   }
+
+  boolean tellsOrigins() {
+    return replicas.tellOrigins();
+  }
 }

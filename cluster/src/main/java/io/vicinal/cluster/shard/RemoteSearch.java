@@ -98,7 +98,11 @@ final class RemoteSearch implements ShardSearch {
     return shard
         .ask(
             Operation.NEAREST,
-            new Nearest(options, wanted, groups, trace.isReported() ? trace.usesCache() : null),
+            new Nearest(
+                options,
+                wanted,
+                groups,
+                trace.isReported() && shard.tellsOrigins() ? trace.usesCache() : null),
             query())
         .thenApply(answer -> take(answer.message()));
   }
@@ -120,9 +124,9 @@ final class RemoteSearch implements ShardSearch {
     ShardAnswer.Origin origin = found.origin();
     if (origin != null) {
       trace.answeredBy(origin.replica());
-      if (origin.searched()) {
-        trace.searched();
-      }
+    }
+    if (origin == null || origin.searched()) {
+      trace.searched();
     }
     return messages.decodeHits(answer.rest()).stream()
         .<Hit>map(row -> new RemoteHit(row.distance(), row.record(), this))

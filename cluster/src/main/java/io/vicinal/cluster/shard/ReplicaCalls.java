@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * in Dean and Barroso, "The tail at scale", 2013). For questions that change nothing. Thread safe.
  */
 final class ReplicaCalls {
+  /** The format version with which answers came to have an origin. */
+  private static final int WITH_ORIGINS = 10;
+
   private final Place place;
   private final Peers peers;
   private final PeerLoads loads;
@@ -155,5 +158,10 @@ final class ReplicaCalls {
   private static boolean isOfNode(Throwable cause) {
     return !(cause instanceof VicinalException known)
         || known.code().category() != ErrorCategory.USER;
+  }
+
+  /** Whether every node can say where an answer came from, which some may not during an upgrade. */
+  boolean tellOrigins() {
+    return peers.allKnow(WITH_ORIGINS);
   }
 }
