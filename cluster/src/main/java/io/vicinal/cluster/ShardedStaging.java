@@ -91,7 +91,7 @@ public final class ShardedStaging implements Staging {
           "a condition in a transaction on collection '"
               + spec.name()
               + "' that is staged, as all are on several shards; expected none: write that record"
-+ " by itself, or let a version field decide");
+              + " by itself, or let a version field decide");
     }
     return commits.stage(withMemory(allocator -> messages(batch, allocator)), keepFor);
   }

@@ -1,6 +1,5 @@
 package io.vicinal.protocol;
 
-import io.vicinal.api.CommitMode;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -10,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.vicinal.api.AttributeType;
+import io.vicinal.api.CommitMode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ExampleStrategy;
 import io.vicinal.api.IdType;
@@ -56,8 +56,11 @@ final class ValueTypesModule extends SimpleModule {
         name -> TypeNames.parse(ExampleStrategy.class, name));
     named(FusionName.class, TypeNames::ofConstant, name -> TypeNames.parse(FusionName.class, name));
     named(CommitMode.class, TypeNames::ofConstant, name -> TypeNames.parse(CommitMode.class, name));
-named(StageCommand.Content.class, TypeNames::ofConstant, name -> TypeNames.parse(StageCommand.Content.class, name));
-named(AttributeType.class, TypeNames::of, TypeNames::attributeType);
+    named(
+        StageCommand.Content.class,
+        TypeNames::ofConstant,
+        name -> TypeNames.parse(StageCommand.Content.class, name));
+    named(AttributeType.class, TypeNames::of, TypeNames::attributeType);
     addSerializer(ScalarType.class, new NameSerializer<>(TypeNames::of));
     addSerializer(ListType.class, new NameSerializer<>(TypeNames::of));
     addSerializer(RecordId.class, new IdSerializer());

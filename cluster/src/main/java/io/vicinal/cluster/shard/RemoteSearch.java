@@ -102,7 +102,7 @@ final class RemoteSearch implements ShardSearch {
                 options,
                 wanted,
                 groups,
-                trace.isReported() && shard.tellsOrigins() ? trace.usesCache() : null),
+                (trace.isReported() && shard.tellsOrigins()) ? trace.usesCache() : null),
             query())
         .thenApply(answer -> take(answer.message()));
   }

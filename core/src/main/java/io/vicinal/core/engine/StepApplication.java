@@ -1,6 +1,5 @@
 package io.vicinal.core.engine;
 
-import java.util.stream.Stream;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.BatchMessages;
@@ -21,9 +20,9 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Schema;
