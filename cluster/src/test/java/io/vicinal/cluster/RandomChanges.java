@@ -118,7 +118,8 @@ final class RandomChanges {
           Optional.empty(),
           plain.message());
     }
-    Decision.Action action = ValueGenerator.oneOf(List.of(Decision.Action.values()), random);
+    List<Decision.Action> actions = List.of(Decision.Action.values());
+    Decision.Action action = actions.get(random.nextInt(actions.size()));
 return new Step.Apply(List.of(new Decision(lastCommit + 1, action, List.of(part(random)))));
   }
 
