@@ -92,7 +92,7 @@ final class DatabaseThreads implements AutoCloseable {
     return searchers;
   }
 
-  /** For what waits more than it works: to close a log takes Ratis a second. */
+  /** For what waits more than it works, as opening and closing a log does. */
   Executor openers() {
     return openers;
   }

@@ -20,25 +20,7 @@ final class CacheEviction {
    * shows it to nobody, so that it is found by its name.
    */
   static void end(RaftGroupMemberId member) {
-    String name = member + SUFFIX;
-    for (Thread thread : threads()) {
-      if (thread != null && thread.getName().equals(name)) {
-        end(thread);
-      }
-    }
-  }
-
-  /** All that run, without their stacks, which a thousand logs that close need not see. */
-  private static @Nullable Thread[] threads() {
-    ThreadGroup all = Thread.currentThread().getThreadGroup();
-    while (all.getParent() != null) {
-      all = all.getParent();
-    }
-    // Others may start meanwhile, and what does not fit is left out.
-    @Nullable Thread[] threads = new Thread[2 * all.activeCount() + 100];
-    all.enumerate(threads);
-    return threads;
-  }
+    LogThreads.named(member + SUFFIX).forEach(CacheEviction::end); }
 
   private static void end(Thread thread) {
     thread.interrupt();

@@ -1,5 +1,7 @@
 package io.vicinal.cluster.ratis;
 
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -24,4 +26,13 @@ final class LogThreads {
       CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, ANSWERS);
 
   private LogThreads() {}
+
+/** Finds threads of Ratis, without the stacks that a thousand logs that close need not see. */
+static List<Thread> named(String name) {
+ThreadGroup all = Thread.currentThread().getThreadGroup();
+while (all.getParent() != null) { all = all.getParent(); }
+// Others may start meanwhile, and what does not fit is left out.
+Thread[] threads = new Thread[2 * all.activeCount() + 100];
+return Arrays.stream(threads, 0, all.enumerate(threads)).filter(thread -> thread.getName().equals(name)).toList();
+}
 }

@@ -56,7 +56,7 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
   private final RaftServer server;
   private final Map<RaftGroupId, RatisStateMachine> machines;
   private final PeerPort port;
-  private final Leadership leadership;
+  private final Leadership leadership; private final FirstElections elections;
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
   private volatile boolean closed;
@@ -75,7 +75,7 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
     this.server = server;
     this.machines = machines;
     this.port = port;
-    this.leadership = leadership;
+    this.leadership = leadership; this.elections = new FirstElections(server.getProperties());
   }
 
   /**
@@ -254,7 +254,8 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
       throw new IllegalStateException("the log of " + group.name() + " is open already");
     }
     try {
-      return open(id, group, adapter, machine);
+      boolean isNew = Files.notExists(directory.resolve(group.id().toString()));
+return isNew && !group.members().isEmpty() ? elections.hurry(() -> open(id, group, adapter, machine)) : open(id, group, adapter, machine);
     } catch (RuntimeException e) {
       try {
         stop(id);
@@ -282,7 +283,7 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
     try {
       require(server.groupManagement(add(id, group.members())));
       division = server.getDivision(id);
-      adapter.opened();
+      adapter.beforeClose(new IdleWriter(division.getRaftLog())::wakeWhenClosed); adapter.opened();
     } catch (IOException | IllegalStateException e) {
       throw LogDamage.explain(group.name(), files, e);
     }

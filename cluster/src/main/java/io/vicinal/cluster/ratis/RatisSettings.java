@@ -61,6 +61,12 @@ final class RatisSettings {
     // The default of 150 ms elects a new leader for a slow sync, or a pause of the collector.
     RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(1000));
     RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(2000));
+    // For FirstElections. A node that comes back and asks early unseats nobody: it is a pre-vote.
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(100));
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(2000));
+    // A leader that lost its majority stays out of elections for ten seconds by default, even when
+    // it alone has the entries to win one.
+    RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(3000));
     // Whoever asks a follower whether it has everything is told by way of the leader.
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
     // By default a node that is back hears of the leader five seconds later, and after a thousand

@@ -58,7 +58,7 @@ final class RatisStateMachine extends BaseStateMachine {
   private volatile @Nullable Throwable failure;
   private volatile @Nullable LogBeginning beginning;
   private volatile LogOwner owner = LogOwner.ANY;
-  private volatile boolean open;
+  private volatile Runnable beforeClose = () -> {}; private volatile boolean open;
 
   RatisStateMachine(String name, ReplicatedStateMachine machine) {
     this.name = name;
@@ -86,8 +86,11 @@ final class RatisStateMachine extends BaseStateMachine {
   @Override
   public void close() throws IOException {
     CacheEviction.end(RaftGroupMemberId.valueOf(getId(), getGroupId()));
-    super.close();
+    beforeClose.run(); super.close();
   }
+
+/** Has a task run just before Ratis closes the log. */
+void beforeClose(Runnable task) { beforeClose = task; }
 
   private LogBeginning beginning(Path log) throws IOException {
     LogBeginning begins = LogBeginning.open(log);
