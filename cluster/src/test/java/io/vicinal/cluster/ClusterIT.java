@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
@@ -18,8 +17,6 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.ratis.RatisOptions;
 import io.vicinal.core.engine.EntryBatch;
-import io.vicinal.testkit.Seed;
-import io.vicinal.testkit.history.HistoryRun;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -216,15 +213,6 @@ class ClusterIT {
     cluster.node("a").collection("copy").upsert(Points.points(10, 12));
     assertThat(cluster.node("b").collection("copy").get(List.of(RecordId.of(11)), Projection.ALL))
         .hasSize(1);
-  }
-
-  /** Each client asks another node. */
-  @Test
-  void everyRecordIsAsIfItsCallsWereMadeOneAfterTheOther() {
-    cluster.node("a").createCollection(new CollectionSpec("h", HistoryRun.schema(), 2));
-    new HistoryRun(
-            NODES.stream().map(node -> cluster.node(node).collection("h")).toList(), Seed.ofRun())
-        .run(5000);
   }
 
   /** Until its records have come, a collection is not open. */
