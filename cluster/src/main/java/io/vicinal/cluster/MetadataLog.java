@@ -37,9 +37,9 @@ final class MetadataLog {
 
   private final UUID cluster;
   private final MetadataStateMachine machine;
-  private final ReplicatedLog log;
+  private volatile ReplicatedLog log;
   private final Membership membership;
-  private final LeaderCalls leader;
+  private volatile LeaderCalls leader;
   private final ReadBarrier barrier;
 
   private MetadataLog(
@@ -52,10 +52,12 @@ final class MetadataLog {
     this.machine = machine;
     this.log = log;
     this.membership = membership;
-    this.leader =
-        new LeaderCalls(
-            new MemberLog(log, membership.node(), entry -> {}), peers, membership, this::answer);
+    this.leader = leaderCalls(log, peers, membership);
     this.barrier = new ReadBarrier(() -> leader.latest(cluster));
+  }
+
+  private LeaderCalls leaderCalls(ReplicatedLog of, Peers peers, Membership self) {
+    return new LeaderCalls(new MemberLog(of, self.node(), entry -> {}), peers, self, this::answer);
   }
 
   /** Opens the log; when this returns, the catalog is what was agreed upon last. */
@@ -96,6 +98,17 @@ final class MetadataLog {
             + "' is no member of its cluster; one that was removed comes back under a new name,"
             + " with an empty directory, after 'vicinal cluster add'",
         cause);
+  }
+
+  /** Opens the log again if a full disk had stopped it, and has room now. For one thread. */
+  void resume(ReplicatedLogs logs, ClusterNodes nodes) {
+    if (log.hasRoomAgain()) {
+      List<String> members = nodes.names().stream().filter(log.members()::contains).toList();
+      log.close();
+      machine.rewind();
+      log = logs.open(nodes.log(cluster, "the cluster's metadata", members), machine);
+      leader = leaderCalls(log, logs.peers(), membership);
+    }
   }
 
   /** The identity of the cluster, which is the group of the log. */

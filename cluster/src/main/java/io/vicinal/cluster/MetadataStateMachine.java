@@ -53,6 +53,11 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     changed = task;
   }
 
+  /** Goes back to where a restart would; the entries since have changed nothing. */
+  synchronized void rewind() {
+    applied = durable;
+  }
+
   /** The collections, the oldest first. */
   List<CatalogEntry> entries() {
     return entries;

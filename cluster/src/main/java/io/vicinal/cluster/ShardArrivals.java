@@ -24,9 +24,10 @@ import org.slf4j.event.Level;
 /**
  * Has the shards come that this node is to have and has not: those that move here, those of
  * collections that were restored elsewhere, and those whose log lacks entries that the other
- * members have trimmed. It deletes those that have gone to others. It does so in the background,
- * one thing at a time for each shard, so that no files are replaced under an open one. What fails
- * is tried again with the next call. Thread safe.
+ * members have trimmed. It deletes those that have gone to others, and opens again those that a
+ * full disk had stopped. It does so in the background, one thing at a time for each shard, so that
+ * no files are replaced under an open one. What fails is tried again with the next call. Thread
+ * safe.
  */
 final class ShardArrivals implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(ShardArrivals.class);
@@ -64,7 +65,9 @@ final class ShardArrivals implements AutoCloseable {
       // The others may need the vote of one that leaves, to go on without it.
       return home.isWanted() || logs.onDisk().contains(home.group());
     }
-    return lacking.containsKey(home.group()) || (home.isWanted() && shard.get().log().isShutOut());
+    return lacking.containsKey(home.group())
+        || shard.get().log().hasRoomAgain()
+        || (home.isWanted() && shard.get().log().isShutOut());
   }
 
   private void follow(OpenCollection collection, ShardHome home, ReplicatedLogs logs) {

@@ -182,6 +182,7 @@ public final class ShardedDatabase implements VectorDatabase {
         teardown.add(collections::resign);
         changes.followOthers(threads.openers());
         threads.repeat(() -> collections.bringAndDiscard(logs));
+        threads.repeat(() -> metadata.resume(logs, context.nodes()));
         threads.repeat(moves::advance);
         threads.repeat(nodes::advance);
       }

@@ -164,6 +164,11 @@ public final class EncryptedLogs implements ReplicatedLogs {
     }
 
     @Override
+    public boolean hasRoomAgain() {
+      return log.hasRoomAgain();
+    }
+
+    @Override
     public LogStatus status() {
       return log.status();
     }

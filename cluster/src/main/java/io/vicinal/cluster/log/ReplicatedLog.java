@@ -88,6 +88,14 @@ public interface ReplicatedLog extends AutoCloseable {
     return false;
   }
 
+  /**
+   * Whether a full disk has stopped this one of several members, and has room again. It goes on
+   * when it is closed and opened.
+   */
+  default boolean hasRoomAgain() {
+    return false;
+  }
+
   /** How the log is doing. */
   LogStatus status();
 

@@ -1,7 +1,6 @@
 package io.vicinal.cluster.ratis;
 
 import org.apache.ratis.protocol.RaftGroupMemberId;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The thread by which Ratis forgets entries that are in files.
@@ -20,7 +19,8 @@ final class CacheEviction {
    * shows it to nobody, so that it is found by its name.
    */
   static void end(RaftGroupMemberId member) {
-    LogThreads.named(member + SUFFIX).forEach(CacheEviction::end); }
+    LogThreads.named(member + SUFFIX).forEach(CacheEviction::end);
+  }
 
   private static void end(Thread thread) {
     thread.interrupt();

@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The term and the vote of a node in a log, whose file is empty. Ratis leaves it so when the disk
- * is full: it replaces the file although the new one could not be written.
+ * is full: it replaces the file although the new one could not be written. Members of a cluster
+ * write it by {@link VoteFile} once their log is open.
  *
  * <p>Where nobody else votes, the vote says nothing, and any term will do that is not before that
  * of the last entry. Among several members a node that has forgotten its vote could give another
@@ -28,7 +29,7 @@ final class EmptiedMetadata {
   private static final Logger logger = LoggerFactory.getLogger(EmptiedMetadata.class);
 
   /** Where Ratis keeps the members, which it is told again when it opens a log. */
-  private static final String MEMBERS = "raft-meta.conf";
+  static final String MEMBERS = "raft-meta.conf";
 
   private EmptiedMetadata() {}
 
@@ -37,7 +38,7 @@ final class EmptiedMetadata {
     return find(directory, LogDamage.METADATA);
   }
 
-  private static Optional<Path> find(Path directory, String name) throws IOException {
+  static Optional<Path> find(Path directory, String name) throws IOException {
     Path file = directory.resolve(name);
     // By reading it: a length of 0 may also be that of a file that cannot be read.
     return Files.isRegularFile(file) && Files.readAllBytes(file).length == 0

@@ -2,11 +2,12 @@ package io.vicinal.cluster.ratis;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.server.RaftServerConfigKeys;
-import java.util.function.Supplier;
 import org.apache.ratis.util.TimeDuration;
-import java.util.concurrent.TimeUnit;
+
 /**
  * Has a new log elect its first leader soon, since there is none to wait for.
  *
@@ -16,7 +17,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class FirstElections {
   private static final TimeDuration HURRIED = TimeDuration.valueOf(300, TimeUnit.MILLISECONDS);
-  private static final Executor LATER = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, LogThreads.ANSWERS);
+  private static final Executor LATER =
+      CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, LogThreads.ANSWERS);
 
   private final RaftProperties properties;
   private final TimeDuration usual;

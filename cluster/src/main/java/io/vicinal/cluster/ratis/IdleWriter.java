@@ -1,11 +1,11 @@
 package io.vicinal.cluster.ratis;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.List;
-import org.apache.ratis.server.raftlog.RaftLog;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.DataBlockingQueue;
 
 /**
@@ -16,7 +16,8 @@ import org.apache.ratis.util.DataBlockingQueue;
  * takes no more tasks, the queue is empty, and the thread waits. Thread safe.
  */
 final class IdleWriter {
-  private static final Executor SOON = CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS, LogThreads.ANSWERS);
+  private static final Executor SOON =
+      CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS, LogThreads.ANSWERS);
 
   /** After so many looks the thread has woken by itself. */
   private static final int LOOKS = 200;
@@ -43,7 +44,9 @@ final class IdleWriter {
   }
 
   private void look(Thread thread, int left) {
-    if (executor.isShutdown() && queue.getNumElements() == 0 && thread.getState() == Thread.State.TIMED_WAITING) {
+    if (executor.isShutdown()
+        && queue.getNumElements() == 0
+        && thread.getState() == Thread.State.TIMED_WAITING) {
       executor.shutdownNow();
     } else if (left > 0 && !executor.isTerminated()) {
       SOON.execute(() -> look(thread, left - 1));

@@ -27,12 +27,16 @@ final class LogThreads {
 
   private LogThreads() {}
 
-/** Finds threads of Ratis, without the stacks that a thousand logs that close need not see. */
-static List<Thread> named(String name) {
-ThreadGroup all = Thread.currentThread().getThreadGroup();
-while (all.getParent() != null) { all = all.getParent(); }
-// Others may start meanwhile, and what does not fit is left out.
-Thread[] threads = new Thread[2 * all.activeCount() + 100];
-return Arrays.stream(threads, 0, all.enumerate(threads)).filter(thread -> thread.getName().equals(name)).toList();
-}
+  /** Finds threads of Ratis, without the stacks that a thousand logs that close need not see. */
+  static List<Thread> named(String name) {
+    ThreadGroup all = Thread.currentThread().getThreadGroup();
+    while (all.getParent() != null) {
+      all = all.getParent();
+    }
+    // Others may start meanwhile, and what does not fit is left out.
+    Thread[] threads = new Thread[2 * all.activeCount() + 100];
+    return Arrays.stream(threads, 0, all.enumerate(threads))
+        .filter(thread -> thread.getName().equals(name))
+        .toList();
+  }
 }

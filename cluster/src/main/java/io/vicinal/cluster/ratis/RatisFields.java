@@ -29,6 +29,12 @@ final class RatisFields {
   }
 
   private static LinkageError missing(Object owner, String name, Exception cause) {
-    return new LinkageError("no access to field '" + name + "' of " + owner.getClass().getName() + "; expected Ratis 3.3", cause);
+    return new LinkageError(
+        "no access to field '"
+            + name
+            + "' of "
+            + owner.getClass().getName()
+            + "; expected Ratis 3.3",
+        cause);
   }
 }

@@ -286,6 +286,11 @@ final class RatisReplicatedLog implements ReplicatedLog {
   }
 
   @Override
+  public boolean hasRoomAgain() {
+    return !isAlone && machine.hasRoomAgain();
+  }
+
+  @Override
   public Set<String> members() {
     return division.getRaftConf().getAllPeers().stream()
         .map(peer -> peer.getId().toString())

@@ -56,7 +56,8 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
   private final RaftServer server;
   private final Map<RaftGroupId, RatisStateMachine> machines;
   private final PeerPort port;
-  private final Leadership leadership; private final FirstElections elections;
+  private final Leadership leadership;
+  private final FirstElections elections;
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
   private volatile boolean closed;
@@ -75,7 +76,8 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
     this.server = server;
     this.machines = machines;
     this.port = port;
-    this.leadership = leadership; this.elections = new FirstElections(server.getProperties());
+    this.leadership = leadership;
+    this.elections = new FirstElections(server.getProperties());
   }
 
   /**
@@ -255,7 +257,9 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
     }
     try {
       boolean isNew = Files.notExists(directory.resolve(group.id().toString()));
-return isNew && !group.members().isEmpty() ? elections.hurry(() -> open(id, group, adapter, machine)) : open(id, group, adapter, machine);
+      return isNew && !group.members().isEmpty()
+          ? elections.hurry(() -> open(id, group, adapter, machine))
+          : open(id, group, adapter, machine);
     } catch (RuntimeException e) {
       try {
         stop(id);
@@ -283,7 +287,11 @@ return isNew && !group.members().isEmpty() ? elections.hurry(() -> open(id, grou
     try {
       require(server.groupManagement(add(id, group.members())));
       division = server.getDivision(id);
-      adapter.beforeClose(new IdleWriter(division.getRaftLog())::wakeWhenClosed); adapter.opened();
+      if (isShared) {
+        VoteFile.install(division, adapter::voteFailed);
+      }
+      adapter.beforeClose(new IdleWriter(division.getRaftLog())::wakeWhenClosed);
+      adapter.opened();
     } catch (IOException | IllegalStateException e) {
       throw LogDamage.explain(group.name(), files, e);
     }

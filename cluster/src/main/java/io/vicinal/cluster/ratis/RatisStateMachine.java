@@ -7,10 +7,13 @@ import io.vicinal.core.log.LogPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -58,7 +61,11 @@ final class RatisStateMachine extends BaseStateMachine {
   private volatile @Nullable Throwable failure;
   private volatile @Nullable LogBeginning beginning;
   private volatile LogOwner owner = LogOwner.ANY;
-  private volatile Runnable beforeClose = () -> {}; private volatile boolean open;
+  private volatile Runnable beforeClose = () -> {};
+  private volatile @Nullable Path directory;
+  private volatile OptionalLong fullSince = OptionalLong.empty();
+  private volatile boolean hasUnwrittenVote;
+  private volatile boolean open;
 
   RatisStateMachine(String name, ReplicatedStateMachine machine) {
     this.name = name;
@@ -77,7 +84,9 @@ final class RatisStateMachine extends BaseStateMachine {
               super.initialize(server, group, raftStorage);
               owner = LogOwner.of(group.getUuid());
               setLastAppliedTermIndex(termIndex(machine.applied()));
-              beginning = beginning(raftStorage.getStorageDir().getCurrentDir().toPath());
+              Path files = raftStorage.getStorageDir().getCurrentDir().toPath();
+              directory = files;
+              beginning = beginning(files);
             },
             IOException.class);
   }
@@ -86,11 +95,14 @@ final class RatisStateMachine extends BaseStateMachine {
   @Override
   public void close() throws IOException {
     CacheEviction.end(RaftGroupMemberId.valueOf(getId(), getGroupId()));
-    beforeClose.run(); super.close();
+    beforeClose.run();
+    super.close();
   }
 
-/** Has a task run just before Ratis closes the log. */
-void beforeClose(Runnable task) { beforeClose = task; }
+  /** Has a task run just before Ratis closes the log. */
+  void beforeClose(Runnable task) {
+    beforeClose = task;
+  }
 
   private LogBeginning beginning(Path log) throws IOException {
     LogBeginning begins = LogBeginning.open(log);
@@ -134,6 +146,52 @@ void beforeClose(Runnable task) { beforeClose = task; }
   @Override
   public void notifyLogFailed(Throwable cause, LogEntryProto failedEntry) {
     fail("the log of " + name + " could not be written", origin(cause));
+  }
+
+  /** Stops a member whose term or vote is not on its disk. */
+  void voteFailed(VicinalException cause) {
+    hasUnwrittenVote = true;
+    fail("the vote in the log of " + name + " could not be written", cause);
+  }
+
+  /** Ratis asks before it acknowledges entries: none in a term that a restart would forget. */
+  @Override
+  public CompletableFuture<Void> flush(long index) {
+    return hasUnwrittenVote
+        ? CompletableFuture.failedFuture(new IOException(stopped()))
+        : CompletableFuture.completedFuture(null);
+  }
+
+  /**
+   * Ratis has just written down the members, and goes on if that left the file empty. Stopping here
+   * keeps the entry that names them from being trimmed.
+   */
+  @Override
+  public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
+    Path files = directory;
+    if (files == null) {
+      return;
+    }
+    String what = "the members of the log of " + name + " could not be written";
+    try {
+      EmptiedMetadata.find(files, EmptiedMetadata.MEMBERS)
+          .ifPresent(
+              file -> fail(what, new IOException(file + " is empty: No space left on device")));
+    } catch (IOException e) {
+      fail(what, e);
+    }
+  }
+
+  /** Whether a full disk has stopped it, and has room again. */
+  boolean hasRoomAgain() {
+    OptionalLong since = fullSince;
+    return since.isPresent()
+        && FullDisk.isOver(Duration.ofNanos(System.nanoTime() - since.getAsLong()), freeBytes());
+  }
+
+  private long freeBytes() {
+    Path files = directory;
+    return files == null ? 0 : files.toFile().getUsableSpace();
   }
 
   /** Runs after all entries from before this node became the leader have been applied. */
@@ -261,6 +319,9 @@ void beforeClose(Runnable task) { beforeClose = task; }
       }
       logger.error("{}; it takes no more writes", what, cause);
       failure = new IllegalStateException(what + ": " + cause.getMessage(), cause);
+      if (FullDisk.explains(cause, freeBytes())) {
+        fullSince = OptionalLong.of(System.nanoTime());
+      }
     }
     // A log that fails before it has a leader never gets one, and who opens it waits for that.
     ready.completeExceptionally(stopped());
