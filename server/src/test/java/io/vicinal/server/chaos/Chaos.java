@@ -6,19 +6,28 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 
-/** What {@code bin/torture chaos} runs. */
+/** What {@code bin/torture chaos} runs, and {@code linearizability} on several nodes. */
 final class Chaos {
   private Chaos() {}
 
-  /** Takes the minutes, the number of nodes, and an empty directory. */
+  /** Takes the command, its minutes or histories, an empty directory, the nodes and the faults. */
   public static void main(String[] arguments) {
     PrintStream output = System.out;
     // What clients log would hide what is found.
     System.setOut(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
-    ChaosTrial trial = new ChaosTrial(Integer.parseInt(arguments[1]), Seed.ofRun().value(), output);
+    TrialPlan plan;
     try {
-      trial.run(Duration.ofMinutes(Long.parseLong(arguments[0])), Path.of(arguments[2]));
+      plan = plan(arguments);
+    } catch (IllegalArgumentException e) {
+      System.err.println("bin/torture: " + e.getMessage());
+      System.exit(2);
+      return;
+    }
+    ChaosTrial trial = new ChaosTrial(plan, Seed.ofRun().value(), output);
+    try {
+      trial.run(Path.of(arguments[2]));
       output.println(trial.summary() + ": nothing lost");
       // Threads of clients that wait for nothing.
       System.exit(0);
@@ -27,5 +36,20 @@ final class Chaos {
       output.println(trial.summary() + ": FAILED, as said above");
       System.exit(1);
     }
+  }
+
+  private static TrialPlan plan(String[] arguments) {
+    int amount = Integer.parseInt(arguments[1]);
+    int nodes = Integer.parseInt(arguments[3]);
+    List<Fault.Kind> kinds = Fault.Kind.parse(arguments[4]);
+    TrialPlan plan =
+        arguments[0].equals("chaos")
+            ? TrialPlan.chaos(nodes, kinds, Duration.ofMinutes(amount))
+            : TrialPlan.histories(nodes, kinds, amount);
+    if (plan.needsMachines() && !Machine.isAvailable()) {
+      throw new IllegalArgumentException(
+          "no cc on the PATH; expected a C compiler, or --faults without those of disk and clock");
+    }
+    return plan;
   }
 }

@@ -3,6 +3,8 @@ package io.vicinal.server.chaos;
 import io.vicinal.testkit.Seed;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -12,14 +14,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A few faults; {@code bin/torture chaos} has more, for as long as wanted. */
 class ChaosIT {
-  private static final Duration TIME = Duration.ofSeconds(45);
+  private static final Duration TIME = Duration.ofMinutes(2);
 
   @Test
   @Timeout(value = 15, unit = TimeUnit.MINUTES) // On a machine that does much else.
   @EnabledOnOs(OS.LINUX)
   void losesNothingWhateverHappensToTheNodes(@TempDir Path folder) throws Exception {
-    ChaosTrial trial = new ChaosTrial(3, Seed.ofRun().value(), System.out);
-    trial.run(TIME, folder);
+    List<Fault.Kind> kinds = new ArrayList<>(List.of(Fault.Kind.values()));
+    if (!Machine.isAvailable()) {
+      System.out.println("no cc on the PATH: faults of disk and clock are left out");
+      kinds.removeIf(Fault.Kind::isOfMachine);
+    }
+    ChaosTrial trial =
+        new ChaosTrial(TrialPlan.chaos(3, kinds, TIME), Seed.ofRun().value(), System.out);
+    trial.run(folder);
     System.out.println(trial.summary());
   }
 }

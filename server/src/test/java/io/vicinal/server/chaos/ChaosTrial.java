@@ -1,5 +1,7 @@
 package io.vicinal.server.chaos;
 
+import static org.awaitility.Awaitility.await;
+
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -14,7 +16,9 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * Clients that use a cluster of real processes while one fault after the other happens to it. Each
@@ -28,69 +32,129 @@ final class ChaosTrial {
   /** How long it may take at all before nothing more can be learnt. */
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
+  /** Calls a second before a fault, below which a history is void: too few of them overlap. */
+  private static final int LEAST_RATE = 100;
+
+  /** Over how many calls that is measured. */
+  private static final int CALLS_BEFORE = 1000;
+
   private static final int PROBLEMS_SHOWN = 20;
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
 
+  private final TrialPlan plan;
   private final int nodes;
   private final long seed;
   private final PrintStream output;
   private final Progress progress;
   private final Queue<String> problems = new ConcurrentLinkedQueue<>();
   private final Map<Fault.Kind, Integer> met = new EnumMap<>(Fault.Kind.class);
-  private String moves = "";
+  private final StringBuilder checked = new StringBuilder();
+  private long slowestRate = Long.MAX_VALUE;
 
-  /** A trial with so many nodes that says in lines what it does. */
-  ChaosTrial(int nodes, long seed, PrintStream output) {
-    this.nodes = nodes;
+  /** A trial that says in lines what it does. */
+  ChaosTrial(TrialPlan plan, long seed, PrintStream output) {
+    this.plan = plan;
+    this.nodes = plan.nodes();
     this.seed = seed;
     this.output = output;
     this.progress = new Progress(nodes);
   }
 
   /**
-   * Runs for a time, beside what it takes to start and to check.
+   * Runs the plan; what it takes to start and to check comes on top of its time.
    *
    * @param folder an empty one, for the files of the nodes and what they log
    * @throws AssertionError when something was lost, differed, or took too long
    */
-  void run(Duration time, Path folder) throws IOException, InterruptedException {
+  void run(Path folder) throws IOException, InterruptedException {
     say(nodes + " nodes, seed " + seed);
     Random random = new Random(seed);
-    Fault.Schedule schedule = new Fault.Schedule(random, nodes);
-    try (Cluster cluster = Cluster.start(nodes, folder);
-        Clients clients = new Clients(cluster.members(), seed, progress, problems)) {
-      long end = System.nanoTime() + time.toNanos();
-      while (System.nanoTime() - end < 0) {
+    Fault.Schedule schedule = new Fault.Schedule(random, nodes, plan.kinds());
+    try (Cluster cluster = Cluster.start(plan, folder);
+        Clients clients = new Clients(cluster.members(), plan, seed, progress, problems)) {
+      long end = System.nanoTime() + plan.time().toNanos();
+      while (System.nanoTime() - end < 0 || faults() < plan.faults()) {
         clients.beginRound();
+        long before = progress.answers();
+        if (plan.hasLongHistories()) {
+          requireRate();
+        }
         meet(schedule.next(), cluster, new Random(random.nextLong()));
+        requireCommits(clients.transactions(), cluster);
+        awaitAnswers(before + plan.calls());
       }
       say("everything stops, and starts again for a look at what is there");
       clients.stop();
       // What processes had in mind is gone then: nothing changes any more.
       Fault last = schedule.last();
-      cluster.begin(last);
+      cluster.begin(last, random);
       cluster.end(last);
       cluster.awaitReady();
-      moves = clients.moves().map(client -> ", " + client.awaitSettled()).orElse("");
+      clients.moves().ifPresent(client -> checked.append(", ").append(client.awaitSettled()));
       cluster.awaitReady();
       new Remains(clients).check(cluster.members());
+      long commits =
+          clients.transactions().stream().mapToLong(TransactionClient::acknowledged).sum();
+      checked.append(", " + commits + " transactions");
+      checked.append(", " + Remains.checkReplicas(cluster.members()) + " replica digests");
+    } finally {
+      // Also beside another failure, which they may explain.
+      problems.stream().distinct().limit(PROBLEMS_SHOWN).forEach(this::say);
     }
     if (!problems.isEmpty()) {
-      throw new AssertionError(
-          problems.size()
-              + " problems, among them\n"
-              + String.join("\n", problems.stream().distinct().limit(PROBLEMS_SHOWN).toList()));
+      throw new AssertionError(problems.size() + " problems, the first: " + problems.peek());
     }
+  }
+
+  /** Waits for calls at the least rate, which nodes that have just started do not reach. */
+  private void requireRate() {
+    long first = System.nanoTime();
+    long rate;
+    do {
+      long began = System.nanoTime();
+      awaitAnswers(progress.answers() + CALLS_BEFORE);
+      rate = TimeUnit.SECONDS.toNanos(CALLS_BEFORE) / (System.nanoTime() - began);
+    } while (rate < LEAST_RATE && System.nanoTime() - first < PATIENCE.toNanos());
+    slowestRate = Math.min(slowestRate, rate);
+    if (rate < LEAST_RATE) {
+      throw new AssertionError(
+          "the run is void: "
+              + rate
+              + " calls/s before a fault; expected "
+              + LEAST_RATE
+              + " or more");
+    }
+  }
+
+  private void awaitAnswers(long count) {
+    await(count + " answers").atMost(PATIENCE).until(() -> progress.answers() >= count);
+  }
+
+  /** No fault leaves a writer stuck behind a transaction that it could not finish. */
+  private void requireCommits(List<TransactionClient> writers, Cluster cluster) throws IOException {
+    for (TransactionClient writer : writers) {
+      long before = writer.acknowledged();
+      try {
+        await().atMost(RECOVERY).until(() -> writer.acknowledged() > before);
+      } catch (ConditionTimeoutException e) {
+        cluster.printThreads();
+        problems.add("no transaction in " + RECOVERY.toSeconds() + " s after fault " + faults());
+      }
+    }
+  }
+
+  private int faults() {
+    return met.values().stream().mapToInt(Integer::intValue).sum();
   }
 
   private void meet(Fault fault, Cluster cluster, Random random)
       throws IOException, InterruptedException {
-    int number = met.values().stream().mapToInt(Integer::intValue).sum() + 1;
+    int number = faults() + 1;
     String name = "fault " + number + ", " + fault;
     say(name);
     met.merge(fault.kind(), 1, Integer::sum);
-    cluster.begin(fault);
+    cluster.begin(fault, random);
     List<Integer> others = fault.others(nodes);
     // Two of five nodes may be two of the three that have a shard.
     boolean isBorne = fault.nodes().size() <= Member.REPLICAS / 2;
@@ -102,8 +166,9 @@ final class ChaosTrial {
     if (isBorne) {
       requireWrites(others, "while nodes are back from " + name, cluster);
     }
-    cluster.awaitReady();
+    cluster.awaitListening();
     requireWrites(IntStream.range(0, nodes).boxed().toList(), "after " + name, cluster);
+    cluster.awaitReady();
   }
 
   private void requireWrites(List<Integer> by, String when, Cluster cluster)
@@ -138,15 +203,24 @@ final class ChaosTrial {
 
   /** What was done, for people. */
   String summary() {
-    int faults = met.values().stream().mapToInt(Integer::intValue).sum();
+    String histories =
+        slowestRate == Long.MAX_VALUE
+            ? ""
+            : faults()
+                + " histories of "
+                + plan.calls()
+                + " calls, at least "
+                + slowestRate
+                + " calls/s before a fault, ";
     return nodes
         + " nodes, "
-        + faults
+        + histories
+        + faults()
         + " faults "
         + met
         + ", "
         + progress
-        + moves
+        + checked
         + ", seed "
         + seed;
   }

@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Clients implements AutoCloseable {
   static final CollectionSpec COLLECTION = new CollectionSpec("h", HistoryRun.schema(), 2);
 
-  private static final int PER_NODE = 2;
+  private static final int HISTORY_CLIENTS = 8;
   private static final int RECORDS = 40;
 
   /** One call of so many is on a record of an earlier fault. */
@@ -34,6 +34,7 @@ final class Clients implements AutoCloseable {
   /** Between the calls of a client: the nodes need the processors, too. */
   private static final long PAUSE_MILLIS = 20;
 
+  private static final long TRANSACTION_PAUSE_MILLIS = 100;
   private static final long RARE_PAUSE_MILLIS = 500;
   private static final long VALUES = 1L << 32;
 
@@ -41,6 +42,7 @@ final class Clients implements AutoCloseable {
   private final Queue<String> problems;
   private final List<RemoteDatabase> connections = new ArrayList<>();
   private final List<HistoryClient> histories = new ArrayList<>();
+  private final List<TransactionClient> transactions = new ArrayList<>();
   private final SnapshotClient snapshots;
   private final Optional<MoveClient> moves;
   private final CountDownLatch over = new CountDownLatch(1);
@@ -48,39 +50,50 @@ final class Clients implements AutoCloseable {
   private final AtomicInteger rounds = new AtomicInteger(1);
 
   /**
-   * Creates the collection, and begins to use it.
+   * Creates the collections, and begins to use them.
    *
    * @param problems takes what a client was answered that it should not have been
    */
-  Clients(List<Member> members, long seed, Progress progress, Queue<String> problems) {
+  Clients(
+      List<Member> members, TrialPlan plan, long seed, Progress progress, Queue<String> problems) {
     this.progress = progress;
     this.problems = problems;
     SplittableRandom random = new SplittableRandom(seed);
-    List<RemoteCollection> collections = new ArrayList<>();
-    for (Member member : members) {
-      RemoteDatabase connection = member.connect();
-      connections.add(connection);
-      collections.add(
-          collections.isEmpty()
-              ? connection.createCollection(COLLECTION)
-              : connection.collection(COLLECTION.name()));
-    }
-    for (int i = 0; i < PER_NODE * members.size(); i++) {
+    members.forEach(member -> connections.add(member.connect()));
+    List<RemoteCollection> collections = create(COLLECTION, members.get(0));
+    List<RemoteCollection> ledgers = create(TransactionClient.COLLECTION, members.get(0));
+    // Long histories get most of the processors.
+    int bias = plan.hasLongHistories() ? 20 : 1;
+    for (int i = 0; i < HISTORY_CLIENTS; i++) {
       int node = i % members.size();
       SplittableRandom own = random.split();
       HistoryClient client = new HistoryClient(collections.get(node), own, i * VALUES);
       histories.add(client);
-      live(() -> call(node, client, own), PAUSE_MILLIS);
+      live(() -> call(node, client, own), PAUSE_MILLIS / bias);
+    }
+    for (int writer = 0; writer < TransactionClient.WRITERS; writer++) {
+      TransactionClient client =
+          new TransactionClient(ledgers, new Ledger(writer), new Random(random.nextLong()));
+      transactions.add(client);
+      live(client::commit, bias * TRANSACTION_PAUSE_MILLIS);
+      live(client::read, bias * TRANSACTION_PAUSE_MILLIS);
     }
     snapshots = new SnapshotClient(collections, new Random(random.nextLong()));
-    live(snapshots::call, RARE_PAUSE_MILLIS);
+    live(snapshots::call, bias * RARE_PAUSE_MILLIS);
     SearchClient searches = new SearchClient(collections, new Random(random.nextLong()));
-    live(searches::call, PAUSE_MILLIS);
+    live(searches::call, bias * PAUSE_MILLIS);
     moves =
         members.size() > Member.REPLICAS
             ? Optional.of(new MoveClient(members, new Random(random.nextLong())))
             : Optional.empty();
     moves.ifPresent(client -> live(client::call, RARE_PAUSE_MILLIS));
+  }
+
+  private List<RemoteCollection> create(CollectionSpec spec, Member through) {
+    try (RemoteDatabase database = through.connectPatiently()) {
+      database.createCollection(spec).awaitLatest();
+    }
+    return connections.stream().map(connection -> connection.collection(spec.name())).toList();
   }
 
   private void call(int node, HistoryClient client, SplittableRandom random) {
@@ -135,6 +148,10 @@ final class Clients implements AutoCloseable {
   /** The one that moves shards, where there are nodes to move them to. */
   Optional<MoveClient> moves() {
     return moves;
+  }
+
+  List<TransactionClient> transactions() {
+    return transactions;
   }
 
   SnapshotClient snapshots() {

@@ -7,9 +7,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.awaitility.core.ConditionTimeoutException;
 
@@ -20,6 +22,11 @@ final class Cluster implements AutoCloseable {
 
   private static final Duration LATENCY = Duration.ofMillis(100);
   private static final int RESET_MILLIS = 500;
+  private static final double LOST = 0.1;
+  private static final Duration ELECTION = Duration.ofMillis(2500);
+  private static final Duration SYNC_DELAY = Duration.ofMillis(150);
+  private static final List<Duration> JUMPS =
+      List.of(Duration.ofSeconds(30), Duration.ofHours(1), Duration.ofDays(400));
 
   private final Network network;
   private final List<Member> members = new ArrayList<>();
@@ -29,11 +36,14 @@ final class Cluster implements AutoCloseable {
   }
 
   /** Starts nodes with new files below a folder, and returns when they are ready. */
-  static Cluster start(int nodes, Path folder) throws IOException {
-    Cluster cluster = new Cluster(new Network(nodes));
+  static Cluster start(TrialPlan plan, Path folder) throws IOException {
+    Cluster cluster = new Cluster(new Network(plan.nodes()));
     try {
-      for (int node = 0; node < nodes; node++) {
-        cluster.members.add(new Member(cluster.network, node, folder.resolve(Network.name(node))));
+      for (int node = 0; node < plan.nodes(); node++) {
+        Path home = folder.resolve(Network.name(node));
+        Optional<Machine> machine =
+            plan.needsMachines() ? Optional.of(Machine.create(home)) : Optional.empty();
+        cluster.members.add(new Member(cluster.network, node, home, machine));
       }
       cluster.start(cluster.members);
       return cluster;
@@ -48,7 +58,7 @@ final class Cluster implements AutoCloseable {
   }
 
   /** Has a fault begin. One that needs no end is over when this returns. */
-  void begin(Fault fault) throws IOException, InterruptedException {
+  void begin(Fault fault, Random random) throws IOException, InterruptedException {
     List<Integer> others = fault.others(members.size());
     List<Member> hit = fault.nodes().stream().map(members::get).toList();
     switch (fault.kind()) {
@@ -85,7 +95,37 @@ final class Cluster implements AutoCloseable {
       case SILENCE -> network.cut(fault.nodes(), others);
       case LATENCY -> network.slowDown(LATENCY);
       case RESETS -> network.reset(0, 1);
+      case LOSS -> network.lose(LOST, random);
+      case DISK_FULL -> hit.forEach(member -> member.machine().fillDisk(random));
+      case ALL_DISKS_FULL -> {
+        hit.forEach(member -> member.machine().fillDisk(random));
+        unseatLeaders();
+      }
+      case SLOW_FSYNC -> hit.forEach(member -> member.machine().delaySyncs(SYNC_DELAY));
+      case CLOCK_JUMP -> hit.forEach(member -> member.machine().shiftClock(jump(random)));
     }
+    // A fault that no call meets proves nothing. Of five nodes one may have nothing to write.
+    if (fault.kind().isOfMachine() && members.size() == Member.REPLICAS) {
+      await(fault + " is felt").atMost(START).until(hit.get(0).machine()::wasFelt);
+    }
+  }
+
+  /** Has every log elect anew, for which its members must write their votes. */
+  private void unseatLeaders() throws InterruptedException {
+    network.cut(everybody(), everybody());
+    pass(ELECTION.toNanos());
+    network.heal();
+    pass(ELECTION.toNanos());
+  }
+
+  private static void pass(long nanos) throws InterruptedException {
+    // Nothing ends this wait but the time itself.
+    new CountDownLatch(1).await(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  private static Duration jump(Random random) {
+    Duration jump = JUMPS.get(random.nextInt(JUMPS.size()));
+    return random.nextBoolean() ? jump : jump.negated();
   }
 
   /** Lets a fault that has begun go on for its time. */
@@ -97,8 +137,7 @@ final class Cluster implements AutoCloseable {
         network.reset(one, (one + 1 + random.nextInt(members.size() - 1)) % members.size());
         left = Math.min(left, TimeUnit.MILLISECONDS.toNanos(random.nextInt(RESET_MILLIS)));
       }
-      // Nothing ends this wait but the time itself.
-      new CountDownLatch(1).await(left, TimeUnit.NANOSECONDS);
+      pass(left);
     }
   }
 
@@ -119,26 +158,34 @@ final class Cluster implements AutoCloseable {
       case ROLLING_RESTART -> {
         // It has ended.
       }
-      case ISOLATION, SPLIT, DEAFNESS, SILENCE, LATENCY, RESETS -> network.heal();
+      case ISOLATION, SPLIT, DEAFNESS, SILENCE, LATENCY, RESETS, LOSS -> network.heal();
+      case DISK_FULL, ALL_DISKS_FULL, SLOW_FSYNC, CLOCK_JUMP ->
+          hit.forEach(member -> member.machine().heal());
     }
   }
 
   /** Returns when all nodes are ready. */
   void awaitReady() throws IOException {
-    awaitReady(members);
+    awaitEach(members, "is ready", Member::isReady);
+  }
+
+  /** Returns when the processes of all nodes have started. */
+  void awaitListening() throws IOException {
+    awaitEach(members, "listens", Member::isListening);
   }
 
   private void start(List<Member> stopped) throws IOException {
     for (Member member : stopped) {
       member.start();
     }
-    awaitReady(stopped);
+    awaitEach(stopped, "is ready", Member::isReady);
   }
 
-  private void awaitReady(List<Member> started) throws IOException {
+  private void awaitEach(List<Member> started, String what, Predicate<Member> condition)
+      throws IOException {
     for (Member member : started) {
       try {
-        await(member + " is ready").atMost(START).until(member::isReady);
+        await(member + " " + what).atMost(START).until(() -> condition.test(member));
       } catch (ConditionTimeoutException e) {
         printThreads();
         throw new AssertionError(e.getMessage(), e);

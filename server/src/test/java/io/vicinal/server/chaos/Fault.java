@@ -3,9 +3,12 @@ package io.vicinal.server.chaos;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Something that happens to a cluster.
@@ -41,23 +44,61 @@ record Fault(Kind kind, List<Integer> nodes, Duration length, boolean patient) {
     /** What nodes tell each other takes a while. */
     LATENCY,
     /** Connections between nodes break, again and again. */
-    RESETS
+    RESETS,
+    /** Packets between nodes are lost, and TCP sends them again. */
+    LOSS,
+    /** The disks of nodes are full. */
+    DISK_FULL,
+    /** All disks are full at once, as happens to replicas of the same records, during elections. */
+    ALL_DISKS_FULL,
+    /** The disks of nodes take long to sync. */
+    SLOW_FSYNC,
+    /** The time of day jumps ahead or back on nodes, and returns in the end. */
+    CLOCK_JUMP;
+
+    /** Whether it takes a {@link Machine}. */
+    boolean isOfMachine() {
+      return EnumSet.of(DISK_FULL, ALL_DISKS_FULL, SLOW_FSYNC, CLOCK_JUMP).contains(this);
+    }
+
+    /** Its name on the command line. */
+    String option() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Those of a list with commas, or "all". */
+    static List<Kind> parse(String options) {
+      return options.equals("all")
+          ? List.of(values())
+          : Stream.of(options.split(",", -1)).map(Kind::named).toList();
+    }
+
+    private static Kind named(String option) {
+      List<String> known = Stream.of(values()).map(Kind::option).toList();
+      if (!known.contains(option)) {
+        throw new IllegalArgumentException(
+            "unknown fault '" + option + "'; expected some of " + String.join(",", known));
+      }
+      return values()[known.indexOf(option)];
+    }
   }
 
   /** The faults of a trial: each kind once, in any order, then each once more, and so on. */
   static final class Schedule {
     private final Random random;
     private final int nodes;
+    private final List<Kind> kinds;
     private final List<Kind> next = new ArrayList<>();
 
-    Schedule(Random random, int nodes) {
+    Schedule(Random random, int nodes, List<Kind> kinds) {
       this.random = random;
       this.nodes = nodes;
+      this.kinds = kinds;
     }
 
     Fault next() {
       if (next.isEmpty()) {
-        next.addAll(List.of(Kind.values()));
+        next.addAll(kinds);
         Collections.shuffle(next, random);
       }
       Kind kind = next.remove(next.size() - 1);
@@ -66,10 +107,11 @@ record Fault(Kind kind, List<Integer> nodes, Duration length, boolean patient) {
       int minority = 1 + random.nextInt((nodes - 1) / 2);
       int hit =
           switch (kind) {
-            case KILL, STOP, PAUSE, ISOLATION, SPLIT -> minority;
+            case KILL, STOP, PAUSE, ISOLATION, DISK_FULL, SLOW_FSYNC, CLOCK_JUMP -> minority;
+            case SPLIT -> (nodes - 1) / 2;
             case DEAFNESS, SILENCE -> 1;
-            case POWER_FAILURE, ROLLING_RESTART -> nodes;
-            case LATENCY, RESETS -> 0;
+            case POWER_FAILURE, ROLLING_RESTART, ALL_DISKS_FULL -> nodes;
+            case LATENCY, RESETS, LOSS -> 0;
           };
       Duration length = Duration.ofMillis(random.nextInt(LONGEST_MILLIS));
       return new Fault(kind, List.copyOf(all.subList(0, hit)), length, random.nextBoolean());

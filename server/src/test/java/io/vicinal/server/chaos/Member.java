@@ -6,11 +6,13 @@ import io.vicinal.client.RetryPolicy;
 import java.io.File;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -33,13 +35,24 @@ final class Member implements AutoCloseable {
   private final Network network;
   private final int number;
   private final Path folder;
+  private final Optional<Machine> machine;
   private @Nullable Process process;
 
   /** A node that does not run; its files are in the folder, with what it logs. */
-  Member(Network network, int number, Path folder) {
+  Member(Network network, int number, Path folder, Optional<Machine> machine) {
     this.network = network;
     this.number = number;
     this.folder = folder;
+    this.machine = machine;
+  }
+
+  /** Its disk and its clock, in a trial with faults of these. */
+  Machine machine() {
+    return machine.orElseThrow();
+  }
+
+  Path data() {
+    return folder.resolve("data");
   }
 
   /** Starts the process; the node is ready some time later. */
@@ -48,6 +61,7 @@ final class Member implements AutoCloseable {
     Path hosts = Files.write(folder.resolve("hosts"), network.hosts(number));
     ProcessBuilder builder = new ProcessBuilder(command(hosts)).redirectErrorStream(true);
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log()));
+    machine.ifPresent(own -> own.host(builder));
     network.attach(number);
     process = builder.start();
   }
@@ -69,7 +83,7 @@ final class Member implements AutoCloseable {
         System.getProperty("java.class.path"),
         "io.vicinal.server.cli.Vicinal",
         "server",
-        "--data=" + folder.resolve("data"),
+        "--data=" + data(),
         "--port=" + ports.rest(),
         "--flight-port=" + ports.flight(),
         "--set=rest.host=" + name,
@@ -98,6 +112,16 @@ final class Member implements AutoCloseable {
     }
   }
 
+  /** Whether its process has come so far that clients can connect. */
+  boolean isListening() {
+    requireAlive();
+    try (Socket socket = new Socket(address(), network.ports(number).flight())) {
+      return socket.isConnected();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   /** Where a path of its REST is. */
   URI rest(String path) {
     return URI.create("http://" + address() + ":" + network.ports(number).rest() + path);
@@ -112,9 +136,18 @@ final class Member implements AutoCloseable {
 
   /** A client that is never cut off from the node, and tries nothing again. */
   RemoteDatabase connect() {
+    return connect(CLIENT_PATIENCE);
+  }
+
+  private RemoteDatabase connect(Duration patience) {
     String uri = "grpc://" + address() + ":" + network.ports(number).flight();
     return RemoteDatabase.connect(
-        ConnectionOptions.of(uri).withRetry(RetryPolicy.NONE).withRequestTimeout(CLIENT_PATIENCE));
+        ConnectionOptions.of(uri).withRetry(RetryPolicy.NONE).withRequestTimeout(patience));
+  }
+
+  /** A client for before and after the faults, when the node has just started and is slow. */
+  RemoteDatabase connectPatiently() {
+    return connect(Duration.ofMinutes(1));
   }
 
   private String address() {

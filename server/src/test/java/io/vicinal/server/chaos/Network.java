@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -137,6 +138,15 @@ final class Network implements AutoCloseable {
     for (Flow[] each : flows) {
       for (Flow flow : each) {
         flow.slowDown(latency);
+      }
+    }
+  }
+
+  /** A share of what anybody sends is lost. */
+  void lose(double share, Random random) {
+    for (Flow[] each : flows) {
+      for (Flow flow : each) {
+        flow.lose(share, random);
       }
     }
   }

@@ -17,6 +17,7 @@ final class Progress {
   private LocalTime longestUntil = LocalTime.now(ZoneOffset.UTC);
   private long calls;
   private long unknown;
+  private long answered;
 
   /** For the clients of so many nodes. */
   Progress(int nodes) {
@@ -27,6 +28,9 @@ final class Progress {
   /** Notes the answer to a call that a client of a node had begun at a time. */
   synchronized void answered(int node, Answer answer, long began) {
     calls++;
+    if (answer == Answer.READ || answer == Answer.WRITTEN) {
+      answered++;
+    }
     if (answer == Answer.UNKNOWN) {
       unknown++;
     } else if (answer == Answer.WRITTEN) {
@@ -61,11 +65,18 @@ final class Progress {
     }
   }
 
+  /** How many calls have had a definite answer. */
+  synchronized long answers() {
+    return answered;
+  }
+
   /** For people. */
   @Override
   public synchronized String toString() {
     return calls
         + " calls, "
+        + answered
+        + " answered, "
         + unknown
         + " of unknown outcome, at most "
         + Duration.ofNanos(longestPause).toMillis()

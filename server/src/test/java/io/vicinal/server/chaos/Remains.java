@@ -15,6 +15,7 @@ import io.vicinal.client.RemoteDatabase;
 import io.vicinal.server.chaos.SnapshotClient.Made;
 import io.vicinal.testkit.history.HistoryClient;
 import io.vicinal.testkit.history.HistoryClient.Answer;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -34,7 +35,8 @@ import java.util.stream.LongStream;
  *   <li>all nodes have the same records, each once, and none that nobody wrote;
  *   <li>a search finds every record;
  *   <li>every acknowledged snapshot is there, the same on all nodes, and shows each record as it
- *       was at a moment while the snapshot was made.
+ *       was at a moment while the snapshot was made;
+ *   <li>all nodes have the same transactions, each whole, with every acknowledged one.
  * </ol>
  */
 final class Remains {
@@ -43,12 +45,14 @@ final class Remains {
   private final List<Long> records;
   private final List<HistoryClient> histories;
   private final SnapshotClient snapshots;
+  private final List<TransactionClient> transactions;
 
   /** What is left of some clients' work, which have ended. */
   Remains(Clients clients) {
     this.records = LongStream.range(0, clients.records()).boxed().toList();
     this.histories = new ArrayList<>(clients.histories());
     this.snapshots = clients.snapshots();
+    this.transactions = clients.transactions();
   }
 
   /**
@@ -59,8 +63,9 @@ final class Remains {
   void check(List<Member> members) {
     Map<RecordId, VectorRecord> first = new TreeMap<>();
     List<Snapshot> firstSnapshots = new ArrayList<>();
+    Set<List<Long>> committed = new HashSet<>();
     for (Member member : members) {
-      try (RemoteDatabase database = member.connect()) {
+      try (RemoteDatabase database = member.connectPatiently()) {
         VectorCollection collection = database.collection(Clients.COLLECTION.name());
         // First by id, which waits until the node has everything; the rest does not wait.
         HistoryClient reader = new HistoryClient(collection, new SplittableRandom(0), 0);
@@ -77,12 +82,36 @@ final class Remains {
         assertThat(kept).as("snapshots of " + member).isEqualTo(firstSnapshots);
         checkSearch(collection, found, member);
         checkSnapshots(database, member);
+        VectorCollection ledgers = database.collection(TransactionClient.COLLECTION.name());
+        committed.add(
+            transactions.stream().map(client -> client.requireSettled(ledgers, member)).toList());
       }
     }
+    assertThat(committed).as("the last transactions, as the nodes have them").hasSize(1);
     assertThat(first.keySet())
         .as("records that somebody wrote")
         .isSubsetOf(records.stream().map(RecordId::of).toList());
     HistoryClient.requireOrder(histories);
+  }
+
+  /** Kills the nodes and compares their files; says how many replicas that were. */
+  static int checkReplicas(List<Member> members) throws IOException {
+    Map<String, Long> records = new TreeMap<>();
+    for (Member member : members) {
+      try (RemoteDatabase database = member.connectPatiently()) {
+        for (String name : database.collectionNames()) {
+          VectorCollection collection = database.collection(name);
+          collection.awaitLatest();
+          records.put(name, collection.statistics().records());
+          collection.flush();
+        }
+      }
+    }
+    for (Member member : members) {
+      member.kill();
+    }
+    return ReplicaDigests.requireEqual(
+        members, records.values().stream().mapToLong(Long::longValue).sum());
   }
 
   private void checkKnown(List<Snapshot> found) {
