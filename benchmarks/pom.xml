@@ -23,6 +23,10 @@
     </dependency>
     <dependency>
       <groupId>io.vicinal</groupId>
+      <artifactId>vicinal-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.vicinal</groupId>
       <artifactId>vicinal-simd</artifactId>
       <scope>runtime</scope>
     </dependency>

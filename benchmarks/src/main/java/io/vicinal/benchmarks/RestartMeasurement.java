@@ -92,7 +92,7 @@ public final class RestartMeasurement {
   }
 
   /** A point of a cluster, the same for the same number. */
-  private static DenseVector vector(int dimension, int number) {
+  static DenseVector vector(int dimension, int number) {
     SplittableRandom random = new SplittableRandom(number);
     SplittableRandom centre = new SplittableRandom(random.nextInt(CLUSTERS));
     float[] components = new float[dimension];

@@ -1,0 +1,1 @@
+"""The command bin/bench cluster: nodes as processes, and what follows for many more."""

@@ -1,0 +1,61 @@
+"""Measures, and writes cluster.md and the figures of scaling.md."""
+
+import contextlib
+import json
+import os
+import subprocess
+import sys
+
+import kernels
+from ann import commandline, machine, options, tables
+from ann.errors import Refused
+from cluster import measurements, model, processes, report
+
+PROG = "bin/bench cluster"
+DOCS = kernels.ROOT / "docs"
+
+
+def parser():
+    made = commandline.Parser(
+        PROG,
+        "Measures searches and ingest on 1, 3 and 5 processes, latencies while one of three is killed, a\n"
+        "restart and the move of a shard. Takes about 6 minutes and 6 GiB of memory; Linux only.",
+        "Writes docs/benchmarks/cluster.md, the figures of docs/scaling.md, and target/benchmarks/cluster.json.")
+    made.add_argument("--small", action="store_true",
+                      help="few rows and no warm-up, to see whether it works; the pages go to target/benchmarks")
+    made.add_argument("--out", type=options.folder, metavar="DIR", help="where both pages go in place of docs")
+    return made
+
+
+def main():
+    settings = parser().parse_args()
+    if sys.platform != "linux":
+        raise Refused(f"this is {sys.platform}; expected Linux, whose counters of processor and network are read")
+    java = os.environ["BENCH_JAVA"]
+    sizes = measurements.SMALL if settings.small else measurements.FULL
+    out = settings.out or (kernels.WORK if settings.small else None)
+    large = model.large_scale(DOCS / "benchmarks")
+    folder = kernels.WORK / "cluster"
+    folder.mkdir(parents=True, exist_ok=True)
+    # Builds the server where there is none, and says if it is older than its sources.
+    if subprocess.run([processes.LAUNCHER, "--version"], stdout=subprocess.DEVNULL).returncode != 0:
+        raise Refused("there is no server to run")
+    with contextlib.closing(processes.Client(java, measurements.DIMENSION, folder / "client.log")) as client:
+        found = measurements.measure(client, sizes, folder)
+    (kernels.WORK / "cluster.json").write_text(json.dumps(found, indent=1), encoding="utf-8")
+
+    words = (f"{sizes.rows:,} vectors of {measurements.DIMENSION} float32 components in {measurements.SHARDS} shards, "
+             "k = 10, one run. All processes and their client share\nthe processors and the disk of one machine: more "
+             "of them show what replication and fan-out cost, not what more machines gain.")
+    facts = [*machine.facts(), ("Java", machine.java_version(java)),
+             ("Other programs", f"at most {report.foreign_share(found):.0%} of the processor time that was used"),
+             ("Command", f"`{PROG}{' --small' if settings.small else ''}`")]
+    ((out or DOCS / "benchmarks") / "cluster.md").write_text(
+        tables.page("Cluster", words, report.lines(found), facts, "cluster-binbench-cluster"), encoding="utf-8")
+    scaling = model.rewritten((DOCS / "scaling.md").read_text(encoding="utf-8"), model.lines(model.constants(found, large)))
+    ((out or DOCS) / "scaling.md").write_text(scaling, encoding="utf-8")
+    print("\n".join(report.lines(found)))
+
+
+if __name__ == "__main__":
+    sys.exit(commandline.run(PROG, main))

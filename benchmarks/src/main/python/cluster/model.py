@@ -1,0 +1,151 @@
+"""The model of docs/scaling.md, which has its formulas in words."""
+
+import dataclasses
+import re
+
+from ann import tables
+from ann.errors import Refused
+from ann.tables import MIB, number
+from cluster.measurements import SHARDS
+from cluster.processes import REPLICAS
+
+GIB = 1 << 30
+RECORDS = 10**9
+NODES = (10, 20, 50, 100, 200, 500)
+SHARD_RECORDS = 10**7
+SEGMENT_RECORDS = 10**6
+CORES = 32
+MEMORY = 256 * GIB
+USABLE = 0.6
+LINK = 10e9 / 8
+COPIES = 2  # ShardArrivals.COPIES
+LAG_BYTES = GIB  # RatisOptions.lagBytes
+BEGIN, END = "<!-- bin/bench cluster writes from here -->", "<!-- to here -->"
+
+
+@dataclasses.dataclass(frozen=True)
+class Constants:
+    """In bytes and seconds."""
+    memory: float
+    disk: float
+    write_network: float
+    write_cpu: float
+    shard_network: float
+    shard_cpu: float
+    copy_speed: float
+    move: float
+    start: float
+    opening: float
+    walk: float
+    merge: float
+
+
+def sibling(page, column):
+    """A figure for Vicinal on a million rows, from the table of another benchmark."""
+    rows = [[cell.strip() for cell in line.strip("|").split("|")]
+            for line in page.read_text(encoding="utf-8").splitlines() if line.startswith("|")]
+    for row in (dict(zip(rows[0], cells)) for cells in rows[2:]):
+        figure = re.search(r"\d[\d,.]*", row.get(column, ""))
+        if figure and row.get("rows") == f"{SEGMENT_RECORDS:,}" and row.get("engine", "vicinal") == "vicinal":
+            return float(figure[0].replace(",", ""))
+    raise Refused(f"{page} has no '{column}' for {SEGMENT_RECORDS:,} rows; 'bin/bench {page.stem}' writes it")
+
+
+def large_scale(pages):
+    """The constants that take more rows than a cluster on one machine gets."""
+    return {"opening": sibling(pages / "restart.md", "from the opening, s") / SEGMENT_RECORDS,
+            "walk": sibling(pages / "growth.md", "µs of a search at 0.95") / 1e6,
+            "merge": sibling(pages / "growth.md", "build CPU s") / SEGMENT_RECORDS}
+
+
+def constants(found, large):
+    _, three, five = found["clusters"]
+    rows, move = found["sizes"]["rows"], found["move"]
+    remote = SHARDS * (1 - REPLICAS / five["nodes"])
+
+    def a_search(cluster, key):
+        return cluster["search"][key] / cluster["search"]["searches"]
+
+    def a_remote_shard(key):
+        """Of three nodes each has all shards: what five need more is for those that are elsewhere."""
+        return max(0, a_search(five, key) - a_search(three, key)) / remote + a_search(three, key) / SHARDS
+
+    return Constants(
+        memory=five["memory_bytes"] / rows / REPLICAS, disk=five["disk_bytes"] / rows / REPLICAS,
+        write_network=five["ingest"]["network_bytes"] / rows, write_cpu=five["ingest"]["node_cpu"] / rows / REPLICAS,
+        shard_network=a_remote_shard("network_bytes"), shard_cpu=a_remote_shard("node_cpu"),
+        copy_speed=move["bytes"] / move["copy_seconds"], move=move["seconds"] - move["copy_seconds"],
+        start=found["outage"]["restart_seconds"], **large)
+
+
+def predict(c, nodes):
+    shards = max(RECORDS // SHARD_RECORDS, 2 * nodes)
+    records, replicas = RECORDS * REPLICAS / nodes, shards * REPLICAS / nodes
+    fan_out, walks = shards * c.shard_cpu, RECORDS / SEGMENT_RECORDS * c.walk
+    by_cpu, by_network = nodes * CORES / (fan_out + walks), nodes * LINK / (shards * c.shard_network)
+    searches = min(by_cpu, by_network)
+    ingest = min(nodes * CORES / (REPLICAS * (c.write_cpu + c.merge)), nodes * LINK / c.write_network)
+    move = c.move + RECORDS / shards * (c.disk / min(c.copy_speed, LINK / COPIES) + c.opening)
+    if records * c.memory > USABLE * MEMORY:
+        limit = "memory"
+    elif by_network < by_cpu:
+        limit = "network"
+    else:
+        limit = "fan-out" if fan_out > walks else "graph walks"
+    return {"nodes": nodes, "shards": shards, "memory": records * c.memory,
+            "disk": records * c.disk + replicas * LAG_BYTES, "searches": searches, "ingest": ingest,
+            "search_network": searches * shards * c.shard_network / nodes,
+            "ingest_network": ingest * c.write_network / nodes, "fan_out": fan_out / (fan_out + walks), "limit": limit,
+            "restart": c.start + records * c.opening, "move": move, "replace": max(1, replicas / COPIES) * move,
+            "spread": max(1, replicas / (nodes - 1) / COPIES) * move,
+            "grow": max(1, shards * REPLICAS / (nodes + 1) / COPIES) * move}
+
+
+def lines(c):
+    rows = [predict(c, nodes) for nodes in NODES]
+    first, last = rows[len(rows) // 2], rows[-1]
+    return [
+        "Constants from [cluster.md](benchmarks/cluster.md); the last three from [restart.md](benchmarks/restart.md) and",
+        "[growth.md](benchmarks/growth.md).", "",
+        *tables.table(["constant", "value"], [
+            ["*m*, memory of a record in a replica", f"{c.memory:,.0f} B"],
+            ["*d*, disk of a record in a replica", f"{c.disk:,.0f} B"],
+            ["*b*, network to write a record, all hops", f"{c.write_network:,.0f} B"],
+            ["*w*, CPU to write a record to a replica", f"{c.write_cpu * 1e6:,.0f} µs"],
+            ["*q*, network to search a shard elsewhere", f"{c.shard_network:,.0f} B"],
+            ["*f*, CPU to search a small shard elsewhere", f"{c.shard_cpu * 1e6:,.0f} µs"],
+            ["*v*, speed of a copy", f"{c.copy_speed / MIB:,.0f} MiB/s"],
+            ["*t*, a move without its copy", f"{c.move:.1f} s"],
+            ["*s*, start of a small node", f"{c.start:.1f} s"],
+            ["*o*, opening, a record", f"{c.opening * 1e6:.1f} µs"],
+            ["*g*, walk of a graph of a million", f"{c.walk * 1e6:,.0f} µs"],
+            ["*e*, building such a graph, a record", f"{c.merge * 1e6:,.0f} µs"]]), "",
+        *tables.table(
+            ["nodes", "shards", "memory a node, GiB", "disk a node, GiB", "searches/s", "their network a node, MiB/s",
+             "or records/s", "their network a node, MiB/s", "bottleneck"],
+            [[number(r["nodes"]), number(r["shards"]), number(r["memory"], unit=GIB), number(r["disk"], unit=GIB),
+              _rough(r["searches"]), _rough(r["search_network"] / MIB), _rough(r["ingest"]),
+              _rough(r["ingest_network"] / MIB), r["limit"]] for r in rows]), "",
+        *tables.table(
+            ["nodes", "restart, min", "move of a shard, min", "lost node replaced, min", "or spread over the rest, min",
+             "rebalance for one more, min"],
+            [[number(r["nodes"]), *(number(r[key], ",.1f", 60) for key in ("restart", "move", "replace", "spread", "grow"))]
+             for r in rows]), "",
+        f"The records fit the memory of {-(-RECORDS * REPLICAS * c.memory // (USABLE * MEMORY)):.0f} nodes or more. "
+        f"From {first['nodes']} nodes to {last['nodes']}, searches/s grow {last['searches'] / first['searches']:.1f} times,",
+        f"and fan-out goes from {first['fan_out']:.0%} to {last['fan_out']:.0%} of a search's CPU time. "
+        f"**The next bottleneck: {last['limit']}.**"]
+
+
+def _rough(value):
+    """Two digits are more than the model knows."""
+    return number(float(f"{value:.2g}"))
+
+
+def rewritten(page, figures):
+    """The text of scaling.md with other lines between its marks."""
+    head, _, rest = page.partition(BEGIN)
+    _, end, tail = rest.partition(END)
+    if not end:
+        raise Refused(f"scaling.md has no place for figures; expected '{BEGIN}', then '{END}'")
+    return "\n".join([head + BEGIN, "", *figures, "", END + tail])

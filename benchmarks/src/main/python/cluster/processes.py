@@ -1,0 +1,156 @@
+"""The nodes and the client of a measurement, and what Linux counts of them."""
+
+import contextlib
+import json
+import os
+import pathlib
+import re
+import shutil
+import socket
+import subprocess
+import time
+import urllib.request
+
+import kernels
+from ann.errors import Refused
+
+LAUNCHER = kernels.ROOT / "bin" / "vicinal"
+MAIN = "io.vicinal.benchmarks.ClusterLoad"
+REPLICAS = 3
+PATIENCE_SECONDS = 300
+_HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+
+
+def wait(what, condition, pause=0.1):
+    end = time.monotonic() + PATIENCE_SECONDS
+    while not condition():
+        if time.monotonic() > end:
+            raise Refused(f"waited {PATIENCE_SECONDS} s for {what}")
+        time.sleep(pause)
+
+
+def cpu_seconds(process):
+    fields = pathlib.Path(f"/proc/{process.pid}/stat").read_text().rpartition(")")[2].split()
+    user, system = fields[11:13]
+    return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
+
+
+def machine_cpu_seconds():
+    """Of all processes, with what other machines on the same hardware took."""
+    user, nice, system, _, _, irq, soft, steal = map(int, pathlib.Path("/proc/stat").read_text().split()[1:9])
+    return (user + nice + system + irq + soft + steal) / os.sysconf("SC_CLK_TCK")
+
+
+def loopback_bytes():
+    return int(re.search(r"\blo:\s*(\d+)", pathlib.Path("/proc/net/dev").read_text())[1])
+
+
+class Node:
+    """A node as bin/vicinal starts it."""
+
+    def __init__(self, name, folder, ports):
+        self.name, self.data, self.log = name, folder / name, folder / f"{name}.log"
+        self.rest, self.flight, self.peer = ports
+        self.options = []
+        self.process = None
+
+    def start(self):
+        with open(self.log, "a", encoding="utf-8") as log:
+            self.process = subprocess.Popen(
+                [LAUNCHER, "server", f"--data={self.data}", f"--port={self.rest}", f"--flight-port={self.flight}",
+                 "--set=log.level=warn", *self.options],
+                stdin=subprocess.DEVNULL, stdout=log, stderr=log, env={"VICINAL_JAVA_OPTS": "-Xmx1g", **os.environ})
+
+    def kill(self):
+        if self.process:
+            self.process.kill()
+            self.process.wait()
+
+    def await_ready(self):
+        wait(f"node {self.name} to be ready; see {self.log}", self._is_ready)
+
+    def _is_ready(self):
+        if self.process.poll() is not None:
+            raise Refused(f"node {self.name} ended with status {self.process.returncode}; see {self.log}")
+        try:
+            return bool(self.ask("/readyz"))
+        except OSError:
+            return False
+
+    def ask(self, path, body=None):
+        request = urllib.request.Request(f"http://127.0.0.1:{self.rest}{path}", body and json.dumps(body).encode(),
+                                         {"Content-Type": "application/json"})
+        with _HTTP.open(request, timeout=PATIENCE_SECONDS) as answer:
+            return answer.read().decode()
+
+    def status(self):
+        return json.loads(self.ask("/v1/cluster"))
+
+    def metric(self, name):
+        """The sum over its labels."""
+        values = re.findall(rf"^{name}(?:{{.*}})? (\S+)$", self.ask("/metrics"), re.MULTILINE)
+        if not values:
+            raise Refused(f"node {self.name} has no metric {name}")
+        return sum(map(float, values))
+
+    def shard_bytes(self):
+        """Of the files of its shards, also those that are being copied; without logs."""
+        total = 0
+        for collection in self.data.glob("collection-*"):
+            for folder, _, files in os.walk(collection):
+                for file in files:
+                    with contextlib.suppress(FileNotFoundError):  # The node renames and deletes meanwhile.
+                        total += os.stat(os.path.join(folder, file)).st_size
+        return total
+
+
+@contextlib.contextmanager
+def cluster(count, folder):
+    """So many nodes that are ready. Their data goes with them, their logs stay."""
+    shutil.rmtree(folder, ignore_errors=True)
+    folder.mkdir(parents=True)
+    with contextlib.ExitStack() as held:
+        def free():
+            return held.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1]
+        nodes = [Node(name, folder, (free(), free(), free())) for name in "abcde"[:count]]
+    members = ",".join(f"{node.name}=127.0.0.1:{node.peer}" for node in nodes)
+    try:
+        for node in nodes:
+            if count > 1:
+                node.options = [f"--set=cluster.node={node.name}", f"--set=cluster.members={members}",
+                                f"--set=cluster.replicas={REPLICAS}"]
+            node.start()
+        for node in nodes:
+            node.await_ready()
+        yield nodes
+    finally:
+        for node in nodes:
+            node.kill()
+            shutil.rmtree(node.data, ignore_errors=True)
+
+
+class Client:
+    """The process of ClusterLoad."""
+
+    def __init__(self, java, dimension, log):
+        self.log = log
+        with open(log, "w", encoding="utf-8") as errors:
+            # The first compiler only: the second would take the processors from the nodes.
+            self.process = subprocess.Popen(
+                [java, "-XX:TieredStopAtLevel=1", "--add-opens=java.base/java.nio=ALL-UNNAMED",
+                 "-Dio.netty.noUnsafe=false", "-cp", kernels.classpath(), MAIN, str(dimension)],
+                stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors, text=True)
+
+    def connect(self, nodes):
+        self.run("connect", ",".join(f"grpc://127.0.0.1:{node.flight}" for node in nodes))
+
+    def run(self, *words):
+        print(*words, file=self.process.stdin, flush=True)
+        for line in self.process.stdout:
+            if line.startswith("{"):
+                return json.loads(line)
+        raise Refused(f"the client ended during '{words[0]}'; see {self.log}")
+
+    def close(self):
+        self.process.kill()
+        self.process.wait()
