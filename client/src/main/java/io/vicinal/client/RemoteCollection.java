@@ -232,6 +232,11 @@ public final class RemoteCollection implements VectorCollection {
     action(Effect.WRITE, Actions.DELETE_SNAPSHOT, new SnapshotReference(name(), snapshot));
   }
 
+  /** Transactions in two phases, and bulk commits of segments. */
+  public RemoteStaging staging() {
+    return new RemoteStaging(connection, name, schema());
+  }
+
   /** Opens a stream of writes. */
   public BatchWriter openWriter() {
     return openWriter(writes.schema());

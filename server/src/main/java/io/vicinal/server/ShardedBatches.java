@@ -7,6 +7,7 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.WriteResult;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
+import io.vicinal.cluster.ShardedStaging;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.server.flight.BatchCollection;
 import io.vicinal.server.flight.BatchDatabase;
@@ -56,6 +57,19 @@ final class ShardedBatches implements BatchDatabase {
     @Override
     public BatchSource scan(int shard, ScanRequest request, BufferAllocator allocator) {
       return new Scan(sharded.scanBatches(shard, request, allocator));
+    }
+
+    @Override
+    public BatchSource scanAll(ScanRequest request, BufferAllocator allocator) {
+      return new AllShardsScan(
+          sharded.scanBatches(request, allocator),
+          request.limit().orElse(Long.MAX_VALUE),
+          allocator);
+    }
+
+    @Override
+    public ShardedStaging staging() {
+      return sharded.staging();
     }
   }
 

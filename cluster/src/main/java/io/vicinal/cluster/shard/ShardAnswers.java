@@ -5,7 +5,6 @@ import io.vicinal.api.DenseVector;
 import io.vicinal.api.SearchExplanation;
 import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SearchRequest;
-import io.vicinal.api.Snapshot;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.cluster.shard.ShardCall.Nearest;
 import io.vicinal.core.engine.DatabaseMemory;
@@ -20,6 +19,7 @@ import io.vicinal.protocol.SnapshotDocument;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongFunction;
 
@@ -60,9 +60,15 @@ public final class ShardAnswers implements AutoCloseable {
   }
 
   private ShardMessage answer(ShardCall call, ByteBuffer rest, ShardAccess shard) {
-    Optional<Snapshot> snapshot =
-        Optional.ofNullable(call.snapshot()).map(SnapshotDocument::toSnapshot);
-    ShardReader reader = snapshot.map(shard::reader).orElseGet(shard::reader);
+    if (call.snapshot() != null) {
+      return answer(call, rest, shard, shard.reader(call.snapshot().toSnapshot()));
+    }
+    long commit = call.commit() == null ? shard.commits().newest() : call.commit();
+    return answer(call, rest, shard, shard.reader(new ReadPoint(commit, false))).at(commit);
+  }
+
+  private ShardMessage answer(
+      ShardCall call, ByteBuffer rest, ShardAccess shard, ShardReader reader) {
     return switch (call.operation()) {
       case NEAREST -> nearest(call.arguments(Nearest.class), rest, shard.schema(), reader);
       case RECORDS -> records(call.arguments(ShardCall.Records.class), shard.schema(), reader);
@@ -70,6 +76,7 @@ public final class ShardAnswers implements AutoCloseable {
           scans.begin(
               reader.scanBatches(
                   call.arguments(ScanDocument.class).toRequest(), memory.allocator()));
+      case COMMITS -> ShardMessage.of(shard.commits(), ShardMessage.NOTHING);
       case STATISTICS -> ShardMessage.of(reader.statistics(), ShardMessage.NOTHING);
       case LAST_COMMITTED -> {
         long number = reader.lastCommitted(call.arguments(ShardCall.Committer.class).writer());
@@ -77,7 +84,7 @@ public final class ShardAnswers implements AutoCloseable {
       }
       case SNAPSHOTS -> snapshots(shard);
       case VERIFY -> {
-        shard.verifySnapshot(snapshot.orElseThrow());
+        shard.verifySnapshot(Objects.requireNonNull(call.snapshot()).toSnapshot());
         yield count(0);
       }
       case FLUSH -> {

@@ -4,7 +4,9 @@ import io.vicinal.api.ScanRequest;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.WriteResult;
+import io.vicinal.cluster.ShardedStaging;
 import io.vicinal.core.access.Role;
+import io.vicinal.protocol.CommitDocument;
 import io.vicinal.server.flight.BatchCollection;
 import io.vicinal.server.flight.BatchSource;
 import org.apache.arrow.memory.BufferAllocator;
@@ -42,5 +44,22 @@ record GuardedBatches(BatchCollection inner, Caller caller) implements BatchColl
   @Override
   public BatchSource scan(int shard, ScanRequest request, BufferAllocator allocator) {
     return inner.scan(shard, request, allocator);
+  }
+
+  @Override
+  public BatchSource scanAll(ScanRequest request, BufferAllocator allocator) {
+    return inner.scanAll(request, allocator);
+  }
+
+  @Override
+  public ShardedStaging staging() {
+    requireWritable();
+    return inner.staging();
+  }
+
+  @Override
+  public WriteResult commitParts(CommitDocument commit) {
+    requireWritable();
+    return inner.commitParts(commit);
   }
 }

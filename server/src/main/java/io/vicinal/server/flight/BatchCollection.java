@@ -2,11 +2,15 @@ package io.vicinal.server.flight;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ScanRequest;
+import io.vicinal.api.StagedPart;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.cluster.ShardedStaging;
+import io.vicinal.protocol.CommitDocument;
+import java.util.List;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
@@ -53,4 +57,30 @@ public interface BatchCollection {
    * @param allocator where batches that are copied live; the scan closes nothing of it
    */
   BatchSource scan(int shard, ScanRequest request, BufferAllocator allocator);
+
+  /**
+   * A scan of all shards, which sees transactions whole; the limit holds for all together. Who has
+   * several overrides this.
+   */
+  default BatchSource scanAll(ScanRequest request, BufferAllocator allocator) {
+    return scan(0, request, allocator);
+  }
+
+  /**
+   * Transactions in two phases, for whoever may write now.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} of a collection without shards of
+   *     its own
+   */
+  default ShardedStaging staging() {
+    throw new VicinalException(
+        ErrorCode.INVALID_ARGUMENT,
+        "collection '" + collection().name() + "' stages nothing; expected one in shards");
+  }
+
+  /** Commits staged parts. */
+  default WriteResult commitParts(CommitDocument commit) {
+    List<StagedPart> parts = commit.parts().stream().map(StagedPart::new).toList();
+    return staging().commit(commit.toClaim(), commit.number(), parts, commit.toMode());
+  }
 }

@@ -8,7 +8,6 @@ import io.vicinal.api.RecordCursor;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.testkit.ExactDatabase;
 import java.util.ArrayDeque;
@@ -74,34 +73,6 @@ class ScanStreamTest {
     start();
     assertThat(client.batches).isEqualTo(2);
     assertThat(client.completed).isTrue();
-  }
-
-  @Test
-  void freesTheScanOfAllShardsThatCannotBeOpened() {
-    BatchCollection failing =
-        new BatchCollection() {
-          @Override
-          public VectorCollection collection() {
-            return points;
-          }
-
-          @Override
-          public int shards() {
-            return 2;
-          }
-
-          @Override
-          public WriteResult write(VectorSchemaRoot batch) {
-            throw new UnsupportedOperationException();
-          }
-
-          @Override
-          public BatchSource scan(int shard, ScanRequest request, BufferAllocator allocator) {
-            throw new IllegalStateException("on purpose");
-          }
-        };
-    assertThatThrownBy(() -> new AllShardsScan(failing, ScanRequest.ALL, memory))
-        .hasMessage("on purpose");
   }
 
   private void start() {
