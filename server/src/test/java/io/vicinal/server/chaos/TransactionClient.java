@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * through another node. One thread may commit while another reads.
  */
 final class TransactionClient {
-  static final CollectionSpec COLLECTION = new CollectionSpec("t", HistoryRun.schema(), 1);
+  static final CollectionSpec COLLECTION = new CollectionSpec("t", HistoryRun.schema(), 2);
   static final int WRITERS = 2;
 
   private final List<? extends VectorCollection> collections;
