@@ -12,7 +12,7 @@ DOCS = kernels.ROOT / "docs"
 
 
 def cluster(nodes, search_cpu):
-    meters = {"seconds": 2, "client_cpu": 1, "machine_cpu": 8}
+    meters = {"seconds": 2, "client_cpu": 0.75, "compiler_cpu": 0.25, "machine_cpu": 8}
     return {"nodes": nodes, "replicas": min(nodes, 3), "disk_bytes": 3_000_000, "memory_bytes": 1_800_000,
             "ingest": meters | {"node_cpu": 3, "network_bytes": 2_000_000},
             "search": meters | {"searches": 1000, "node_cpu": search_cpu, "network_bytes": nodes * 1_000_000}}
@@ -32,7 +32,7 @@ CONSTANTS = model.constants(FOUND, {"opening": 1e-6, "walk": 200e-6, "merge": 1e
 
 def test_costs_are_of_one_operation_and_latencies_beside_those_with_all_up():
     lines = report.lines(FOUND)
-    assert "| 5 | 3 | 500 | 2,600 | 1,000 | 500 | 3,000 | 1,000 |" in lines
+    assert "| 5 | 3 | 500 | 2,600 | 250 | 750 | 500 | 3,000 | 250 | 750 |" in lines
     assert "| 5 | 1,000 | 600 | 2,000 | 5,000 |" in lines
     assert "| searches, one is killed | 100 | 0 | 1.0 | 6.0 | 9.0 | 1.50 |" in lines
     assert report.foreign_share(FOUND) == 0.75

@@ -46,8 +46,10 @@ def measure(client, sizes, folder):
 def _metered(client, nodes, *command):
     """The answer to a command, with what it cost."""
     def meters():
+        compilers = sum(processes.compiler_seconds(node.process) for node in nodes)
         return {"seconds": time.monotonic(), "network_bytes": processes.loopback_bytes(),
-                "node_cpu": sum(processes.cpu_seconds(node.process) for node in nodes),
+                "node_cpu": sum(processes.cpu_seconds(node.process) for node in nodes) - compilers,
+                "compiler_cpu": compilers,
                 "client_cpu": processes.cpu_seconds(client.process), "machine_cpu": processes.machine_cpu_seconds()}
     before = meters()
     answer = client.run(*command)

@@ -16,6 +16,8 @@ from ann.errors import Refused
 
 LAUNCHER = kernels.ROOT / "bin" / "vicinal"
 MAIN = "io.vicinal.benchmarks.ClusterLoad"
+# A compiler thread that ended would take its counter with it.
+JAVA_OPTIONS = "-Xmx1g -XX:-UseDynamicNumberOfCompilerThreads"
 REPLICAS = 3
 PATIENCE_SECONDS = 300
 _HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
@@ -30,8 +32,21 @@ def wait(what, condition, pause=0.1):
 
 
 def cpu_seconds(process):
-    fields = pathlib.Path(f"/proc/{process.pid}/stat").read_text().rpartition(")")[2].split()
-    user, system = fields[11:13]
+    return _seconds(pathlib.Path(f"/proc/{process.pid}/stat").read_text())
+
+
+def compiler_seconds(process):
+    """The part of the JVM's compilers, which a node that has run for long does not have."""
+    total = 0
+    for thread in os.listdir(f"/proc/{process.pid}/task"):
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # Other threads end meanwhile.
+            stat = pathlib.Path(f"/proc/{process.pid}/task/{thread}/stat").read_text()
+            total += _seconds(stat) if " CompilerThre" in stat else 0
+    return total
+
+
+def _seconds(stat):
+    user, system = stat.rpartition(")")[2].split()[11:13]
     return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
 
 
@@ -59,7 +74,7 @@ class Node:
             self.process = subprocess.Popen(
                 [LAUNCHER, "server", f"--data={self.data}", f"--port={self.rest}", f"--flight-port={self.flight}",
                  "--set=log.level=warn", *self.options],
-                stdin=subprocess.DEVNULL, stdout=log, stderr=log, env={"VICINAL_JAVA_OPTS": "-Xmx1g", **os.environ})
+                stdin=subprocess.DEVNULL, stdout=log, stderr=log, env={"VICINAL_JAVA_OPTS": JAVA_OPTIONS, **os.environ})
 
     def kill(self):
         if self.process:

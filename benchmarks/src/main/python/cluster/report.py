@@ -4,6 +4,7 @@ from ann import tables
 from ann.tables import MIB, number
 from cluster.measurements import SHARDS
 
+CPUS = ("node_cpu", "compiler_cpu", "client_cpu")
 PHASES = {"up": "all up", "killed": "one is killed", "down": "one stays down"}
 
 
@@ -22,10 +23,10 @@ def lines(found):
 
 def speed(found):
     def cells(meters, count):
-        return [number(count / meters["seconds"]), *(number(meters[key] / count * 1e6) for key in ("node_cpu", "client_cpu"))]
+        return [number(count / meters["seconds"]), *(number(meters[key] / count * 1e6) for key in CPUS)]
+    costs = ["nodes' CPU µs", "their JIT µs", "client's CPU µs"]
     return tables.table(
-        ["processes", "replicas", "searches/s", "nodes' CPU µs", "client's CPU µs", "records/s", "nodes' CPU µs",
-         "client's CPU µs"],
+        ["processes", "replicas", "searches/s", *costs, "records/s", *costs],
         [[str(each["nodes"]), str(each["replicas"]), *cells(each["search"], each["search"]["searches"]),
           *cells(each["ingest"], found["sizes"]["rows"])] for each in found["clusters"]])
 
@@ -52,5 +53,5 @@ def latencies(outage):
 
 def foreign_share(found):
     """The largest part of the used processor time that went to other programs during a measurement."""
-    return max(0, *(1 - (each[what]["node_cpu"] + each[what]["client_cpu"]) / each[what]["machine_cpu"]
+    return max(0, *(1 - sum(each[what][key] for key in CPUS) / each[what]["machine_cpu"]
                     for each in found["clusters"] for what in ("ingest", "search")))
