@@ -5,11 +5,13 @@ import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.Condition;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.FederationMember;
 import io.vicinal.api.FusedNeighbor;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
@@ -26,14 +28,18 @@ import io.vicinal.arrow.WriteBatches;
 import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.client.RetryPolicy.UnknownOutcome;
 import io.vicinal.protocol.Actions;
+import io.vicinal.protocol.CollectionDefinition;
 import io.vicinal.protocol.CollectionDescription;
 import io.vicinal.protocol.CollectionReference;
+import io.vicinal.protocol.FederationMemberDocument;
 import io.vicinal.protocol.FlightCommand;
+import io.vicinal.protocol.FlightCommand.NearestDocument;
 import io.vicinal.protocol.FusedBatches;
 import io.vicinal.protocol.FusedCall;
 import io.vicinal.protocol.FusedDocument;
 import io.vicinal.protocol.Json;
 import io.vicinal.protocol.NewSnapshot;
+import io.vicinal.protocol.ReadDocument;
 import io.vicinal.protocol.ScanDocument;
 import io.vicinal.protocol.SearchOptions;
 import io.vicinal.protocol.SnapshotCreation;
@@ -54,6 +60,7 @@ import org.apache.arrow.flight.FlightDescriptor;
 import org.apache.arrow.flight.FlightInfo;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.types.pojo.Schema;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,9 +76,18 @@ public final class RemoteCollection implements VectorCollection {
   private final Connection connection;
   private final String name;
   private final CollectionSpec spec;
+  private final List<FederationMember> members;
   private final WriteBatches writes;
+  private final @Nullable ReadDocument read;
 
-  private RemoteCollection(Connection connection, String name, CollectionSpec spec) {
+  private RemoteCollection(
+      Connection connection,
+      String name,
+      CollectionSpec spec,
+      List<FederationMember> members,
+      @Nullable ReadDocument read) {
+    this.members = members;
+    this.read = read;
     this.connection = connection;
     this.name = name;
     this.spec = spec;
@@ -81,7 +97,26 @@ public final class RemoteCollection implements VectorCollection {
   /** The collection, or the snapshot, of that name. */
   static RemoteCollection of(
       Connection connection, String name, CollectionDescription description) {
-    return new RemoteCollection(connection, name, description.collection().toSpec());
+    return new RemoteCollection(
+        connection,
+        name,
+        description.collection().toSpec(),
+        FederationMemberDocument.toMembers(description.members()),
+        null);
+  }
+
+  static RemoteCollection of(Connection connection, String name, CollectionDefinition definition) {
+    return new RemoteCollection(
+        connection,
+        name,
+        definition.collection().toSpec(),
+        FederationMemberDocument.toMembers(definition.members()),
+        null);
+  }
+
+  @Override
+  public RemoteCollection reading(ReadOptions options) {
+    return new RemoteCollection(connection, name, spec, members, ReadDocument.of(options));
   }
 
   @Override
@@ -92,6 +127,11 @@ public final class RemoteCollection implements VectorCollection {
   @Override
   public CollectionSpec spec() {
     return spec;
+  }
+
+  @Override
+  public List<FederationMember> members() {
+    return members;
   }
 
   @Override
@@ -143,7 +183,7 @@ public final class RemoteCollection implements VectorCollection {
   @Override
   public SearchResult search(SearchRequest request) {
     request.check(schema());
-    return new SearchCall(connection, name(), schema(), request).run();
+    return new SearchCall(connection, name(), schema(), request, read).run();
   }
 
   /**
@@ -157,7 +197,7 @@ public final class RemoteCollection implements VectorCollection {
     queries.forEach(query -> request.withQuery(query).check(schema()));
     return queries.isEmpty()
         ? List.of()
-        : new SearchCall(connection, name(), schema(), request.withQuery(queries.get(0)))
+        : new SearchCall(connection, name(), schema(), request.withQuery(queries.get(0)), read)
             .runEach(queries);
   }
 
@@ -165,7 +205,7 @@ public final class RemoteCollection implements VectorCollection {
   public FusedResult searchFused(FusedRequest request) {
     request.check(schema());
     FusedBatches layout = FusedBatches.of(schema(), request);
-    FusedCall call = new FusedCall(name(), FusedDocument.of(request));
+    FusedCall call = new FusedCall(name(), FusedDocument.of(request), read);
     String ticket = Json.writeString(TicketDocument.of(call));
     return connection.attempt(
         Effect.NONE,
@@ -190,7 +230,7 @@ public final class RemoteCollection implements VectorCollection {
   @Override
   public RecordCursor scan(ScanRequest request) {
     RecordBatches layout = RecordBatches.of(schema(), request.projection());
-    TicketDocument ticket = TicketDocument.of(ScanDocument.of(name(), request));
+    TicketDocument ticket = TicketDocument.of(ScanDocument.of(name(), request).reading(read));
     return new BatchCursor(BatchStream.open(connection, Json.writeString(ticket)), layout);
   }
 
@@ -278,7 +318,7 @@ public final class RemoteCollection implements VectorCollection {
    */
   public List<ScanEndpoint> planScan(ScanRequest request) {
     request.projection().check(schema());
-    byte[] command = Json.write(FlightCommand.of(ScanDocument.of(name(), request)));
+    byte[] command = Json.write(FlightCommand.of(ScanDocument.of(name(), request).reading(read)));
     FlightInfo info =
         connection.attempt(
             Effect.NONE,
@@ -314,7 +354,7 @@ public final class RemoteCollection implements VectorCollection {
     }
     options.toRequest(schema(), DenseVector.of());
     int dimension = options.vectorField(schema()).dimension();
-    return NeighborStream.open(connection, name(), options, dimension);
+    return NeighborStream.open(connection, new NearestDocument(name(), options, read), dimension);
   }
 
   /** The allocator that batches of this collection live in. */

@@ -3,14 +3,19 @@ package io.vicinal.client;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.FederationMember;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.protocol.Actions;
+import io.vicinal.protocol.CollectionDefinition;
 import io.vicinal.protocol.CollectionDescription;
 import io.vicinal.protocol.CollectionDocument;
 import io.vicinal.protocol.CollectionList;
 import io.vicinal.protocol.CollectionReference;
+import io.vicinal.protocol.FederationDocument;
+import io.vicinal.protocol.FederationMemberDocument;
 import io.vicinal.protocol.Json;
 import io.vicinal.protocol.RestoreDocument;
 import java.util.List;
@@ -80,6 +85,15 @@ public final class RemoteDatabase implements VectorDatabase {
   }
 
   @Override
+  public RemoteCollection createFederation(String name, List<FederationMember> members) {
+    FederationDocument wanted =
+        new FederationDocument(name, members.stream().map(FederationMemberDocument::of).toList());
+    byte[] answer = action(Effect.WRITE, Actions.CREATE_FEDERATION, wanted);
+    return RemoteCollection.of(
+        connection, name, Json.read(answer, CollectionDefinition.class, "answer"));
+  }
+
+  @Override
   public RemoteCollection restoreCollection(String snapshot, String name, Existing existing) {
     RestoreDocument wanted = RestoreDocument.of(snapshot, name, existing);
     byte[] answer = action(Effect.WRITE, Actions.RESTORE_COLLECTION, wanted);
@@ -90,6 +104,15 @@ public final class RemoteDatabase implements VectorDatabase {
   public RemoteCollection collection(String name) {
     byte[] answer = action(Effect.NONE, Actions.DESCRIBE_COLLECTION, new CollectionReference(name));
     return RemoteCollection.of(connection, name, description(answer));
+  }
+
+  /** As {@code collection(name).reading(options)}, but also while a shard is unavailable. */
+  public RemoteCollection collection(String name, ReadOptions options) {
+    byte[] answer =
+        action(Effect.NONE, Actions.COLLECTION_DEFINITION, new CollectionReference(name));
+    return RemoteCollection.of(
+            connection, name, Json.read(answer, CollectionDefinition.class, "answer"))
+        .reading(options);
   }
 
   @Override

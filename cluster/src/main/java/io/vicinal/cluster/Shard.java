@@ -2,6 +2,7 @@ package io.vicinal.cluster;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
@@ -15,7 +16,10 @@ import io.vicinal.cluster.log.ReplicatedLogs;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
+import io.vicinal.cluster.read.Freshness;
+import io.vicinal.cluster.read.ReplicaSearches;
 import io.vicinal.cluster.shard.ReadPoint;
+import io.vicinal.cluster.shard.SearchTrace;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.engine.BatchOutcome;
 import io.vicinal.core.engine.CollectionEngine;
@@ -23,6 +27,8 @@ import io.vicinal.core.engine.CollectionReader;
 import io.vicinal.core.engine.Ending;
 import io.vicinal.core.engine.EntryBatch;
 import io.vicinal.core.engine.FutureValue;
+import io.vicinal.core.engine.ShardReader;
+import io.vicinal.core.engine.ShardSearcher;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.ledger.CommitRange;
 import io.vicinal.core.ledger.Step;
@@ -58,6 +64,8 @@ final class Shard implements ShardAccess {
   private final WriteGathering writes;
   private final ShardChanges changes;
   private final ReadBarrier barrier;
+  private final Freshness freshness;
+  private final ReplicaSearches searches;
   private final long state;
   private final CompletableFuture<Void> complete;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -85,6 +93,8 @@ final class Shard implements ShardAccess {
     LeaderCalls leader = new LeaderCalls(known, peers, membership, this::answer);
     this.changes = new ShardChanges(name, group, leader, home.context().forwarded());
     this.barrier = new ReadBarrier(() -> leader.latest(group));
+    this.freshness = leader.freshness(group, barrier);
+    this.searches = home.context().searches(log);
     this.state = membership.isAlone() || witness.hasBegun() ? 0 : engine.durableSequence();
     this.complete = log.ready();
   }
@@ -307,6 +317,26 @@ final class Shard implements ShardAccess {
   }
 
   @Override
+  public ShardSearcher searcher(ShardReader reader, SearchTrace trace) {
+    return searches.searcher(reader, trace);
+  }
+
+  @Override
+  public CompletableFuture<Void> reach(ReadOptions options) {
+    Ending how = ending;
+    if (how != null) {
+      throw how.error(name);
+    }
+    if (membership.isAlone()) {
+      return ready;
+    }
+    long due = seen.dueHere();
+    return ready
+        .thenCompose(nothing -> due > engine.appliedSequence() ? log.applied(due) : ready)
+        .thenCompose(nothing -> freshness.reach(options));
+  }
+
+  @Override
   public CommitRange commits() {
     awaitEntry(seen.dueHere());
     return engine.commits().range();
@@ -374,7 +404,9 @@ final class Shard implements ShardAccess {
               .write(request.body(), request.kind() == Kind.WRITE_CONDITIONALLY)
               .thenApply(Shard::applied);
       case STEP -> writes.step(request.body());
-      case READ -> log.confirm().thenApply(Shard::read);
+      case READ ->
+          (request.body().hasRemaining() ? log.committedAsLeader() : log.confirm())
+              .thenApply(Shard::read);
       case OFFER_STATE,
           READ_STATE,
           END_OFFER,
@@ -459,6 +491,7 @@ final class Shard implements ShardAccess {
         bearWitness();
       }
     } finally {
+      searches.forget();
       witness.close();
       engine.close(how);
     }

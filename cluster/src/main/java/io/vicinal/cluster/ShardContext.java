@@ -1,9 +1,13 @@
 package io.vicinal.cluster;
 
+import io.vicinal.cluster.log.ReplicatedLog;
+import io.vicinal.cluster.read.ReplicaSearches;
+import io.vicinal.cluster.read.SearchCache;
 import io.vicinal.cluster.shard.PeerLoads;
 import io.vicinal.core.engine.DatabaseMemory;
 import io.vicinal.core.engine.EngineOptions;
 import io.vicinal.core.io.StorageDirectory;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
@@ -19,6 +23,7 @@ import java.util.concurrent.Executor;
  * @param nodes who else there is
  * @param begun which of them have been complete
  * @param loads of other nodes
+ * @param cache of repeated searches
  */
 record ShardContext(
     EngineOptions engineOptions,
@@ -30,7 +35,8 @@ record ShardContext(
     Membership membership,
     ClusterNodes nodes,
     BegunShards begun,
-    PeerLoads loads) {
+    PeerLoads loads,
+    SearchCache cache) {
   /**
    * What the shards of a node share.
    *
@@ -53,6 +59,13 @@ record ShardContext(
         membership,
         new ClusterNodes(membership),
         new BegunShards(node),
-        new PeerLoads());
+        new PeerLoads(),
+        new SearchCache(options.searchCacheBytes()));
+  }
+
+  /** The searches of a replica that has just opened its log. */
+  ReplicaSearches searches(ReplicatedLog log) {
+    return new ReplicaSearches(
+        cache, membership.isAlone() ? Optional.empty() : Optional.of(membership.node()), log);
   }
 }

@@ -8,6 +8,7 @@ import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
@@ -21,14 +22,13 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.cluster.read.Coordinator;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.cluster.transaction.AtomicRead;
 import io.vicinal.core.engine.BatchScan;
-import io.vicinal.core.engine.BatchSearch;
 import io.vicinal.core.engine.BatchValidator;
 import io.vicinal.core.engine.DatabaseMemory;
 import io.vicinal.core.engine.EntryBatch;
-import io.vicinal.core.engine.FusedSearch;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.engine.ShardReader;
 import java.time.Duration;
@@ -65,6 +65,7 @@ public final class ShardedCollection implements VectorCollection {
   private final BatchValidator validator;
   private final DatabaseMemory memory;
   private final Executor searchers;
+  private final Optional<ReadOptions> options;
 
   /**
    * A collection.
@@ -83,15 +84,17 @@ public final class ShardedCollection implements VectorCollection {
     this.validator = new BatchValidator(spec.schema());
     this.memory = context.memory();
     this.searchers = context.searchers();
+    this.options = Optional.empty();
   }
 
-  /** A snapshot of a collection. */
+  /** Another way to read a collection. */
   private ShardedCollection(
       ShardedCollection present,
-      SnapshotAddress snapshot,
-      Function<ShardAccess, ShardReader> view) {
+      Optional<SnapshotAddress> snapshot,
+      Function<ShardAccess, ShardReader> view,
+      Optional<ReadOptions> options) {
     this.spec = present.spec;
-    this.snapshot = Optional.of(snapshot);
+    this.snapshot = snapshot;
     this.shards = present.shards;
     this.view = view;
     this.snapshots = present.snapshots;
@@ -100,13 +103,22 @@ public final class ShardedCollection implements VectorCollection {
     this.validator = present.validator;
     this.memory = present.memory;
     this.searchers = present.searchers;
+    this.options = options;
   }
 
   /** The snapshot of that name, or of that moment. */
   ShardedCollection at(SnapshotAddress address) {
     Snapshot chosen = snapshots.choose(address);
     return new ShardedCollection(
-        this, new SnapshotAddress(spec.name(), chosen.name()), shard -> shard.reader(chosen));
+        this,
+        Optional.of(new SnapshotAddress(spec.name(), chosen.name())),
+        shard -> shard.reader(chosen),
+        options);
+  }
+
+  @Override
+  public ShardedCollection reading(ReadOptions others) {
+    return new ShardedCollection(this, snapshot, view, Optional.of(others));
   }
 
   /** The snapshot that an address means. */
@@ -263,26 +275,33 @@ public final class ShardedCollection implements VectorCollection {
 
   @Override
   public SearchResult search(SearchRequest request) {
-    shards.forEach(ShardAccess::awaitReady);
     SearchRequest resolved = request.resolve(this);
-    return read(readers -> ShardedSearch.run(readers, spec.schema(), resolved, searchers));
+    return coordinator().search(resolved);
   }
 
   @Override
   public List<SearchResult> searchEach(SearchRequest request, List<DenseVector> queries) {
-    shards.forEach(ShardAccess::awaitReady);
-    return read(readers -> BatchSearch.run(request, queries, spec.schema(), readers, searchers));
+    return coordinator().searchEach(request, queries);
   }
 
   @Override
   public FusedResult searchFused(FusedRequest request) {
-    shards.forEach(ShardAccess::awaitReady);
-    return read(readers -> FusedSearch.run(request, spec.schema(), readers, searchers));
+    return coordinator().searchFused(request);
+  }
+
+  private Coordinator coordinator() {
+    return new Coordinator(
+        spec,
+        shards,
+        id -> Placement.shard(id, shards.size()),
+        snapshot.map(address -> view),
+        options,
+        searchers);
   }
 
   @Override
   public RecordCursor scan(ScanRequest request) {
-    shards.forEach(ShardAccess::awaitReady);
+    coordinator().awaitLevel(shard -> true);
     List<RecordCursor> cursors =
         read(
             readers ->
@@ -303,7 +322,7 @@ public final class ShardedCollection implements VectorCollection {
           ErrorCode.INVALID_ARGUMENT,
           "shard " + shard + " of collection '" + name() + "'; expected 0.." + (shards.size() - 1));
     }
-    shards.get(shard).awaitReady();
+    coordinator().awaitLevel(each -> each == shard);
     return reader(shard).scanBatches(request, target);
   }
 
@@ -312,7 +331,7 @@ public final class ShardedCollection implements VectorCollection {
    * closes all.
    */
   public List<BatchScan> scanBatches(ScanRequest request, BufferAllocator target) {
-    shards.forEach(ShardAccess::awaitReady);
+    coordinator().awaitLevel(shard -> true);
     return read(
         readers ->
             ShardedScan.openAll(

@@ -7,6 +7,9 @@ public final class Actions {
   /** {@link CollectionDocument} to {@link CollectionDescription}. */
   public static final String CREATE_COLLECTION = "create-collection";
 
+  /** {@link FederationDocument} to {@link CollectionDefinition}. */
+  public static final String CREATE_FEDERATION = "create-federation";
+
   /** {@link CollectionReference} to {@link CollectionReference}. */
   public static final String DROP_COLLECTION = "drop-collection";
 
@@ -15,6 +18,9 @@ public final class Actions {
 
   /** {@link CollectionReference} to {@link CollectionDescription}. */
   public static final String DESCRIBE_COLLECTION = "describe-collection";
+
+  /** {@link CollectionReference} to {@link CollectionDefinition}. */
+  public static final String COLLECTION_DEFINITION = "collection-definition";
 
   /** {@link CollectionReference} to {@link CollectionReference}. */
   public static final String AWAIT_LATEST = "await-latest";

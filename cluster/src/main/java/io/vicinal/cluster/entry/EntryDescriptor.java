@@ -42,9 +42,9 @@ final class EntryDescriptor {
    * or conditions, version 4 that of API keys, version 5 that of what only several nodes need:
    * snapshots, and the origins of collections, version 6 that of collections whose shards some of
    * the nodes have, version 7 that of nodes that come and go, and of shards that move, version 8
-   * that of transactions, version 9 that of those in two phases.
+   * that of transactions, version 9 that of those in two phases, version 10 that of federations.
    */
-  static final FormatVersions VERSIONS = new FormatVersions(1, 9);
+  static final FormatVersions VERSIONS = new FormatVersions(1, 10);
 
   /** Of replaced collections, and of writes with patches or conditions. */
   static final int WITH_CONDITIONS = 3;
@@ -61,6 +61,9 @@ final class EntryDescriptor {
   static final int WITH_TRANSACTIONS = 8;
 
   static final int WITH_STAGING = 9;
+
+  /** Of federations that are created and dropped. */
+  static final int WITH_FEDERATIONS = 10;
 
   private EntryDescriptor() {}
 

@@ -39,7 +39,11 @@ public enum EntryType {
   /** Applies decisions. */
   APPLY(14),
   /** Forgets decisions that every shard has applied. */
-  FINISH(15);
+  FINISH(15),
+  /** Creates a federation: one part, a JSON object as the catalog has it. */
+  CREATE_FEDERATION(16),
+  /** Drops a federation: one part, a JSON object with its UUID. */
+  DROP_FEDERATION(17);
 
   private final int code;
 

@@ -70,7 +70,7 @@ public final class ShardAnswers implements AutoCloseable {
   private ShardMessage answer(
       ShardCall call, ByteBuffer rest, ShardAccess shard, ShardReader reader) {
     return switch (call.operation()) {
-      case NEAREST -> nearest(call.arguments(Nearest.class), rest, shard.schema(), reader);
+      case NEAREST -> nearest(call, rest, shard, reader);
       case RECORDS -> records(call.arguments(ShardCall.Records.class), shard.schema(), reader);
       case SCAN ->
           scans.begin(
@@ -101,7 +101,13 @@ public final class ShardAnswers implements AutoCloseable {
   }
 
   private ShardMessage nearest(
-      Nearest call, ByteBuffer rest, CollectionSchema schema, ShardReader reader) {
+      ShardCall question, ByteBuffer rest, ShardAccess shard, ShardReader reader) {
+    Nearest call = question.arguments(Nearest.class);
+    CollectionSchema schema = shard.schema();
+    SearchTrace trace =
+        new SearchTrace(
+            call.cache() != null,
+            question.snapshot() == null && (call.cache() == null || call.cache()));
     SearchRequest request = call.search().toRequest(schema, query(call, rest, schema));
     OpenGroups open =
         call.groups() == null
@@ -110,7 +116,7 @@ public final class ShardAnswers implements AutoCloseable {
                 .toGroups(
                     request.selection().grouping().orElseThrow().attribute(),
                     new RecordCodec(schema));
-    try (ShardSearch search = reader.openSearch(request)) {
+    try (ShardSearch search = shard.searcher(reader, trace).openSearch(request)) {
       List<Hit> hits = search.nearest(call.wanted(), open);
       ExplanationDocument explanation =
           request.explained()
@@ -118,7 +124,11 @@ public final class ShardAnswers implements AutoCloseable {
               : null;
       return ShardMessage.of(
           new ShardAnswer.Nearest(
-              hits.size(), search.distanceComputations(), search.plan(), explanation),
+              hits.size(),
+              search.distanceComputations(),
+              search.plan(),
+              explanation,
+              trace.origin()),
           new RowMessages(schema, request.projection(), memory).encodeHits(hits));
     }
   }

@@ -11,6 +11,7 @@ import io.vicinal.core.ledger.ReadOvertakenException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Reads several shards at one commit number, so that a transaction is seen whole or not at all:
@@ -40,13 +41,28 @@ public enum AtomicRead {
     if (shards.size() < 2) {
       return read.apply(shards.stream().map(ShardAccess::reader).toList());
     }
+    return at(
+        () -> shards.stream().map(ShardAccess::commits).toList(),
+        () -> ask(shards, 0),
+        point -> read.apply(shards.stream().map(shard -> shard.reader(point)).toList()));
+  }
+
+  /**
+   * As {@link #of}, for callers that ask the shards themselves.
+   *
+   * @param known where the shards can be read, as far as this node knows
+   * @param asked the same, as they say now
+   */
+  public <T> T at(
+      Supplier<List<CommitRange>> known,
+      Supplier<List<CommitRange>> asked,
+      Function<ReadPoint, T> read) {
     for (int attempt = 1; ; attempt++) {
       boolean isGuess = attempt == 1;
-      List<CommitRange> ranges =
-          isGuess ? shards.stream().map(ShardAccess::commits).toList() : ask(shards, 0);
+      List<CommitRange> ranges = isGuess ? known.get() : asked.get();
       ReadPoint point = new ReadPoint(choose(ranges), isGuess);
       try {
-        return read.apply(shards.stream().map(shard -> shard.reader(point)).toList());
+        return read.apply(point);
       } catch (ReadOvertakenException e) {
         if (attempt == ATTEMPTS) {
           throw e;

@@ -3,10 +3,12 @@ package io.vicinal.server.access;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.FederationMember;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
@@ -27,6 +29,16 @@ record GuardedCollection(VectorCollection inner, Caller caller) implements Vecto
   @Override
   public CollectionSpec spec() {
     return inner.spec();
+  }
+
+  @Override
+  public List<FederationMember> members() {
+    return inner.members();
+  }
+
+  @Override
+  public VectorCollection reading(ReadOptions options) {
+    return new GuardedCollection(inner.reading(options), caller);
   }
 
   @Override

@@ -117,6 +117,15 @@ public final class Options {
           "How much memory the rows that passed recent filters may take, those of all collections"
               + " together, so that a filter that comes again need not be evaluated.");
 
+  /** What the answers to repeated searches take of the memory. */
+  public static final Option<Long> SEARCH_CACHE =
+      new Option<>(
+          "search.cache",
+          ValueType.sizeOrNone(),
+          "32MiB",
+          "How much memory the answers to repeated searches may take. They are never stale; switch"
+              + " the cache off to measure searches.");
+
   /** The address of REST. */
   public static final Option<String> REST_HOST =
       new Option<>(
@@ -201,6 +210,15 @@ public final class Options {
           "Certificates in PEM. With them the nodes talk over TLS, and each shows tls.certificate,"
               + " which one of these must have signed. Needed for nodes on several machines.");
 
+  /** The clusters that federations may read. */
+  public static final Option<Optional<Path>> FEDERATION_CLUSTERS_FILE =
+      new Option<>(
+          "federation.clusters-file",
+          ValueType.optionalPath(),
+          "",
+          "A YAML file with the names, addresses and API key files of the other clusters that"
+              + " federations may read; the same names on each node. Read at the start.");
+
   /** How log lines look. */
   public static final Option<LogFormat> LOG_FORMAT =
       new Option<>(
@@ -247,6 +265,7 @@ public final class Options {
           MERGE_PACE,
           SNAPSHOT_MEMORY,
           FILTER_MEMORY,
+          SEARCH_CACHE,
           REST_HOST,
           REST_PORT,
           REST_MAX_BODY,
@@ -258,6 +277,7 @@ public final class Options {
           CLUSTER_MEMBERS,
           CLUSTER_REPLICAS,
           CLUSTER_AUTHORITIES,
+          FEDERATION_CLUSTERS_FILE,
           LOG_FORMAT,
           LOG_LEVEL,
           SHUTDOWN_DRAIN,

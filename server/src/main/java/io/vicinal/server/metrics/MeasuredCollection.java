@@ -3,10 +3,12 @@ package io.vicinal.server.metrics;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.FederationMember;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
@@ -34,6 +36,16 @@ final class MeasuredCollection implements VectorCollection {
   @Override
   public CollectionSpec spec() {
     return inner.spec();
+  }
+
+  @Override
+  public List<FederationMember> members() {
+    return inner.members();
+  }
+
+  @Override
+  public VectorCollection reading(ReadOptions options) {
+    return new MeasuredCollection(inner.reading(options), metrics);
   }
 
   @Override
