@@ -159,7 +159,8 @@ class RatisReplicatedLogsIT {
       }
       assertThat(machine.texts()).hasSize(10);
     }
-    assertThat(threadsOf(member)).isEmpty();
+    // That of the leader ends after its next look at an empty queue.
+    await().untilAsserted(() -> assertThat(threadsOf(member)).isEmpty());
   }
 
   private static List<String> threadsOf(RaftGroupMemberId member) {
