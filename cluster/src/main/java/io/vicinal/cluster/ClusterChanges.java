@@ -7,6 +7,8 @@ import io.vicinal.cluster.log.LogMember;
 import io.vicinal.core.catalog.ClusterNode;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Changes which nodes a cluster has, and which of them have which shards. It can be used meanwhile.
@@ -18,6 +20,8 @@ import java.util.Optional;
  * nodes run.
  */
 public final class ClusterChanges {
+  private static final Logger logger = LoggerFactory.getLogger(ClusterChanges.class);
+
   private final ShardMoves moves;
   private final NodeChanges nodes;
   private final MetadataLog metadata;
@@ -42,7 +46,10 @@ public final class ClusterChanges {
     moves.begin(collection, shard, from, to);
   }
 
-  /** Has shards go from nodes with many to nodes with few; says how many. */
+  /**
+   * Has shards go to zones that lack them, and from nodes with many to nodes with few; says how
+   * many.
+   */
   public int balance() {
     return begin(plan().balance());
   }
@@ -56,15 +63,41 @@ public final class ClusterChanges {
     return begin(plan().empty(node));
   }
 
+  /**
+   * Gives every shard of a collection so many replicas; says how many are added or removed. After a
+   * failure another call begins the rest.
+   *
+   * @param replicas from three to the number of nodes that are not drained, and fewer than twice as
+   *     many as a shard has
+   */
+  public int setReplicas(String collection, int replicas) {
+    MovePlan plan = plan();
+    moves.requireReachable(collection, replicas);
+    return begin(plan.resize(collection, replicas));
+  }
+
+  /** Has a drained node pass on shards that began on it, as those of a restored backup do. */
+  void keepDrained() {
+    try {
+      nodes.self().filter(ClusterNode::drained).ifPresent(self -> begin(plan().empty(self.name())));
+    } catch (VicinalException e) {
+      // The restoration has succeeded, and its caller must not be told otherwise.
+      logger.warn("this node is drained and keeps restored shards; drain it again", e);
+    }
+  }
+
   private MovePlan plan() {
     nodes.catchUp();
     // Collections without names of nodes are on all alike, and there are none after a drain.
-    return new MovePlan(present.available(), metadata.entries());
+    return new MovePlan(
+        present.available(),
+        present.zones(),
+        metadata.entries().stream().map(entry -> entry.naming(present.names())).toList());
   }
 
   private int begin(List<Move> plan) {
     for (Move move : plan) {
-      moves.begin(move.entry().spec().name(), move.shard(), Optional.of(move.from()), move.to());
+      moves.begin(move.entry().spec().name(), move.shard(), move.from(), move.to());
     }
     return plan.size();
   }

@@ -64,6 +64,11 @@ final class ClusterNodes {
     return some.stream().filter(node -> !node.drained()).map(ClusterNode::name).sorted().toList();
   }
 
+  /** Which of them are in which zone. */
+  Zones zones() {
+    return Zones.of(present);
+  }
+
   /** Some of them, with their addresses. */
   List<LogMember> members(List<String> names) {
     return present.stream()
@@ -82,6 +87,7 @@ final class ClusterNodes {
         .filter(each -> each.name().equals(node.name()))
         .findAny()
         .map(each -> node.drained() ? each.drain() : each)
+        .map(each -> each.inZone(node.zone()))
         .orElse(node);
   }
 

@@ -139,8 +139,14 @@ final class CollectionChanges {
     // As long as they are those that the cluster began with, nobody has to name them.
     return isOnAll && metadata.nodes().isEmpty()
         ? List.of()
-        : new ReplicaPlacement(available, isOnAll ? available.size() : replicas, metadata.entries())
+        : new ReplicaPlacement(
+                available, nodes.zones(), isOnAll ? available.size() : replicas, metadata.entries())
             .place(collection, shards);
+  }
+
+  /** Which nodes are in which zone. */
+  Zones zones() {
+    return nodes.zones();
   }
 
   /** Drops a collection. */

@@ -17,6 +17,7 @@ import java.util.UUID;
  * @param node the name of this one
  * @param members all of them, the same on each; none for a node that is alone, which names itself
  * @param replicas how many of them have each shard of a new collection; 0 for all
+ * @param zone the failure domain of this node, such as a rack; empty if none
  * @param credentials with which they know each other over TLS, if they do; the caller closes them
  *     after the database
  */
@@ -25,9 +26,10 @@ public record Membership(
     String node,
     List<LogMember> members,
     int replicas,
+    String zone,
     Optional<RenewedCredentials> credentials) {
   /** A node without others. */
-  public static final Membership ALONE = new Membership("", "", List.of(), 0, Optional.empty());
+  public static final Membership ALONE = new Membership("", "", List.of(), 0, "", Optional.empty());
 
   /** Nodes of which each has every shard. */
   public Membership(
@@ -35,7 +37,17 @@ public record Membership(
       String node,
       List<LogMember> members,
       Optional<RenewedCredentials> credentials) {
-    this(cluster, node, members, 0, credentials);
+    this(cluster, node, members, 0, "", credentials);
+  }
+
+  /** A node without a zone. */
+  public Membership(
+      String cluster,
+      String node,
+      List<LogMember> members,
+      int replicas,
+      Optional<RenewedCredentials> credentials) {
+    this(cluster, node, members, replicas, "", credentials);
   }
 
   /** Copies the list. */
@@ -52,7 +64,7 @@ public record Membership(
 
   /** The same over TLS. */
   public Membership with(RenewedCredentials tls) {
-    return new Membership(cluster, node, members, replicas, Optional.of(tls));
+    return new Membership(cluster, node, members, replicas, zone, Optional.of(tls));
   }
 
   /** Whether there are no others, and the node keeps its logs by itself. */

@@ -3,29 +3,38 @@ package io.vicinal.cluster;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.ShardNodes;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /**
  * Which shards are to go where, so that a node has none, or that all have as many. Moves that are
- * under way are taken for done. It moves no more than it has to. For one thread.
+ * under way are taken for done. It moves no more than it has to. Distinct zones for the replicas of
+ * a shard come before equal loads. For one thread.
  */
 final class MovePlan {
   private final List<String> nodes;
+  private final Zones zones;
   private final List<Place> places = new ArrayList<>();
   private final Map<String, Integer> loads = new HashMap<>();
   private final List<Move> moves = new ArrayList<>();
 
-  /** A shard that is to go from a node, to another unless all others have it. */
-  record Move(CatalogEntry entry, int shard, String from, Optional<String> to) {}
+  /** A shard that is to go from a node, to a node, or both. */
+  record Move(CatalogEntry entry, int shard, Optional<String> from, Optional<String> to) {}
 
   /** A shard, the nodes that have it, and those that are to have it by the plan. */
   private record Place(CatalogEntry entry, int shard, List<String> present, List<String> nodes) {
     long arrivals() {
       return nodes.stream().filter(node -> !present.contains(node)).count();
+    }
+
+    /** Fewer nodes can join a log at once than it has members. */
+    boolean takesAnother() {
+      return arrivals() + 1 < present.size();
     }
   }
 
@@ -34,8 +43,9 @@ final class MovePlan {
    *
    * @param nodes that may have shards
    */
-  MovePlan(List<String> nodes, List<CatalogEntry> collections) {
+  MovePlan(List<String> nodes, Zones zones, List<CatalogEntry> collections) {
     this.nodes = nodes;
+    this.zones = zones;
     for (CatalogEntry entry : collections) {
       for (int shard = 0; shard < entry.nodes().size(); shard++) {
         ShardNodes present = entry.nodes().get(shard);
@@ -50,24 +60,75 @@ final class MovePlan {
   List<Move> empty(String node) {
     for (Place place : places) {
       if (place.nodes().contains(node)) {
-        move(place, node, target(place));
+        move(place, Optional.of(node), substitute(place, node));
       }
     }
     return moves;
   }
 
-  private Optional<String> target(Place place) {
-    return nodes.stream()
-        .filter(node -> !place.nodes().contains(node))
-        .min(Comparator.comparingInt(this::load));
+  private Optional<String> substitute(Place place, String from) {
+    return target(place, node -> -zones.gain(place.nodes(), from, node));
   }
 
-  /** Has no node have two shards more than another that could take one. */
+  private Optional<String> target(Place place, ToLongFunction<String> crowding) {
+    return nodes.stream()
+        .filter(node -> !place.nodes().contains(node))
+        .min(Comparator.comparingLong(crowding).thenComparingInt(this::load));
+  }
+
+  /** The replica that a shard misses least: drained, else in a shared zone, else the fullest. */
+  private String surplus(Place place) {
+    return Collections.max(
+        place.nodes(),
+        Comparator.<String, Boolean>comparing(node -> !nodes.contains(node))
+            .thenComparingLong(node -> zones.sharing(node, place.nodes()))
+            .thenComparingInt(this::load));
+  }
+
+  /**
+   * Gives every shard of a collection so many replicas.
+   *
+   * @param replicas at most as many as there are nodes
+   */
+  List<Move> resize(String collection, int replicas) {
+    places.stream()
+        .filter(place -> place.entry().spec().name().equals(collection))
+        .forEach(place -> resize(place, replicas));
+    return moves;
+  }
+
+  private void resize(Place place, int replicas) {
+    while (place.nodes().size() > replicas) {
+      move(place, Optional.of(surplus(place)), Optional.empty());
+    }
+    while (place.nodes().size() < replicas) {
+      String to = target(place, node -> zones.sharing(node, place.nodes())).orElseThrow();
+      move(place, Optional.empty(), Optional.of(to));
+    }
+  }
+
+  /**
+   * Spreads each shard over the zones; then has no node have two shards more than another that
+   * could take one.
+   */
   List<Move> balance() {
+    places.forEach(this::spreadOverZones);
     while (moveOne()) {
       // Each move brings two nodes closer to each other.
     }
     return moves;
+  }
+
+  private void spreadOverZones(Place place) {
+    while (place.takesAnother()) {
+      String from = surplus(place);
+      Optional<String> to =
+          substitute(place, from).filter(node -> zones.gain(place.nodes(), from, node) > 0);
+      if (to.isEmpty()) {
+        return;
+      }
+      move(place, Optional.of(from), to);
+    }
   }
 
   private boolean moveOne() {
@@ -83,12 +144,13 @@ final class MovePlan {
             places.stream()
                 .filter(place -> place.nodes().contains(from))
                 .filter(place -> !place.nodes().contains(to))
+                .filter(place -> zones.gain(place.nodes(), from, to) >= 0)
 
                 // Rather one that is not on its way already.
-                .filter(place -> place.arrivals() + 1 < place.present().size())
+                .filter(Place::takesAnother)
                 .min(Comparator.comparingLong(Place::arrivals));
         if (movable.isPresent()) {
-          move(movable.get(), from, Optional.of(to));
+          move(movable.get(), Optional.of(from), Optional.of(to));
           return true;
         }
       }
@@ -96,9 +158,9 @@ final class MovePlan {
     return false;
   }
 
-  private void move(Place place, String from, Optional<String> to) {
-    place.nodes().remove(from);
-    loads.merge(from, -1, Integer::sum);
+  private void move(Place place, Optional<String> from, Optional<String> to) {
+    from.ifPresent(place.nodes()::remove);
+    from.ifPresent(node -> loads.merge(node, -1, Integer::sum));
     to.ifPresent(place.nodes()::add);
     to.ifPresent(node -> loads.merge(node, 1, Integer::sum));
     moves.add(new Move(place.entry(), place.shard(), from, to));

@@ -10,6 +10,7 @@ import io.vicinal.core.engine.FutureValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -114,6 +115,34 @@ final class NodeChanges {
     change(name, before, after);
   }
 
+  /** This node as the cluster knows it; empty if it is alone, or was removed. */
+  Optional<ClusterNode> self() {
+    return nodes.all().stream().filter(this::isSelf).findAny();
+  }
+
+  private boolean isSelf(ClusterNode node) {
+    return node.name().equals(membership.node());
+  }
+
+  /** Enters the configured zone of this node in the catalog; {@link #advance} retries a failure. */
+  void announceZone() {
+    try {
+      // Nodes that start together get in each other's way, and one of them wins each round.
+      while (self().filter(node -> !node.zone().equals(membership.zone())).isPresent()) {
+        List<ClusterNode> before = latest();
+        List<ClusterNode> after =
+            before.stream()
+                .map(node -> isSelf(node) ? node.inZone(membership.zone()) : node)
+                .toList();
+        metadata.change(new NodesChange(before, after));
+        changes.followLatest();
+      }
+    } catch (VicinalException e) {
+      logger.warn(
+          "the other nodes do not know yet that this one is in zone '{}'", membership.zone(), e);
+    }
+  }
+
   /** Returns when this node knows what any has acknowledged; refuses one that is alone. */
   void catchUp() {
     if (membership.isAlone()) {
@@ -186,6 +215,7 @@ final class NodeChanges {
     if (metadata.isLeader() && !present.equals(Set.copyOf(nodes.names()))) {
       members.begin(metadata.cluster(), "the cluster's metadata", this::step);
     }
+    announceZone();
   }
 
   private void step() {

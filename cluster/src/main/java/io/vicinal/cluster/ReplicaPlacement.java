@@ -10,13 +10,14 @@ import java.util.UUID;
 /**
  * Chooses the nodes that are to have the shards of a collection: those that follow each shard on a
  * {@link HashRing}, without those that have more than their part already (bounded loads: Mirrokni,
- * Thorup and Zadimoghaddam, arXiv 1608.01350).
+ * Thorup and Zadimoghaddam, arXiv 1608.01350). Distinct zones come before the bound.
  */
 final class ReplicaPlacement {
   /** How many more shards than the average a node may have, as a factor. */
   private static final double BOUND = 1.25;
 
   private final List<String> nodes;
+  private final Zones zones;
   private final int replicas;
   private final HashRing ring;
   private final Map<String, Integer> loads = new HashMap<>();
@@ -28,8 +29,9 @@ final class ReplicaPlacement {
    * @param replicas how many nodes are to have each shard
    * @param present the collections that there are
    */
-  ReplicaPlacement(List<String> nodes, int replicas, List<CatalogEntry> present) {
+  ReplicaPlacement(List<String> nodes, Zones zones, int replicas, List<CatalogEntry> present) {
     this.nodes = nodes;
+    this.zones = zones;
     this.replicas = Math.min(replicas, nodes.size());
     this.ring = new HashRing(nodes);
     for (CatalogEntry entry : present) {
@@ -47,11 +49,12 @@ final class ReplicaPlacement {
     List<List<String>> placed = new ArrayList<>();
     for (int shard = 0; shard < shards; shard++) {
       double most = Math.ceil(BOUND * (total + replicas) / nodes.size());
-      List<String> chosen =
+      List<String> candidates =
           ring.next(
               Placement.group(collection, shard),
-              replicas,
+              nodes.size(),
               node -> loads.getOrDefault(node, 0) < most);
+      List<String> chosen = zones.spread(candidates, replicas);
       chosen.forEach(this::add);
       placed.add(chosen);
     }

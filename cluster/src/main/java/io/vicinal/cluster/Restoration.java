@@ -116,10 +116,8 @@ final class Restoration {
   private List<List<String>> placeHere(UUID files, int shards) {
     List<List<String>> placed = new ArrayList<>();
     for (List<String> nodes : changes.place(files, shards)) {
-      placed.add(
-          Stream.concat(Stream.of(self), nodes.stream().filter(node -> !node.equals(self)))
-              .limit(nodes.size())
-              .toList());
+      List<String> candidates = Stream.concat(Stream.of(self), nodes.stream()).distinct().toList();
+      placed.add(changes.zones().spread(candidates, nodes.size()));
     }
     return placed;
   }

@@ -131,6 +131,27 @@ final class ShardMoves {
     return new ShardMove(entry.id(), shard, present, next);
   }
 
+  /** Refuses a replica count that the shards of a collection cannot go to in one step. */
+  void requireReachable(String collection, int replicas) {
+    int fewest =
+        changes.latest(collection).replicas().stream().mapToInt(List::size).min().orElseThrow();
+    String wanted = replicas + " replicas of collection '" + collection + "'";
+    List<String> available = context.nodes().available();
+    if (replicas < FEWEST || replicas > available.size()) {
+      throw invalid(
+          wanted + "; expected " + FEWEST + " or more, and at most one on each of " + available);
+    }
+    if (replicas >= 2 * fewest) {
+      throw invalid(
+          wanted
+              + ", which has "
+              + fewest
+              + "; expected at most "
+              + (2 * fewest - 1)
+              + " in one step");
+    }
+  }
+
   private void requireAvailable(String node) {
     if (!context.nodes().names().contains(node)) {
       throw invalid("no node '" + node + "'; the nodes are " + context.nodes().names());

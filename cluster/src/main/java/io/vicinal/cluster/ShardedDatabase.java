@@ -194,6 +194,7 @@ public final class ShardedDatabase implements VectorDatabase {
       teardown.add(shardAnswers::close);
       threads.repeat(shardAnswers::endAbandoned);
       answers.begin(changes, offers, shardAnswers, preparedFiles);
+      nodes.announceZone();
       return new ShardedDatabase(
           keys, allocator, collections, changes, clusterChanges, restoration, teardown);
     } catch (RuntimeException | Error e) {
@@ -251,7 +252,9 @@ public final class ShardedDatabase implements VectorDatabase {
   public ShardedCollection restoreBackup(
       BackupStore backups, String backup, String name, Existing existing) {
     changes.requireOpen();
-    return restoration.restoreBackup(backups, backup, name, existing);
+    ShardedCollection restored = restoration.restoreBackup(backups, backup, name, existing);
+    clusterChanges.keepDrained();
+    return restored;
   }
 
   @Override

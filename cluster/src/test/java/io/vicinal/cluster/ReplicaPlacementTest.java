@@ -37,7 +37,8 @@ class ReplicaPlacementTest {
 
   @Test
   void givesEachShardAsManyNodesAndNoNodeMuchMoreThanItsPart() {
-    List<List<String>> placed = new ReplicaPlacement(nodes(7), 3, List.of()).place(COLLECTION, 100);
+    List<List<String>> placed =
+        new ReplicaPlacement(nodes(7), Zones.NONE, 3, List.of()).place(COLLECTION, 100);
     assertThat(placed).hasSize(100).allSatisfy(shard -> assertThat(shard).hasSize(3));
     assertThat(placed).allSatisfy(shard -> assertThat(shard).doesNotHaveDuplicates());
     assertThat(loads(placed)).hasSize(7);
@@ -50,7 +51,8 @@ class ReplicaPlacementTest {
     List<CatalogEntry> present = List.of();
     for (int id = 1; id <= 20; id++) {
       UUID uuid = new UUID(7, id);
-      List<List<String>> placed = new ReplicaPlacement(nodes(4), 1, present).place(uuid, 1);
+      List<List<String>> placed =
+          new ReplicaPlacement(nodes(4), Zones.NONE, 1, present).place(uuid, 1);
       present =
           Stream.concat(
                   present.stream(),

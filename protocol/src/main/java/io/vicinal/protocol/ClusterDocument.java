@@ -63,13 +63,15 @@ public record ClusterDocument(
    * @param heardSecondsAgo how long ago the node that was asked heard from it, in whole seconds; 0
    *     while all is well, absent where it cannot tell
    * @param drained whether it is to have no shards; absent if it may
+   * @param zone its failure domain; absent if it has none
    */
   public record MemberDocument(
       String name,
       String address,
       boolean self,
       @Nullable Long heardSecondsAgo,
-      @Nullable Boolean drained) {
+      @Nullable Boolean drained,
+      @Nullable String zone) {
     /** Refuses a document that lacks something. */
     public MemberDocument {
       name = Required.present(name, "name");

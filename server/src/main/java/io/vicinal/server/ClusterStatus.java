@@ -54,7 +54,8 @@ final class ClusterStatus {
         node.host() + ":" + node.port(),
         node.name().equals(self),
         Optional.ofNullable(silences.get(node.name())).map(Duration::toSeconds).orElse(null),
-        node.drained() ? true : null);
+        node.drained() ? true : null,
+        node.hasZone() ? node.zone() : null);
   }
 
   private static LogDocument document(LogStatus log) {

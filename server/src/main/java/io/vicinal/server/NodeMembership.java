@@ -30,6 +30,7 @@ record NodeMembership(Membership membership) implements AutoCloseable {
             cluster.node(),
             cluster.members(),
             cluster.replicas(),
+            cluster.zone(),
             Optional.empty());
     return new NodeMembership(
         cluster

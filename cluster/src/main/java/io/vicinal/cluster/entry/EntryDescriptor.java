@@ -42,9 +42,9 @@ final class EntryDescriptor {
    * or conditions, version 4 that of API keys, version 5 that of what only several nodes need:
    * snapshots, and the origins of collections, version 6 that of collections whose shards some of
    * the nodes have, version 7 that of nodes that come and go, and of shards that move, version 8
-   * that of transactions.
+   * that of transactions, version 11 that of zones and splits.
    */
-  static final FormatVersions VERSIONS = new FormatVersions(1, 8);
+  static final FormatVersions VERSIONS = new FormatVersions(1, 11);
 
   /** Of replaced collections, and of writes with patches or conditions. */
   static final int WITH_CONDITIONS = 3;
@@ -59,6 +59,9 @@ final class EntryDescriptor {
 
   /** Of writes among which is a transaction. */
   static final int WITH_TRANSACTIONS = 8;
+
+  /** Of splits, and of nodes that have a zone. */
+  static final int WITH_SPLITS = 11;
 
   private EntryDescriptor() {}
 

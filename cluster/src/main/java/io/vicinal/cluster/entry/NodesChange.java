@@ -5,6 +5,7 @@ import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.io.StoredJson;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A change of the nodes of a cluster, an entry of the log of the metadata. It has no effect if they
@@ -25,8 +26,12 @@ public record NodesChange(List<ClusterNode> before, List<ClusterNode> after) {
     ObjectNode json = JsonPart.create();
     ClusterNode.write(before, json.putArray(BEFORE));
     ClusterNode.write(after, json.putArray(AFTER));
+    boolean hasZones =
+        Stream.concat(before.stream(), after.stream()).anyMatch(ClusterNode::hasZone);
     return new LogEntry(
-        EntryDescriptor.WITH_MOVES, EntryType.CHANGE_NODES, List.of(JsonPart.encode(json)));
+        hasZones ? EntryDescriptor.WITH_SPLITS : EntryDescriptor.WITH_MOVES,
+        EntryType.CHANGE_NODES,
+        List.of(JsonPart.encode(json)));
   }
 
   /** What an entry of type {@link EntryType#CHANGE_NODES} changes. */

@@ -45,7 +45,10 @@ record CatalogContent(
   /** The first version with nodes that come and go, and shards that move. */
   private static final int WITH_NODES = 7;
 
-  static final FormatVersions VERSIONS = new FormatVersions(1, WITH_NODES);
+  /** The first version with zones and splits. */
+  private static final int WITH_SPLITS = 8;
+
+  static final FormatVersions VERSIONS = new FormatVersions(1, WITH_SPLITS);
   private static final String ORIGIN = "origin";
   private static final String KEYS = "apiKeys";
   private static final String NODES = "nodes";
@@ -101,6 +104,9 @@ record CatalogContent(
 
   /** The oldest that all of it can be written in: what needs no newer release goes without. */
   private int version() {
+    if (nodes.stream().anyMatch(ClusterNode::hasZone)) {
+      return WITH_SPLITS;
+    }
     boolean moves =
         entries.stream()
             .flatMap(entry -> entry.nodes().stream())

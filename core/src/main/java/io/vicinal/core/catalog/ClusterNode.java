@@ -13,21 +13,38 @@ import java.util.List;
  * @param host by which the others reach it
  * @param port of its logs
  * @param drained whether it is to have no shards
+ * @param zone the failure domain that it has announced, such as a rack; empty if none
  */
-public record ClusterNode(String name, String host, int port, boolean drained) {
+public record ClusterNode(String name, String host, int port, boolean drained, String zone) {
   private static final String NAME = "name";
   private static final String HOST = "host";
   private static final String PORT = "port";
   private static final String DRAINED = "drained";
+  private static final String ZONE = "zone";
+
+  /** A node without a zone. */
+  public ClusterNode(String name, String host, int port, boolean drained) {
+    this(name, host, port, drained, "");
+  }
+
+  /** The same node in another zone. */
+  public ClusterNode inZone(String other) {
+    return new ClusterNode(name, host, port, drained, other);
+  }
+
+  /** Whether it has announced a zone. */
+  public boolean hasZone() {
+    return !zone.isEmpty();
+  }
 
   /** The same node when it is to have no shards. */
   public ClusterNode drain() {
-    return new ClusterNode(name, host, port, true);
+    return new ClusterNode(name, host, port, true, zone);
   }
 
   /** The same node when it may have shards. */
   public ClusterNode undrain() {
-    return new ClusterNode(name, host, port, false);
+    return new ClusterNode(name, host, port, false, zone);
   }
 
   /** The names of some nodes. */
@@ -43,6 +60,9 @@ public record ClusterNode(String name, String host, int port, boolean drained) {
       if (node.drained()) {
         object.put(DRAINED, true);
       }
+      if (node.hasZone()) {
+        object.put(ZONE, node.zone());
+      }
     }
   }
 
@@ -55,7 +75,8 @@ public record ClusterNode(String name, String host, int port, boolean drained) {
               node.path(NAME).asText(),
               node.path(HOST).asText(),
               node.path(PORT).asInt(),
-              node.path(DRAINED).asBoolean()));
+              node.path(DRAINED).asBoolean(),
+              node.path(ZONE).asText()));
     }
     return List.copyOf(nodes);
   }

@@ -4,11 +4,11 @@ import io.vicinal.protocol.ClusterDocument;
 import io.vicinal.protocol.ClusterDocument.LogDocument;
 import io.vicinal.protocol.ClusterDocument.MemberDocument;
 import io.vicinal.protocol.ClusterDocument.ShardDocument;
-import io.vicinal.protocol.Json;
 import io.vicinal.protocol.MoveDocument;
 import io.vicinal.protocol.MovesDocument;
 import io.vicinal.protocol.NewNode;
 import io.vicinal.protocol.NodeReference;
+import io.vicinal.protocol.ReplicasDocument;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +37,7 @@ import picocli.CommandLine.Spec;
     subcommands = {
       ClusterCommand.Status.class,
       ClusterCommand.Move.class,
+      ClusterCommand.Replicas.class,
       ClusterCommand.Balance.class,
       ClusterCommand.Drain.class,
       ClusterCommand.Undrain.class,
@@ -55,7 +56,7 @@ final class ClusterCommand implements Runnable {
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "no command; expected status, move, balance, drain, undrain, add or remove");
+        "no command; expected status, move, replicas, balance, drain, undrain, add or remove");
   }
 
   /** Shows nodes and logs. */
@@ -78,15 +79,12 @@ final class ClusterCommand implements Runnable {
       })
   static final class Status implements Runnable {
     @Mixin private final NodeTarget target = new NodeTarget();
-
-    @Option(names = "--json", description = "Print one JSON document instead of lines.")
-    private boolean json;
+    @Mixin private final AnswerFormat format = new AnswerFormat();
 
     @Override
     public void run() {
       ClusterDocument cluster = target.client().get(CLUSTER, ClusterDocument.class);
-      target.print(
-          json ? List.of(Json.writeTree(cluster).toPrettyString()) : ClusterCommand.lines(cluster));
+      format.print(target, cluster, lines(cluster));
     }
   }
 
@@ -106,6 +104,7 @@ final class ClusterCommand implements Runnable {
       })
   static final class Move implements Runnable {
     @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final AnswerFormat format = new AnswerFormat();
     @Mixin private final MoveWait wait = new MoveWait();
 
     @Parameters(index = "0", paramLabel = "COLLECTION", description = "Whose shard it is.")
@@ -126,12 +125,41 @@ final class ClusterCommand implements Runnable {
 
     @Override
     public void run() {
-      target
-          .client()
-          .post(
-              CLUSTER + "/moves",
-              new MoveDocument(collection, shard, from, to),
-              MoveDocument.class);
+      MoveDocument wanted = new MoveDocument(collection, shard, from, to);
+      MoveDocument begun = target.client().post(CLUSTER + "/moves", wanted, MoveDocument.class);
+      format.print(target, begun, List.of());
+      wait.run(target);
+    }
+  }
+
+  /** Changes the replica count of a collection. */
+  @Command(
+      name = "replicas",
+      description = {
+        "Changes how many nodes have each shard of a collection. It can be used meanwhile."
+      },
+      mixinStandardHelpOptions = true,
+      versionProvider = Vicinal.Version.class,
+      footerHeading = "%nExample:%n",
+      footer = {"  vicinal cluster replicas books 5 --wait"})
+  static final class Replicas implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final AnswerFormat format = new AnswerFormat();
+    @Mixin private final MoveWait wait = new MoveWait();
+
+    @Parameters(index = "0", paramLabel = "COLLECTION", description = "Its name.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    private String collection;
+
+    @Parameters(index = "1", paramLabel = "COUNT", description = "Three or more.")
+    private int count;
+
+    @Override
+    public void run() {
+      ReplicasDocument wanted = new ReplicasDocument(collection, count);
+      MovesDocument moves =
+          target.client().patient().post(CLUSTER + "/replicas", wanted, MovesDocument.class);
+      format.print(target, moves, List.of("replicas that are added or removed: " + moves.shards()));
       wait.run(target);
     }
   }
@@ -141,7 +169,7 @@ final class ClusterCommand implements Runnable {
       name = "balance",
       description = {
         "Has shards go from nodes with many to nodes with few, as after a new node has come.",
-        "It says how many go."
+        "Replicas that share a zone go apart where they can. It says how many go."
       },
       mixinStandardHelpOptions = true,
       versionProvider = Vicinal.Version.class,
@@ -149,11 +177,12 @@ final class ClusterCommand implements Runnable {
       footer = {"  vicinal cluster balance --wait"})
   static final class Balance implements Runnable {
     @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final AnswerFormat format = new AnswerFormat();
     @Mixin private final MoveWait wait = new MoveWait();
 
     @Override
     public void run() {
-      begin(target, CLUSTER + "/balance");
+      begin(target, format, CLUSTER + "/balance");
       wait.run(target);
     }
   }
@@ -171,6 +200,7 @@ final class ClusterCommand implements Runnable {
       footer = {"  vicinal cluster drain a --wait"})
   static final class Drain implements Runnable {
     @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final AnswerFormat format = new AnswerFormat();
     @Mixin private final MoveWait wait = new MoveWait();
 
     @Parameters(paramLabel = "NODE", description = "The name of the node.")
@@ -179,7 +209,7 @@ final class ClusterCommand implements Runnable {
 
     @Override
     public void run() {
-      begin(target, path(node) + "/drain");
+      begin(target, format, path(node) + "/drain");
       wait.run(target);
     }
   }
@@ -196,6 +226,7 @@ final class ClusterCommand implements Runnable {
       footer = {"  vicinal cluster undrain a"})
   static final class Undrain implements Runnable {
     @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final AnswerFormat format = new AnswerFormat();
 
     @Parameters(paramLabel = "NODE", description = "The name of the node.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
@@ -203,7 +234,9 @@ final class ClusterCommand implements Runnable {
 
     @Override
     public void run() {
-      target.client().post(path(node) + "/undrain", Map.of(), NodeReference.class);
+      NodeReference answer =
+          target.client().post(path(node) + "/undrain", Map.of(), NodeReference.class);
+      format.print(target, answer, List.of());
     }
   }
 
@@ -220,6 +253,7 @@ final class ClusterCommand implements Runnable {
       footer = {"  vicinal cluster add d=db4:8742"})
   static final class Add implements Runnable {
     @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final AnswerFormat format = new AnswerFormat();
 
     @Parameters(
         paramLabel = "NAME=HOST:PORT",
@@ -234,7 +268,9 @@ final class ClusterCommand implements Runnable {
         throw new ParameterException(
             target.commandLine(), "node '" + member + "'; expected NAME=HOST:PORT");
       }
-      target.client().post(NODES, new NewNode(parts[0], parts[1]), NodeReference.class);
+      NodeReference answer =
+          target.client().post(NODES, new NewNode(parts[0], parts[1]), NodeReference.class);
+      format.print(target, answer, List.of());
     }
   }
 
@@ -251,6 +287,7 @@ final class ClusterCommand implements Runnable {
       footer = {"  vicinal cluster remove a --node http://127.0.0.1:8750"})
   static final class Remove implements Runnable {
     @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final AnswerFormat format = new AnswerFormat();
 
     @Parameters(paramLabel = "NODE", description = "The name of the node.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
@@ -258,7 +295,8 @@ final class ClusterCommand implements Runnable {
 
     @Override
     public void run() {
-      target.client().delete(path(node), NodeReference.class);
+      NodeReference answer = target.client().delete(path(node), NodeReference.class);
+      format.print(target, answer, List.of());
     }
   }
 
@@ -266,9 +304,9 @@ final class ClusterCommand implements Runnable {
     return NODES + "/" + NodeTarget.encode(node);
   }
 
-  private static void begin(NodeTarget target, String path) {
-    int shards = target.client().patient().post(path, Map.of(), MovesDocument.class).shards();
-    target.print(List.of("shards that go to other nodes: " + shards));
+  private static void begin(NodeTarget target, AnswerFormat format, String path) {
+    MovesDocument moves = target.client().patient().post(path, Map.of(), MovesDocument.class);
+    format.print(target, moves, List.of("shards that go to other nodes: " + moves.shards()));
   }
 
   static List<String> lines(ClusterDocument cluster) {
@@ -284,7 +322,12 @@ final class ClusterCommand implements Runnable {
 
   private static String line(MemberDocument node) {
     String line =
-        "node " + node.name() + "  " + node.address() + (node.drained() == null ? "" : "  drained");
+        "node "
+            + node.name()
+            + "  "
+            + node.address()
+            + (node.zone() == null ? "" : "  zone " + node.zone())
+            + (node.drained() == null ? "" : "  drained");
     if (node.self()) {
       return line + "  the one that answers";
     }

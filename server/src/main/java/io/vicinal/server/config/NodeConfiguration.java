@@ -200,13 +200,19 @@ public record NodeConfiguration(
    * @param node the name of this one
    * @param members all of them; none for a node alone
    * @param replicas how many of them have each shard of a new collection; 0 for all
+   * @param zone the failure domain of this one; empty if none
    * @param authorities who signed the certificates that they show each other; without them they
    *     talk in clear text
    */
   public record Cluster(
-      String name, String node, List<LogMember> members, int replicas, Optional<Path> authorities) {
+      String name,
+      String node,
+      List<LogMember> members,
+      int replicas,
+      String zone,
+      Optional<Path> authorities) {
     /** A node without others. */
-    public static final Cluster NONE = new Cluster("", "", List.of(), 0, Optional.empty());
+    public static final Cluster NONE = new Cluster("", "", List.of(), 0, "", Optional.empty());
 
     private void requireProtected(Tls tls) {
       if (authorities.isPresent() && tls.certificate().isEmpty()) {
@@ -287,6 +293,7 @@ public record NodeConfiguration(
                 settings.value(Options.CLUSTER_NODE),
                 settings.value(Options.CLUSTER_MEMBERS),
                 settings.value(Options.CLUSTER_REPLICAS),
+                settings.value(Options.CLUSTER_ZONE),
                 settings.value(Options.CLUSTER_AUTHORITIES)),
             new Log(settings.value(Options.LOG_FORMAT), settings.value(Options.LOG_LEVEL)),
             new Shutdown(

@@ -192,6 +192,15 @@ public final class Options {
               + " replicas a shard goes on when one of them is gone. An even number bears no more"
               + " than the one below it.");
 
+  /** The failure domain of this node. */
+  public static final Option<String> CLUSTER_ZONE =
+      new Option<>(
+          "cluster.zone",
+          ValueType.word(),
+          "",
+          "The failure domain of this node, such as a rack or an availability zone. The replicas of"
+              + " a shard are kept in different zones where possible.");
+
   /** Whose certificates nodes show each other. */
   public static final Option<Optional<Path>> CLUSTER_AUTHORITIES =
       new Option<>(
@@ -257,6 +266,7 @@ public final class Options {
           CLUSTER_NODE,
           CLUSTER_MEMBERS,
           CLUSTER_REPLICAS,
+          CLUSTER_ZONE,
           CLUSTER_AUTHORITIES,
           LOG_FORMAT,
           LOG_LEVEL,

@@ -11,6 +11,7 @@ import io.vicinal.protocol.MoveDocument;
 import io.vicinal.protocol.MovesDocument;
 import io.vicinal.protocol.NewNode;
 import io.vicinal.protocol.NodeReference;
+import io.vicinal.protocol.ReplicasDocument;
 import io.vicinal.server.config.MemberList;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +37,7 @@ final class ClusterRoutes {
         Route.get(CLUSTER, this::show),
         Route.post(CLUSTER + "/moves", this::move),
         Route.post(CLUSTER + "/balance", this::balance),
+        Route.post(CLUSTER + "/replicas", this::setReplicas),
         Route.post(NODES, this::add),
         Route.delete(NODE, this::remove),
         Route.post(NODE + "/drain", this::drain),
@@ -65,6 +67,14 @@ final class ClusterRoutes {
   private void balance(Exchange exchange) {
     exchange.allowParameters();
     exchange.answer(202, new MovesDocument(changes(exchange).balance()));
+  }
+
+  private void setReplicas(Exchange exchange) {
+    exchange.allowParameters();
+    ClusterChanges cluster = changes(exchange);
+    ReplicasDocument wanted = exchange.body(ReplicasDocument.class);
+    exchange.answer(
+        202, new MovesDocument(cluster.setReplicas(wanted.collection(), wanted.replicas())));
   }
 
   private void add(Exchange exchange) {

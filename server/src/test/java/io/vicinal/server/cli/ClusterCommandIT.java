@@ -3,10 +3,13 @@ package io.vicinal.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.vicinal.protocol.Json;
 import io.vicinal.server.TestNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,17 +53,23 @@ class ClusterCommandIT {
     refusesWhatCannotBe();
 
     // A wrong address is taken back.
-    done("cluster add d=127.0.0.1:1");
+    assertThat(json("cluster add d=127.0.0.1:1").path("name").asText()).isEqualTo("d");
     refused("cluster add e=127.0.0.1:2", "node 'd' was added and has not started");
     done("cluster remove d");
     choosePorts("d");
     done("cluster add " + members.get(3));
     start("d");
     assertThat(done("cluster balance --wait")).contains("shards that go to other nodes: 1");
-    assertThat(done("cluster balance")).contains("shards that go to other nodes: 0");
+    assertThat(json("cluster balance")).hasToString("{\"shards\":0}");
+    assertThat(json("cluster status").findValuesAsText("zone"))
+        .containsExactly("rack-a", "rack-b", "rack-c", "rack-d");
 
     refused("cluster remove a", "node 'a' has shards; drain it before");
-    done("cluster move books 1 --to d");
+    assertThat(json("cluster move books 1 --to d").path("to").asText()).isEqualTo("d");
+    assertThat(done("cluster replicas books 4 --wait")).contains("added or removed: 1");
+    assertThat(json("cluster status").path("shards"))
+        .hasSize(2)
+        .allMatch(shard -> shard.path("nodes").size() == 4);
     assertThat(done("cluster drain a --wait")).contains("shards that go to other nodes: 2");
     assertThat(done("cluster status")).containsPattern("node a .* drained").doesNotContain("goes");
     refused("cluster move books 0 --to a", "node 'a' is drained");
@@ -83,6 +92,9 @@ class ClusterCommandIT {
     refused("cluster move books 0 --from x", "is not on node 'x'");
     refused("cluster move books 0 --from a", "expected 3 nodes or more");
     refused("cluster drain a", "only the nodes [b, c] would be left");
+    refused("cluster replicas books 2", "expected 3 or more");
+    refused("cluster replicas books 4", "at most one on each of [a, b, c]");
+    refused("cluster replicas films 3", "no collection 'films'");
     refused("cluster drain x", "no node 'x'");
     refused("cluster remove b", "cannot remove itself");
     refused("cluster add d", "expected NAME=HOST:PORT");
@@ -108,6 +120,7 @@ class ClusterCommandIT {
         TestNode.start(
             folder.resolve(name),
             "cluster.node=" + name,
+            "cluster.zone=rack-" + name,
             "cluster.members=" + String.join(",", members)));
   }
 
@@ -133,6 +146,10 @@ class ClusterCommandIT {
     Outcome outcome = run(command);
     assertThat(outcome.code()).as(command + ": " + outcome.err()).isZero();
     return outcome.out();
+  }
+
+  private JsonNode json(String command) {
+    return Json.readTree(done(command + " --json").getBytes(StandardCharsets.UTF_8), command);
   }
 
   private void refused(String command, String reason) {

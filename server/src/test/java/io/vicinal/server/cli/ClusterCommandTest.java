@@ -37,9 +37,9 @@ class ClusterCommandTest {
         new ClusterDocument(
             "test",
             List.of(
-                new MemberDocument("a", "127.0.0.1:1", true, null, null),
-                new MemberDocument("b", "127.0.0.1:2", false, 12L, null),
-                new MemberDocument("c", "127.0.0.1:3", false, null, true)),
+                new MemberDocument("a", "127.0.0.1:1", true, null, null, null),
+                new MemberDocument("b", "127.0.0.1:2", false, 12L, null, "west"),
+                new MemberDocument("c", "127.0.0.1:3", false, null, true, null)),
             List.of(new LogDocument("x", "a", 7, 6, null), new LogDocument("y", null, 7, 5, "no")),
             List.of(new ShardDocument("books", 1, List.of("b", "c"), List.of("a"), null)));
 
@@ -47,7 +47,7 @@ class ClusterCommandTest {
         .containsExactly(
             "cluster test",
             "node a  127.0.0.1:1  the one that answers",
-            "node b  127.0.0.1:2  heard from 12 s ago",
+            "node b  127.0.0.1:2  zone west  heard from 12 s ago",
             "node c  127.0.0.1:3  drained",
             "log of x  leader a  committed 7  applied 6",
             "log of y  no leader  committed 7  applied 5  failed: no",

@@ -35,6 +35,7 @@ import io.vicinal.protocol.NodeDocument;
 import io.vicinal.protocol.NodeReference;
 import io.vicinal.protocol.Problem;
 import io.vicinal.protocol.RecordList;
+import io.vicinal.protocol.ReplicasDocument;
 import io.vicinal.protocol.RestoreDocument;
 import io.vicinal.protocol.RestoreTarget;
 import io.vicinal.protocol.ScanOptions;
@@ -118,6 +119,7 @@ class OpenApiTest {
             Map.entry("Cluster", ClusterDocument.class),
             Map.entry("Move", MoveDocument.class),
             Map.entry("Moves", MovesDocument.class),
+            Map.entry("Replicas", ReplicasDocument.class),
             Map.entry("NewNode", NewNode.class),
             Map.entry("NodeReference", NodeReference.class),
             Map.entry("ClusterMember", ClusterDocument.MemberDocument.class),
