@@ -27,6 +27,7 @@ class ErrorCodeTest {
             "UNAVAILABLE UNAVAILABLE",
             "OVERLOADED UNAVAILABLE",
             "READ_ONLY UNAVAILABLE",
+            "SHARD_FROZEN UNAVAILABLE",
             "UNKNOWN_OUTCOME UNKNOWN_OUTCOME",
             "DAMAGED_FILE DAMAGED",
             "FORMAT_TOO_OLD DAMAGED",

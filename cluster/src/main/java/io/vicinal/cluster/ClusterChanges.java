@@ -4,9 +4,12 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.MovePlan.Move;
 import io.vicinal.cluster.log.LogMember;
+import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.ClusterNode;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,12 +26,19 @@ public final class ClusterChanges {
   private static final Logger logger = LoggerFactory.getLogger(ClusterChanges.class);
 
   private final ShardMoves moves;
+  private final ShardSplits splits;
   private final NodeChanges nodes;
   private final MetadataLog metadata;
   private final ClusterNodes present;
 
-  ClusterChanges(ShardMoves moves, NodeChanges nodes, MetadataLog metadata, ClusterNodes present) {
+  ClusterChanges(
+      ShardMoves moves,
+      ShardSplits splits,
+      NodeChanges nodes,
+      MetadataLog metadata,
+      ClusterNodes present) {
     this.moves = moves;
+    this.splits = splits;
     this.nodes = nodes;
     this.metadata = metadata;
     this.present = present;
@@ -84,6 +94,31 @@ public final class ClusterChanges {
       // The restoration has succeeded, and its caller must not be told otherwise.
       logger.warn("this node is drained and keeps restored shards; drain it again", e);
     }
+  }
+
+  /**
+   * Splits every shard of a collection into equal parts, on the nodes that have it; also on a node
+   * alone. Unlike the other calls it returns when that is done. Searches go on meanwhile; writes
+   * and reads by id are held for a moment.
+   *
+   * @param shards how many it is to have: up to eight times as many. Nothing happens if it has them
+   * @throws VicinalException {@link ErrorCode#UNKNOWN_OUTCOME} when the split may finish later;
+   *     {@link ErrorCode#TOO_LARGE} when a node lacks the memory
+   */
+  public void split(String collection, int shards) {
+    splits.split(collection, shards);
+  }
+
+  /** How many shards the collections are to have that are being split, by their names. */
+  public Map<String, Integer> pendingSplits() {
+    Map<String, Integer> pending = new TreeMap<>();
+    for (CatalogEntry entry : metadata.entries()) {
+      entry
+          .splits()
+          .pending()
+          .ifPresent(target -> pending.put(entry.spec().name(), target.shards()));
+    }
+    return pending;
   }
 
   private MovePlan plan() {

@@ -10,6 +10,7 @@ import io.vicinal.cluster.entry.MetadataResult;
 import io.vicinal.cluster.log.ReplicatedLogs;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.ShardNodes;
+import io.vicinal.core.engine.Ending;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -225,9 +226,13 @@ final class CollectionChanges {
     requireOpen();
     Optional<Shard> found = collections.shard(group);
     if (found.isEmpty()) {
+      requireNotSplit(group);
       // The other node may know more of the catalog than this one.
       catchUp();
       found = collections.shard(group);
+    }
+    if (found.isEmpty()) {
+      requireNotSplit(group);
     }
     return found.orElseThrow(
         () ->
@@ -235,6 +240,18 @@ final class CollectionChanges {
                 ? new VicinalException(ErrorCode.UNAVAILABLE, "log " + group + " is not open here")
                 : new VicinalException(
                     ErrorCode.UNKNOWN_COLLECTION, "the collection of log " + group + " is gone"));
+  }
+
+  private void requireNotSplit(UUID group) {
+    if (Placement.wasOf(metadata.entries(), group)) {
+      throw Ending.SPLIT.error("the shard of log " + group);
+    }
+  }
+
+  /** Runs a task while no collection is opened or closed. */
+  synchronized void betweenChanges(Runnable task) {
+    requireOpen();
+    task.run();
   }
 
   /** The names of all collections, sorted. */

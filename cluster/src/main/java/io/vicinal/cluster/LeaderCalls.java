@@ -6,6 +6,7 @@ import io.vicinal.cluster.log.Applied;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
+import io.vicinal.cluster.split.Freeze;
 import io.vicinal.core.engine.FutureValue;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -15,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Has the node that leads a log do what only that one can, be it this node or another. While there
@@ -32,6 +35,7 @@ final class LeaderCalls {
   private final Peers peers;
   private final Membership membership;
   private final Function<PeerRequest, CompletableFuture<Applied>> here;
+  private volatile @Nullable Supplier<VicinalException> ended;
 
   /** A call that is tried until a deadline, in nanoseconds. */
   private record Call(PeerRequest request, CompletableFuture<Applied> result, long deadline) {}
@@ -65,7 +69,16 @@ final class LeaderCalls {
    */
   CompletableFuture<Void> latest(UUID group) {
     PeerRequest question = new PeerRequest(Kind.READ, group, ByteBuffer.allocate(0));
-    return ask(question).thenCompose(last -> log.applied(last.sequenceNumber()));
+    return ask(question)
+        .thenCompose(
+            last ->
+                log.applied(last.sequenceNumber())
+                    .thenRun(() -> Freeze.requireAccepted(last, "the shard of log " + group)));
+  }
+
+  /** Has calls fail that wait for a leader, which the log will never have again. */
+  void end(Supplier<VicinalException> error) {
+    ended = error;
   }
 
   private CompletableFuture<Applied> ask(PeerRequest request) {
@@ -75,6 +88,11 @@ final class LeaderCalls {
   }
 
   private void attempt(Call call) {
+    Supplier<VicinalException> error = ended;
+    if (error != null) {
+      call.result().completeExceptionally(error.get());
+      return;
+    }
     CompletableFuture<?> unused =
         ask(call)
             .whenComplete(

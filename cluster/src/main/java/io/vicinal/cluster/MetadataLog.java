@@ -8,6 +8,7 @@ import io.vicinal.cluster.entry.MetadataEntries.Creation;
 import io.vicinal.cluster.entry.MetadataResult;
 import io.vicinal.cluster.entry.NodesChange;
 import io.vicinal.cluster.entry.ShardMove;
+import io.vicinal.cluster.entry.SplitStep;
 import io.vicinal.cluster.log.Applied;
 import io.vicinal.cluster.log.LogStatus;
 import io.vicinal.cluster.log.LogStorage;
@@ -147,6 +148,10 @@ final class MetadataLog {
 
   MetadataResult move(ShardMove move) {
     return submit(move.entry());
+  }
+
+  MetadataResult split(SplitStep step) {
+    return submit(step.entry());
   }
 
   /** The API keys, the oldest first. */

@@ -6,6 +6,7 @@ import io.vicinal.cluster.entry.MetadataEntries.Creation;
 import io.vicinal.cluster.entry.MetadataResult;
 import io.vicinal.cluster.entry.NodesChange;
 import io.vicinal.cluster.entry.ShardMove;
+import io.vicinal.cluster.entry.SplitStep;
 import io.vicinal.cluster.log.ReplicatedStateMachine;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.catalog.Catalog;
@@ -89,7 +90,8 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
                   MetadataEntries.isManaged(entry, location));
           case MOVE_SHARD -> move(position, ShardMove.of(entry, location));
           case CHANGE_NODES -> changeNodes(position, NodesChange.of(entry, location));
-          case WRITE, SLICE, KEEP_SNAPSHOT, FORGET_SNAPSHOT ->
+          case SPLIT -> split(position, SplitStep.of(entry, location));
+          case WRITE, SLICE, FREEZE, THAW, KEEP_SNAPSHOT, FORGET_SNAPSHOT ->
               throw new DamagedFileException(
                   location, 0, "a change of metadata", entry.type().name());
         };
@@ -154,6 +156,12 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     catalog.replace(moved.get(), position);
     publish();
     return MetadataResult.DONE;
+  }
+
+  private MetadataResult split(LogPosition position, SplitStep step) {
+    MetadataResult result = step.apply(catalog, position);
+    publish();
+    return result;
   }
 
   private boolean exist(ShardNodes named) {

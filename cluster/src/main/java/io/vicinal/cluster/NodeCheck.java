@@ -78,7 +78,7 @@ public final class NodeCheck {
     for (String prepared : new PreparedFiles(directory).names()) {
       examination.note(
           path(prepared),
-          "is of a collection that was being restored",
+          "is of a collection that was being restored or split",
           "the next opening completes or deletes it");
     }
     node.ifPresent(

@@ -2,12 +2,14 @@ package io.vicinal.cluster;
 
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.cluster.split.Succession;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.engine.Ending;
 import io.vicinal.core.io.StorageDirectory;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
@@ -59,13 +61,19 @@ final class OpenCollection {
     this.seen = Stream.generate(SeenEntries::new).limit(entry.spec().shards()).toList();
     shards.forEach(this::put);
     homes().forEach(home -> accesses.add(access(home, null)));
-    this.collection = new ShardedCollection(entry.spec(), accesses, context);
+    this.collection =
+        new ShardedCollection(
+            entry.spec(), accesses, context, new Succession<>(entry.splits().sequenceBase()));
   }
 
   private void put(int number, Shard shard) {
     shard.share(seen.get(number));
     shard.log().expectMembers(home(number).nodes().voters().size());
     here.put(number, new Replica(shard, shard.upkeep(options, System.nanoTime())));
+    if (!entry.splits().former().isEmpty()) {
+      // It may still have the rows of its siblings, and no write need come that has them go.
+      CompletableFuture<?> unused = shard.ready().thenRun(shard.engine()::compactLater);
+    }
   }
 
   /** A shard, as the catalog has it now. */
@@ -167,6 +175,12 @@ final class OpenCollection {
     here.remove(number);
     update(home(number));
     return true;
+  }
+
+  /** Sends those who use it on to the shards that it was split into. */
+  void handOver(OpenCollection successor) {
+    successor.shards().forEach(Shard::continueParent);
+    collection.succession().handOver(successor.collection());
   }
 
   /** Takes no more shards, and ends calls of those elsewhere; the caller closes those here. */

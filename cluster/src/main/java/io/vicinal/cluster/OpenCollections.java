@@ -175,12 +175,25 @@ final class OpenCollections {
         .forEach(
             (entry, shards) -> next.put(entry.spec().name(), opened(entry, shards, logs.peers())));
     opening.unopened().forEach(each -> broken.put(each.name(), each));
+    dropped.stream()
+        .filter(each -> howEnded(each.entry(), catalog) == Ending.SPLIT)
+        .forEach(each -> handOver(each, next, broken));
     open = Collections.unmodifiableSortedMap(next);
     unopened = Collections.unmodifiableSortedMap(broken);
     catalog.forEach(this::followMoves);
     dropped.forEach(each -> drop(each, logs, howEnded(each.entry(), catalog)));
     droppedBroken.forEach(each -> delete(each.entry(), logs));
     bringAndDiscard(logs);
+  }
+
+  private static void handOver(
+      OpenCollection split,
+      Map<String, OpenCollection> opened,
+      Map<String, UnopenedCollection> broken) {
+    String name = split.entry().spec().name();
+    Optional.ofNullable(opened.get(name)).ifPresent(split::handOver);
+    Optional.ofNullable(broken.get(name))
+        .ifPresent(successor -> split.collection().succession().fail(successor.error()));
   }
 
   private void followMoves(CatalogEntry entry) {
@@ -236,6 +249,9 @@ final class OpenCollections {
   }
 
   private static Ending howEnded(CatalogEntry entry, List<CatalogEntry> catalog) {
+    if (catalog.stream().anyMatch(each -> each.splits().former().contains(entry.layout()))) {
+      return Ending.SPLIT;
+    }
     String name = entry.spec().name();
     return catalog.stream().anyMatch(each -> each.spec().name().equals(name))
         ? Ending.REPLACED

@@ -27,7 +27,11 @@ final class PeerAnswers implements PeerHandler {
   private volatile @Nullable Opened opened;
 
   private record Opened(
-      CollectionChanges changes, StateOffers offers, ShardAnswers answers, PreparedFiles prepared) {
+      CollectionChanges changes,
+      StateOffers offers,
+      ShardAnswers answers,
+      PreparedFiles prepared,
+      ShardDivisions divisions) {
     private CompletableFuture<Applied> lead(PeerRequest request) {
       return request.group().equals(changes.metadata().cluster())
           ? changes.metadata().answer(request)
@@ -74,8 +78,12 @@ final class PeerAnswers implements PeerHandler {
 
   /** The database is open. */
   void begin(
-      CollectionChanges changes, StateOffers offers, ShardAnswers answers, PreparedFiles prepared) {
-    opened = new Opened(changes, offers, answers, prepared);
+      CollectionChanges changes,
+      StateOffers offers,
+      ShardAnswers answers,
+      PreparedFiles prepared,
+      ShardDivisions divisions) {
+    opened = new Opened(changes, offers, answers, prepared, divisions);
     introductions.begin(changes);
   }
 
@@ -83,7 +91,7 @@ final class PeerAnswers implements PeerHandler {
   public CompletableFuture<ByteBuffer> answer(ByteBuffer bytes) {
     PeerRequest request = PeerRequest.decode(bytes);
     return switch (request.kind()) {
-      case SUBMIT, WRITE, WRITE_CONDITIONALLY, COMMIT, READ ->
+      case SUBMIT, WRITE, WRITE_CONDITIONALLY, COMMIT, READ, FREEZE ->
           opened().lead(request).thenApply(Applied::encode);
       case OFFER_STATE ->
           done(opened().offers().offer(opened().shard(request.group()), request.body()).encode());
@@ -99,6 +107,10 @@ final class PeerAnswers implements PeerHandler {
       }
       case DISCARD_PREPARED -> {
         opened().prepared().delete(request.group());
+        yield done(NOTHING);
+      }
+      case PREPARE_SPLIT, DIVIDE -> {
+        opened().divisions().answer(request);
         yield done(NOTHING);
       }
       case HAS_LOG -> {

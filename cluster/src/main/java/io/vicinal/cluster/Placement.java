@@ -2,6 +2,7 @@ package io.vicinal.cluster;
 
 import io.vicinal.api.RecordId;
 import io.vicinal.core.catalog.CatalogEntry;
+import io.vicinal.core.catalog.ShardLayout;
 import io.vicinal.core.segment.Keys;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -60,11 +61,36 @@ final class Placement {
 
   /** Whether the log of a shard is that of one of these collections, whoever keeps it. */
   static boolean isOf(List<CatalogEntry> collections, UUID group) {
+    return collections.stream().anyMatch(entry -> has(entry.layout(), group));
+  }
+
+  /** Whether it was, before a split. */
+  static boolean wasOf(List<CatalogEntry> collections, UUID group) {
     return collections.stream()
-        .anyMatch(
-            entry ->
-                IntStream.range(0, entry.spec().shards())
-                    .anyMatch(shard -> group(entry.uuid(), shard).equals(group)));
+        .flatMap(entry -> entry.splits().former().stream())
+        .anyMatch(layout -> has(layout, group));
+  }
+
+  private static boolean has(ShardLayout layout, UUID group) {
+    return IntStream.range(0, layout.shards())
+        .anyMatch(shard -> group(layout.uuid(), shard).equals(group));
+  }
+
+  /**
+   * The shards that have the keys of one after a split.
+   *
+   * @param before how many there were
+   * @param after how many there are, a multiple of that
+   */
+  static List<Integer> children(int shard, int before, int after) {
+    return IntStream.iterate(shard, child -> child < after, child -> child + before)
+        .boxed()
+        .toList();
+  }
+
+  /** The index among these of the one that has a key. */
+  static int child(long key, int before, int after) {
+    return shard(key, after) / before;
   }
 
   private static int shard(long key, int shards) {

@@ -3,15 +3,17 @@ package io.vicinal.cluster;
 import io.vicinal.api.Snapshot;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.catalog.CatalogEntry;
+import io.vicinal.core.catalog.ShardLayout;
 import io.vicinal.core.io.StorageDirectory;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
- * The files of collections that are about to be restored, or copied to a backup. They are complete
- * before the catalog names the collection, in a directory that has its UUID. Whoever opens the
- * collection takes them over, in one step, be it after a crash; the next start deletes those that
- * the catalog does not name.
+ * The files of collections that are about to be restored or split, or copied to a backup. They are
+ * complete before the catalog names the collection, in a directory that has its UUID. Whoever opens
+ * the collection takes them over, in one step, be it after a crash; the next start deletes those
+ * that the catalog does not name.
  */
 record PreparedFiles(StorageDirectory directory) {
   private static final String PREFIX = "restored-";
@@ -40,6 +42,18 @@ record PreparedFiles(StorageDirectory directory) {
     }
   }
 
+  /** Whether there are files for a collection, under a durable name. */
+  boolean has(UUID collection) {
+    // A killed process may have renamed them, and not synced that.
+    directory.sync();
+    return names().contains(name(collection));
+  }
+
+  /** Has complete files be those of another UUID, in one step. */
+  void rename(UUID from, UUID to) {
+    directory.renameSubdirectory(name(from), name(to));
+  }
+
   /** Makes prepared files those of a collection, if there are any. */
   void adopt(CatalogEntry entry) {
     String prepared = name(entry.uuid());
@@ -55,8 +69,16 @@ record PreparedFiles(StorageDirectory directory) {
 
   /** Deletes what was prepared for collections that there are not. */
   void deleteOrphans(List<CatalogEntry> catalog) {
-    List<String> named = catalog.stream().map(entry -> name(entry.uuid())).toList();
+    List<String> named = wanted(catalog).map(PreparedFiles::name).toList();
     names().stream().filter(each -> !named.contains(each)).forEach(directory::deleteSubdirectory);
+  }
+
+  /** The UUIDs under which a catalog may need files: of collections, and of pending splits. */
+  static Stream<UUID> wanted(List<CatalogEntry> catalog) {
+    return catalog.stream()
+        .flatMap(
+            entry -> Stream.concat(Stream.of(entry.layout()), entry.splits().pending().stream()))
+        .map(ShardLayout::uuid);
   }
 
   private static String name(UUID collection) {

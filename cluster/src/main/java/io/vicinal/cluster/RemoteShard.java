@@ -14,7 +14,9 @@ import io.vicinal.core.engine.ShardReader;
 import io.vicinal.core.io.StorageDirectory;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -127,6 +129,7 @@ final class RemoteShard implements ShardAccess {
   /** Takes no more calls. */
   void close(Ending how) {
     ending = how;
+    changes.end(how);
   }
 
   @Override
@@ -185,6 +188,11 @@ final class RemoteShard implements ShardAccess {
   @Override
   public long appliedSequence() {
     return log.seen.dueElsewhere();
+  }
+
+  @Override
+  public OptionalLong freeze(UUID split) {
+    return changes.freeze(split);
   }
 
   @Override

@@ -69,8 +69,7 @@ final class Restoration {
     Optional<CatalogEntry> replaced = replaced(name, existing);
     CollectionSpec spec = source.spec().named(name);
     // Where the records are, so that no file has to be sent.
-    List<List<String>> replicas =
-        changes.entry(source.name()).map(CatalogEntry::replicas).orElse(List.of());
+    List<List<String>> replicas = entry(source).replicas();
     if (!name.equals(source.name())) {
       return createWith(
           spec,
@@ -89,6 +88,18 @@ final class Restoration {
                 files -> prepare(files, replicas, source, chosen, snapshots)));
   }
 
+  /** What the catalog says of a collection, unless that has other shards by now. */
+  private CatalogEntry entry(ShardedCollection source) {
+    return changes
+        .entry(source.name())
+        .filter(entry -> entry.spec().equals(source.spec()))
+        .orElseThrow(
+            () ->
+                new VicinalException(
+                    ErrorCode.UNAVAILABLE,
+                    "collection '" + source.name() + "' was dropped, replaced or split just now"));
+  }
+
   /** Has the first records of each shard ready, where the others are to get them. */
   private void prepare(
       UUID files,
@@ -96,7 +107,7 @@ final class Restoration {
       ShardedCollection source,
       Snapshot snapshot,
       List<Snapshot> inherited) {
-    UUID collection = changes.entry(source.name()).map(CatalogEntry::uuid).orElseThrow();
+    UUID collection = entry(source).uuid();
     for (int shard = 0; shard < source.shards(); shard++) {
       String node = replicas.isEmpty() ? self : replicas.get(shard).get(0);
       if (node.equals(self)) {

@@ -16,6 +16,7 @@ import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.cluster.split.Freeze;
 import io.vicinal.core.engine.BatchOutcome;
 import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.CollectionReader;
@@ -25,6 +26,7 @@ import io.vicinal.core.io.StorageDirectory;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -58,6 +60,7 @@ final class Shard implements ShardAccess {
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private volatile SeenEntries seen = new SeenEntries();
   private volatile @Nullable Ending ending;
+  private volatile boolean continues;
   private boolean refused;
 
   private Shard(
@@ -198,7 +201,7 @@ final class Shard implements ShardAccess {
 
   @Override
   public void awaitReady() {
-    if (!ready.isDone() || ready.isCompletedExceptionally()) {
+    if ((!ready.isDone() && !continues) || ready.isCompletedExceptionally()) {
       Ending how = ending;
       if (how != null) {
         // The log knows that it is closed, but not why.
@@ -240,6 +243,18 @@ final class Shard implements ShardAccess {
     seen = entries;
   }
 
+  /**
+   * Lets it be read before its log has a leader. For a shard that a split has just made: it has all
+   * that this node has acknowledged.
+   */
+  void continueParent() {
+    continues = true;
+  }
+
+  Freeze frozen() {
+    return machine.freeze();
+  }
+
   /** Leaves it to another member to lead, if this one does. */
   void resign() {
     log.resign();
@@ -265,14 +280,16 @@ final class Shard implements ShardAccess {
   public Snapshot createSnapshot(Snapshot wanted) {
     // Alone beside writes, which an entry in the log would keep waiting.
     return membership.isAlone()
-        ? engine.createSnapshot(wanted.name(), wanted.createdAt(), wanted.expiresAt())
+        ? frozen()
+            .whileThawed(
+                () -> engine.createSnapshot(wanted.name(), wanted.createdAt(), wanted.expiresAt()))
         : changes.createSnapshot(wanted);
   }
 
   @Override
   public boolean deleteSnapshot(Snapshot snapshot) {
     return membership.isAlone()
-        ? engine.deleteSnapshot(snapshot.name())
+        ? frozen().whileThawed(() -> engine.deleteSnapshot(snapshot.name()))
         : changes.deleteSnapshot(snapshot);
   }
 
@@ -331,17 +348,22 @@ final class Shard implements ShardAccess {
 
   /** Does what only the leader of the log can, if this node is that. */
   CompletableFuture<Applied> answer(PeerRequest request) {
+    if (request.kind() != Kind.READ && request.kind() != Kind.FREEZE) {
+      // An entry that is on its way when the split closes the log would have an unknown outcome.
+      frozen().requireThawed();
+    }
     return switch (request.kind()) {
       case SUBMIT -> {
         // What an entry about a snapshot has to seal keeps those behind it waiting.
         engine.checkpoint();
-        yield log.submit(request.body());
+        yield log.submit(request.body()).thenApply(done -> Freeze.requireAccepted(done, name));
       }
       case WRITE, WRITE_CONDITIONALLY, COMMIT ->
           writes
               .write(request.body(), request.kind() == Kind.WRITE_CONDITIONALLY)
               .thenApply(Shard::applied);
-      case READ -> log.confirm().thenApply(Shard::read);
+      case READ -> log.confirm().thenApply(frozen()::latest);
+      case FREEZE -> frozen().submit(request.body(), log);
       case OFFER_STATE,
           READ_STATE,
           END_OFFER,
@@ -350,6 +372,8 @@ final class Shard implements ShardAccess {
           READ_SHARD,
           PREPARE_SHARD,
           DISCARD_PREPARED,
+          PREPARE_SPLIT,
+          DIVIDE,
           HAS_LOG ->
           throw new IllegalArgumentException(request.kind() + " is not for a log");
     };
@@ -366,6 +390,11 @@ final class Shard implements ShardAccess {
   }
 
   @Override
+  public OptionalLong freeze(UUID split) {
+    return changes.freeze(split);
+  }
+
+  @Override
   public void flush() {
     engine.checkpoint();
     log.trim();
@@ -378,7 +407,7 @@ final class Shard implements ShardAccess {
   void forgetExpiredSnapshots() {
     try {
       engine.forgetExpiredSnapshots();
-      if (!membership.isAlone() && isLeader()) {
+      if (!membership.isAlone() && isLeader() && frozen().split().isEmpty()) {
         engine.expiredSnapshots().forEach(changes::deleteSnapshot);
       }
     } catch (RuntimeException e) {
@@ -419,6 +448,7 @@ final class Shard implements ShardAccess {
   /** Closes it, with a reason for those who come too late. */
   void close(Ending how) {
     ending = how;
+    changes.end(how);
     writes.close(how);
     try {
       log.close();

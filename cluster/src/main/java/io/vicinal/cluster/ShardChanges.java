@@ -5,16 +5,20 @@ import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.cluster.entry.FreezeEntries;
 import io.vicinal.cluster.entry.LogEntry;
 import io.vicinal.cluster.entry.SnapshotEntries;
 import io.vicinal.cluster.entry.WriteOutcomes;
 import io.vicinal.cluster.log.Applied;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
+import io.vicinal.cluster.split.Freeze;
+import io.vicinal.core.engine.Ending;
 import io.vicinal.core.engine.EntryBatch;
 import io.vicinal.core.engine.EntryBatchFormat;
 import io.vicinal.core.engine.FutureValue;
 import java.nio.ByteBuffer;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -64,6 +68,22 @@ record ShardChanges(String name, UUID group, LeaderCalls leader, WriteBudget bud
   /** Deletes a snapshot, on every member; says whether there was that one. */
   boolean deleteSnapshot(Snapshot snapshot) {
     return SnapshotEntries.isDone(submit(SnapshotEntries.forget(snapshot)));
+  }
+
+  /** See {@link io.vicinal.cluster.shard.ShardAccess#freeze}. */
+  OptionalLong freeze(UUID split) {
+    PeerRequest request = new PeerRequest(Kind.FREEZE, group, FreezeEntries.freeze(split).encode());
+    Applied applied = FutureValue.of(leader.call(request));
+    return Freeze.isRefusal(applied)
+        ? OptionalLong.empty()
+        : OptionalLong.of(applied.sequenceNumber());
+  }
+
+  /** Has changes wait for a leader no longer if the shard was split. */
+  void end(Ending how) {
+    if (how == Ending.SPLIT) {
+      leader.end(() -> how.error(name));
+    }
   }
 
   private ByteBuffer submit(LogEntry entry) {

@@ -117,7 +117,11 @@ record ShardHome(CatalogEntry entry, int shard, StorageDirectory collection, Sha
   }
 
   CollectionEngine openEngine() {
-    return CollectionEngine.open(
-        directory(), entry.spec().schema(), context.engineOptions(), context.memory());
+    CollectionEngine engine =
+        CollectionEngine.open(
+            directory(), entry.spec().schema(), context.engineOptions(), context.memory());
+    // The number of a snapshot is the sum over its shards, of which one has the base.
+    engine.numberSnapshotsFrom(shard == 0 ? entry.splits().sequenceBase() : 0);
+    return engine;
   }
 }

@@ -102,6 +102,10 @@ final class ShardMoves {
     if (shard < 0 || shard >= entry.spec().shards()) {
       throw invalid(name + "; expected 0.." + (entry.spec().shards() - 1));
     }
+    if (entry.splits().pending().isPresent()) {
+      throw new VicinalException(
+          ErrorCode.UNAVAILABLE, name + " is being split; move it when that is done");
+    }
     ShardNodes present = entry.nodes().get(shard);
     // Where it goes to at present, if it does.
     List<String> now = present.switched().replicas();

@@ -3,10 +3,12 @@ package io.vicinal.cluster;
 import io.vicinal.api.Snapshot;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.entry.EntrySlices;
+import io.vicinal.cluster.entry.FreezeEntries;
 import io.vicinal.cluster.entry.LogEntry;
 import io.vicinal.cluster.entry.SnapshotEntries;
 import io.vicinal.cluster.entry.WriteOutcomes;
 import io.vicinal.cluster.log.ReplicatedStateMachine;
+import io.vicinal.cluster.split.Freeze;
 import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.EntryBatch;
 import io.vicinal.core.engine.EntryBatchFormat;
@@ -36,6 +38,7 @@ final class ShardStateMachine implements ReplicatedStateMachine {
   private final BufferAllocator allocator;
   private final LogWitness witness;
   private final Consumer<String> lacking;
+  private final Freeze freeze;
   private final EntrySlices slices = new EntrySlices();
   private final AtomicLong appliedBytes = new AtomicLong();
 
@@ -57,6 +60,7 @@ final class ShardStateMachine implements ReplicatedStateMachine {
     this.allocator = allocator;
     this.witness = witness;
     this.lacking = lacking;
+    this.freeze = new Freeze(name, () -> true);
   }
 
   @Override
@@ -64,6 +68,10 @@ final class ShardStateMachine implements ReplicatedStateMachine {
     appliedBytes.addAndGet(bytes.remaining());
     String location = name + ", entry " + position.sequenceNumber();
     LogEntry entry = LogEntry.decode(bytes, location);
+    if (freeze.refuses(entry.type())) {
+      slices.clear();
+      return Freeze.refusal();
+    }
     return switch (entry.type()) {
       case WRITE -> {
         slices.clear();
@@ -77,7 +85,15 @@ final class ShardStateMachine implements ReplicatedStateMachine {
       }
       case KEEP_SNAPSHOT -> keep(SnapshotEntries.named(entry, location));
       case FORGET_SNAPSHOT -> forget(SnapshotEntries.named(entry, location));
-      case CREATE_COLLECTION, DROP_COLLECTION, CREATE_KEY, REVOKE_KEY, MOVE_SHARD, CHANGE_NODES ->
+      case FREEZE -> freeze.freeze(FreezeEntries.split(entry, location));
+      case THAW -> freeze.thaw(FreezeEntries.split(entry, location));
+      case CREATE_COLLECTION,
+          SPLIT,
+          DROP_COLLECTION,
+          CREATE_KEY,
+          REVOKE_KEY,
+          MOVE_SHARD,
+          CHANGE_NODES ->
           throw new DamagedFileException(location, 0, "a write", entry.type().name());
     };
   }
@@ -100,6 +116,10 @@ final class ShardStateMachine implements ReplicatedStateMachine {
   @Override
   public void lacksEntries(String leader) {
     lacking.accept(leader);
+  }
+
+  Freeze freeze() {
+    return freeze;
   }
 
   /** The bytes of all entries applied since this was created. */

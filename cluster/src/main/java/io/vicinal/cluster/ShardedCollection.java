@@ -22,6 +22,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.cluster.split.Succession;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.BatchSearch;
 import io.vicinal.core.engine.BatchValidator;
@@ -51,8 +52,11 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  * positions in the logs of all shards: whatever shards they went to, of two writes one after the
  * other the later has the larger number. Of shards that are on other nodes a write counts what this
  * node was told of, so that only writes through one node can be compared then.
+ *
+ * <p>An object of this class uses one layout of shards. A database hands out its subclass, which
+ * follows the collection through splits, so that callers notice no more of one than a pause.
  */
-public final class ShardedCollection implements VectorCollection {
+public sealed class ShardedCollection implements VectorCollection permits FollowingCollection {
   private final CollectionSpec spec;
   private final Optional<SnapshotAddress> snapshot;
   private final List<ShardAccess> shards;
@@ -62,13 +66,19 @@ public final class ShardedCollection implements VectorCollection {
   private final BatchValidator validator;
   private final DatabaseMemory memory;
   private final Executor searchers;
+  private final Succession<ShardedCollection> succession;
+  private final Optional<Snapshot> shown;
 
   /**
    * A collection.
    *
    * @param shards in their order; a shard may be replaced by another way to it at any time
    */
-  ShardedCollection(CollectionSpec spec, List<ShardAccess> shards, ShardContext context) {
+  ShardedCollection(
+      CollectionSpec spec,
+      List<ShardAccess> shards,
+      ShardContext context,
+      Succession<ShardedCollection> succession) {
     this.spec = spec;
     this.snapshot = Optional.empty();
     this.shards = shards;
@@ -78,15 +88,22 @@ public final class ShardedCollection implements VectorCollection {
     this.validator = new BatchValidator(spec.schema());
     this.memory = context.memory();
     this.searchers = context.searchers();
+    this.succession = succession;
+    this.shown = Optional.empty();
+  }
+
+  /** Another handle of the same. */
+  ShardedCollection(ShardedCollection same) {
+    this(same, same.shown, same.view);
   }
 
   /** A snapshot of a collection. */
   private ShardedCollection(
       ShardedCollection present,
-      SnapshotAddress snapshot,
+      Optional<Snapshot> shown,
       Function<ShardAccess, ShardReader> view) {
     this.spec = present.spec;
-    this.snapshot = Optional.of(snapshot);
+    this.snapshot = shown.map(each -> new SnapshotAddress(spec.name(), each.name()));
     this.shards = present.shards;
     this.view = view;
     this.snapshots = present.snapshots;
@@ -94,13 +111,26 @@ public final class ShardedCollection implements VectorCollection {
     this.validator = present.validator;
     this.memory = present.memory;
     this.searchers = present.searchers;
+    this.succession = present.succession;
+    this.shown = shown;
   }
 
   /** The snapshot of that name, or of that moment. */
   ShardedCollection at(SnapshotAddress address) {
-    Snapshot chosen = snapshots.choose(address);
-    return new ShardedCollection(
-        this, new SnapshotAddress(spec.name(), chosen.name()), shard -> shard.reader(chosen));
+    return at(snapshots.choose(address));
+  }
+
+  private ShardedCollection at(Snapshot chosen) {
+    return new ShardedCollection(this, Optional.of(chosen), shard -> shard.reader(chosen));
+  }
+
+  Succession<ShardedCollection> succession() {
+    return succession;
+  }
+
+  /** The same in the newest layout that this node has. */
+  ShardedCollection newest() {
+    return succession.next().map(next -> shown.map(next::at).orElse(next).newest()).orElse(this);
   }
 
   /** The snapshot that an address means. */
@@ -118,7 +148,7 @@ public final class ShardedCollection implements VectorCollection {
     return spec;
   }
 
-  /** The number of shards, at least 1. */
+  /** The number of shards when this handle was made, by which {@link #scanBatches} goes. */
   public int shards() {
     return shards.size();
   }
@@ -185,7 +215,9 @@ public final class ShardedCollection implements VectorCollection {
     try {
       ShardedWrite write =
           ShardedWrite.submit(spec.name(), shards, batch.changes(), memory.allocator());
-      return write.outcome(this::sequenceNumber);
+      return write
+          .resent(this, batch.changes(), memory.allocator())
+          .outcome(() -> newest().sequenceNumber());
     } finally {
       memory.release();
     }
@@ -288,7 +320,11 @@ public final class ShardedCollection implements VectorCollection {
         each.stream().mapToLong(CollectionStatistics::deletedRows).sum(),
         each.stream().mapToInt(CollectionStatistics::segments).sum(),
         each.stream().mapToLong(CollectionStatistics::bytes).sum(),
-        each.stream().mapToLong(CollectionStatistics::sequenceNumber).sum(),
+        shown
+            .map(Snapshot::sequenceNumber)
+            .orElse(
+                succession.sequenceBase()
+                    + each.stream().mapToLong(CollectionStatistics::sequenceNumber).sum()),
         each.stream()
             .map(CollectionStatistics::fields)
             .reduce(Map.of(), CollectionStatistics::sum));
@@ -370,6 +406,7 @@ public final class ShardedCollection implements VectorCollection {
   }
 
   private long sequenceNumber() {
-    return shards.stream().mapToLong(ShardAccess::appliedSequence).sum();
+    return succession.sequenceBase()
+        + shards.stream().mapToLong(ShardAccess::appliedSequence).sum();
   }
 }

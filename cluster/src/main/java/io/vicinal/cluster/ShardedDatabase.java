@@ -54,7 +54,7 @@ import org.apache.arrow.memory.RootAllocator;
  * catalog.json                       which collections there are
  * collection-ID/shard-N/             the files of a shard, as an embedded database has them
  * collection-ID/shard-N/log.json     how far its log went
- * restored-UUID/shard-N/             the same of a collection that is about to be restored
+ * restored-UUID/shard-N/             the same of a collection that is being restored or split
  * raft/GROUP/                        the log of a shard, or of the metadata
  * begun/GROUP                        says that a shard has been complete
  * </pre>
@@ -172,7 +172,9 @@ public final class ShardedDatabase implements VectorDatabase {
       changes.followLatest();
       MemberChanges members = new MemberChanges(context, logs.peers());
       teardown.add(members::close);
-      keepUp(collections, threads);
+      ShardSplits splits = new ShardSplits(changes, collections, preparedFiles, logs, membership);
+      teardown.add(splits::close);
+      keepUp(collections, splits, threads);
       teardown.add(threads::stopRepeating);
       ShardMoves moves = new ShardMoves(changes, collections, context, members);
       NodeChanges nodes = new NodeChanges(changes, context, members, introductions);
@@ -185,7 +187,8 @@ public final class ShardedDatabase implements VectorDatabase {
         threads.repeat(moves::advance);
         threads.repeat(nodes::advance);
       }
-      ClusterChanges clusterChanges = new ClusterChanges(moves, nodes, metadata, context.nodes());
+      ClusterChanges clusterChanges =
+          new ClusterChanges(moves, splits, nodes, metadata, context.nodes());
       Restoration restoration =
           new Restoration(changes, collections, preparedFiles, membership.node(), logs.peers());
       StateOffers offers = StateOffers.open(directory);
@@ -193,7 +196,7 @@ public final class ShardedDatabase implements VectorDatabase {
       ShardAnswers shardAnswers = new ShardAnswers(memory);
       teardown.add(shardAnswers::close);
       threads.repeat(shardAnswers::endAbandoned);
-      answers.begin(changes, offers, shardAnswers, preparedFiles);
+      answers.begin(changes, offers, shardAnswers, preparedFiles, splits.divisions());
       nodes.announceZone();
       return new ShardedDatabase(
           keys, allocator, collections, changes, clusterChanges, restoration, teardown);
@@ -203,28 +206,30 @@ public final class ShardedDatabase implements VectorDatabase {
     }
   }
 
-  private static void keepUp(OpenCollections collections, DatabaseThreads threads) {
+  private static void keepUp(
+      OpenCollections collections, ShardSplits splits, DatabaseThreads threads) {
     threads.repeat(() -> collections.upkeep(System.nanoTime()));
     threads.repeat(collections::forgetExpiredSnapshots);
     threads.repeat(collections::bearWitness);
+    threads.repeat(splits::advance);
   }
 
   @Override
   public ShardedCollection createCollection(CollectionSpec spec) {
-    return changes.create(spec);
+    return new FollowingCollection(changes.create(spec));
   }
 
   @Override
   public ShardedCollection collection(String name) {
     return SnapshotAddress.parse(name)
-        .map(address -> changes.find(address.collection()).at(address))
-        .orElseGet(() -> changes.find(name));
+        .map(address -> new FollowingCollection(changes.find(address.collection())).at(address))
+        .orElseGet(() -> new FollowingCollection(changes.find(name)));
   }
 
   @Override
   public ShardedCollection restoreCollection(String snapshot, String name, Existing existing) {
     changes.requireOpen();
-    return restoration.restoreSnapshot(snapshot, name, existing);
+    return new FollowingCollection(restoration.restoreSnapshot(snapshot, name, existing));
   }
 
   /**
@@ -254,7 +259,7 @@ public final class ShardedDatabase implements VectorDatabase {
     changes.requireOpen();
     ShardedCollection restored = restoration.restoreBackup(backups, backup, name, existing);
     clusterChanges.keepDrained();
-    return restored;
+    return new FollowingCollection(restored);
   }
 
   @Override

@@ -6,11 +6,13 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.cluster.split.Succession;
 import io.vicinal.core.engine.EntryBatch;
 import io.vicinal.core.engine.FutureValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -67,6 +69,47 @@ record ShardedWrite(String collection, Map<Integer, CompletableFuture<WriteResul
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /**
+   * Waits for all parts, and sends those again that a split has refused. The others are not sent
+   * twice: they could undo a later write. A batch that was refused as a whole is left to whoever
+   * sent it.
+   *
+   * @param layout to which the batch was submitted
+   */
+  ShardedWrite resent(ShardedCollection layout, VectorSchemaRoot batch, BufferAllocator allocator) {
+    List<Integer> refused =
+        parts.entrySet().stream()
+            .filter(part -> isRefused(part.getValue(), layout.succession()))
+            .map(Map.Entry::getKey)
+            .toList();
+    if (refused.isEmpty() || refused.size() == parts.size()) {
+      return this;
+    }
+    Map<Integer, CompletableFuture<WriteResult>> outcomes = new TreeMap<>(parts);
+    try (BatchSplit split = BatchSplit.of(batch, layout.shards(), allocator)) {
+      for (int shard : refused) {
+        VectorSchemaRoot part = Objects.requireNonNull(split.parts().get(shard)).columns();
+        try {
+          WriteResult result = new FollowingCollection(layout).writeBatch(part);
+          outcomes.put(shard, CompletableFuture.completedFuture(result));
+        } catch (RuntimeException e) {
+          outcomes.put(shard, CompletableFuture.failedFuture(e));
+          break;
+        }
+      }
+    }
+    return new ShardedWrite(collection, outcomes);
+  }
+
+  private static boolean isRefused(CompletableFuture<WriteResult> part, Succession<?> succession) {
+    return part.handle(
+            (result, failure) ->
+                failure != null
+                    && FutureValue.cause(failure) instanceof RuntimeException cause
+                    && succession.explains(cause))
+        .join();
   }
 
   /**

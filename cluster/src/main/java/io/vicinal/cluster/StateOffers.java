@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.peer.OfferedState;
 import io.vicinal.cluster.peer.OfferedState.Part;
+import io.vicinal.cluster.split.Freeze;
 import io.vicinal.core.io.ReadableFile;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.manifest.ManifestStore;
@@ -62,7 +63,7 @@ final class StateOffers {
     }
     if (shard.appliedSequence() > 0) {
       // Others begin their logs behind it. Before the first entry they need it to have a leader.
-      shard.latest().run();
+      awaitLatest(shard);
     }
     return offer(state -> shard.engine().copyState(state));
   }
@@ -77,6 +78,17 @@ final class StateOffers {
     } catch (RuntimeException e) {
       end(offer);
       throw e;
+    }
+  }
+
+  private static void awaitLatest(Shard shard) {
+    try {
+      shard.latest().run();
+    } catch (VicinalException e) {
+      // A frozen shard says so after it has caught up, and may need the other member to thaw.
+      if (!Freeze.isCauseOf(e)) {
+        throw e;
+      }
     }
   }
 

@@ -9,6 +9,7 @@ import io.vicinal.cluster.entry.SlicedEntry;
 import io.vicinal.cluster.entry.WriteOutcomes;
 import io.vicinal.cluster.log.Applied;
 import io.vicinal.cluster.log.ReplicatedLog;
+import io.vicinal.cluster.split.Freeze;
 import io.vicinal.core.engine.BatchOutcome;
 import io.vicinal.core.engine.Ending;
 import io.vicinal.core.engine.EntryBatchFormat;
@@ -170,7 +171,9 @@ final class WriteGathering {
       applied = CompletableFuture.failedFuture(e);
     }
     CompletableFuture<?> unused =
-        applied.whenComplete((outcome, failure) -> finish(group, outcome, failure));
+        applied
+            .thenApply(outcome -> Freeze.requireAccepted(outcome, name))
+            .whenComplete((outcome, failure) -> finish(group, outcome, failure));
   }
 
   private static LogEntry entry(List<Waiting> writes) {

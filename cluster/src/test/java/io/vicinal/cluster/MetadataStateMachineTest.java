@@ -8,22 +8,27 @@ import io.vicinal.cluster.entry.MetadataEntries.Creation;
 import io.vicinal.cluster.entry.MetadataResult;
 import io.vicinal.cluster.entry.NodesChange;
 import io.vicinal.cluster.entry.ShardMove;
+import io.vicinal.cluster.entry.SplitStep;
 import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.catalog.ClusterNode;
+import io.vicinal.core.catalog.ShardLayout;
 import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.log.LogPosition;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Entries that were made before a change of the nodes, and come into the log after it. */
+/** Entries that were made before a change of nodes or shards, and come into the log after it. */
 class MetadataStateMachineTest {
   private static final List<String> FIRST = List.of("a", "b", "c", "d");
   private static final List<String> LEFT = List.of("a", "b", "c");
   private static final List<String> OTHERS = List.of("b", "c", "d");
+
+  private static final ShardLayout HALVES = new ShardLayout(new UUID(3, 4), 2);
 
   private final MetadataStateMachine machine;
   private long entries;
@@ -71,5 +76,32 @@ class MetadataStateMachineTest {
     assertThat(moveToD()).isEqualTo(MetadataResult.DONE);
     assertThat(moveToD()).isEqualTo(MetadataResult.CHANGED_MEANWHILE);
     assertThat(removeD()).isEqualTo(MetadataResult.NODE_IN_USE);
+  }
+
+  private MetadataResult split(SplitStep.Phase phase) {
+    return apply(new SplitStep(phase, 1, HALVES, 0, Optional.empty()).entry());
+  }
+
+  @Test
+  void splitsAndMovesExcludeEachOtherAndACancelledSplitNeverFinishes() {
+    create(ShardNodes.of(LEFT));
+
+    assertThat(split(SplitStep.Phase.BEGIN)).isEqualTo(MetadataResult.DONE);
+    assertThat(moveToD()).isEqualTo(MetadataResult.CHANGED_MEANWHILE);
+    assertThat(split(SplitStep.Phase.CANCEL)).isEqualTo(MetadataResult.DONE);
+    assertThat(split(SplitStep.Phase.FINISH)).isEqualTo(MetadataResult.CHANGED_MEANWHILE);
+    assertThat(moveToD()).isEqualTo(MetadataResult.DONE);
+    assertThat(split(SplitStep.Phase.BEGIN)).isEqualTo(MetadataResult.CHANGED_MEANWHILE);
+  }
+
+  @Test
+  void aFinishedSplitIsNeitherCancelledNorFinishedAgain() {
+    create(ShardNodes.of(LEFT));
+    split(SplitStep.Phase.BEGIN);
+
+    assertThat(split(SplitStep.Phase.FINISH)).isEqualTo(MetadataResult.DONE);
+    assertThat(split(SplitStep.Phase.CANCEL)).isEqualTo(MetadataResult.NO_COLLECTION);
+    assertThat(split(SplitStep.Phase.FINISH)).isEqualTo(MetadataResult.NO_COLLECTION);
+    assertThat(machine.entries().get(0).replicas()).containsExactly(LEFT, LEFT);
   }
 }

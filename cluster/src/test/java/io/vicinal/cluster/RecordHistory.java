@@ -10,16 +10,21 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.cluster.entry.EntrySlices;
 import io.vicinal.cluster.entry.EntryType;
+import io.vicinal.cluster.entry.FreezeEntries;
 import io.vicinal.cluster.entry.LogEntry;
 import io.vicinal.cluster.entry.WriteOutcomes;
 import io.vicinal.cluster.log.SimulatedGroup.Entry;
+import io.vicinal.cluster.split.Freeze;
 import io.vicinal.core.engine.BatchOutcome;
 import io.vicinal.testkit.ExactCollection;
 import io.vicinal.testkit.ExactDatabase;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 
 /**
  * The records of a shard after each entry of its log, and what became of each write, the plain way.
@@ -30,6 +35,8 @@ final class RecordHistory {
   private final ExactCollection exact;
   private final EntrySlices slices = new EntrySlices();
   private final List<State> states = new ArrayList<>();
+  private final Set<Long> refused = new HashSet<>();
+  private Optional<UUID> frozenFor = Optional.empty();
 
   /**
    * The state after an entry.
@@ -64,6 +71,15 @@ final class RecordHistory {
   private Optional<LogEntry> write(ByteBuffer bytes, Entry from) {
     String location = "" + from.position();
     LogEntry entry = LogEntry.decode(bytes, location);
+    if (entry.type() == EntryType.FREEZE) {
+      frozenFor = frozenFor.or(() -> Optional.of(FreezeEntries.split(entry, location)));
+    } else if (entry.type() == EntryType.THAW) {
+      frozenFor = frozenFor.filter(split -> !split.equals(FreezeEntries.split(entry, location)));
+    } else if (frozenFor.isPresent()) {
+      refused.add(from.position().sequenceNumber());
+      slices.clear();
+      return Optional.empty();
+    }
     if (entry.type() == EntryType.SLICE) {
       return Optional.ofNullable(slices.add(entry, location))
           .map(whole -> LogEntry.decode(whole, location));
@@ -83,6 +99,11 @@ final class RecordHistory {
     }
   }
 
+  /** The split for which the shard is frozen at the end of its log. */
+  Optional<UUID> frozenFor() {
+    return frozenFor;
+  }
+
   /** The records after an entry; none before the first. */
   List<VectorRecord> records(long entry) {
     return entry == 0 ? List.of() : states.get((int) entry).records();
@@ -91,6 +112,10 @@ final class RecordHistory {
   /** Compares what a state machine answered to an entry that writes. */
   void check(Entry entry, ByteBuffer result) {
     long number = entry.position().sequenceNumber();
+    if (refused.contains(number)) {
+      assertThat(result).as("%s", entry).isEqualTo(Freeze.refusal());
+      return;
+    }
     List<Optional<WriteResult>> expected = states.get((int) number).outcomes();
     List<BatchOutcome> outcomes = WriteOutcomes.decode(number, result);
     boolean same = outcomes.size() == expected.size();

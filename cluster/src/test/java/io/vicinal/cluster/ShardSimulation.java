@@ -6,6 +6,7 @@ import io.vicinal.api.Projection;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.entry.EntryType;
+import io.vicinal.cluster.entry.FreezeEntries;
 import io.vicinal.cluster.entry.LogEntry;
 import io.vicinal.cluster.entry.SnapshotEntries;
 import io.vicinal.cluster.log.Applied;
@@ -30,6 +31,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -80,6 +82,8 @@ final class ShardSimulation implements AutoCloseable {
     BEAR_WITNESS(1),
     KEEP_SNAPSHOT(1),
     FORGET_SNAPSHOT(1),
+    FREEZE(1),
+    THAW(4),
     CHECK(2),
     WAIT(1),
     PART(1),
@@ -168,6 +172,8 @@ final class ShardSimulation implements AutoCloseable {
       case BEAR_WITNESS -> node.shard().ifPresent(Shard::bearWitness);
       case KEEP_SNAPSHOT -> keepSnapshot(name(random), random.nextInt(30));
       case FORGET_SNAPSHOT -> forgetSnapshot(name(random));
+      case FREEZE -> ask(Kind.FREEZE, FreezeEntries.freeze(split(random)).encode());
+      case THAW -> leader().flatMap(this::shard).ifPresent(shard -> thaw(shard, split(random)));
       case CHECK -> check(node);
       case WAIT -> clock.advance(Duration.ofMinutes(random.nextInt(20)));
       case PART -> unreachable = random.nextInt(3) == 0 ? null : node;
@@ -274,7 +280,8 @@ final class ShardSimulation implements AutoCloseable {
 
   private void ask(Kind kind, ByteBuffer body) {
     leader()
-        .flatMap(leader -> nodes.get(group.members().indexOf(leader)).shard())
+        .flatMap(this::shard)
+        .filter(shard -> kind == Kind.FREEZE || shard.frozen().split().isEmpty())
         .ifPresent(
             shard -> {
               CompletableFuture<?> unused =
@@ -282,6 +289,19 @@ final class ShardSimulation implements AutoCloseable {
                       .answer(new PeerRequest(kind, shard.group(), body))
                       .thenAccept(this::acknowledge);
             });
+  }
+
+  private Optional<Shard> shard(SimulatedMember member) {
+    return nodes.get(group.members().indexOf(member)).shard();
+  }
+
+  /** Mostly the same one; the entries of the other stand for those that come too late. */
+  private static UUID split(SplittableRandom random) {
+    return new UUID(0, random.nextInt(4) / 3);
+  }
+
+  private static void thaw(Shard shard, UUID split) {
+    CompletableFuture<?> unused = shard.log().submit(FreezeEntries.thaw(split).encode());
   }
 
   private void acknowledge(Applied applied) {
@@ -345,6 +365,7 @@ final class ShardSimulation implements AutoCloseable {
   private void checkHealed(SimulatedNode node) {
     assertThat(isHealed(node)).as("%s goes on", node).isTrue();
     check(node);
+    assertThat(node.shard().get().frozen().split()).isEqualTo(history.frozenFor());
     List<Snapshot> snapshots = snapshots(node);
     assertThat(snapshots).as("snapshots of %s", node).isEqualTo(snapshots(nodes.get(0)));
     CollectionEngine engine = node.shard().get().engine();

@@ -339,6 +339,9 @@ final class SimulatedNode {
           READ_SHARD,
           PREPARE_SHARD,
           DISCARD_PREPARED,
+          FREEZE,
+          PREPARE_SPLIT,
+          DIVIDE,
           HAS_LOG ->
           throw unavailable();
     };

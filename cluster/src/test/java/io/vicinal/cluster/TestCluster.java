@@ -28,7 +28,7 @@ final class TestCluster implements AutoCloseable {
   static final Duration PATIENCE = Duration.ofMinutes(1);
 
   /** One for each task: they wait for each other. */
-  private static final Executor THREADS = task -> new Thread(task).start();
+  static final Executor THREADS = task -> new Thread(task).start();
 
   private final Path folder;
   private final ShardedOptions options;
@@ -134,8 +134,13 @@ final class TestCluster implements AutoCloseable {
     return ShardedDatabase.open(
         folder.resolve(node),
         options,
-        new Membership("test", node, known, replicas, Optional.empty()),
+        new Membership("test", node, known, replicas, zone(node), Optional.empty()),
         new RootAllocator());
+  }
+
+  /** A node named as in "west-1" is in a zone. */
+  private static String zone(String node) {
+    return node.substring(0, Math.max(0, node.indexOf('-')));
   }
 
   /** The database of a node that runs. */

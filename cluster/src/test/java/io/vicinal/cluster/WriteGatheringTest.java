@@ -73,6 +73,9 @@ class WriteGatheringTest {
             KEEP_SNAPSHOT,
             FORGET_SNAPSHOT,
             MOVE_SHARD,
+            SPLIT,
+            FREEZE,
+            THAW,
             CHANGE_NODES ->
             throw new AssertionError(entry);
       };

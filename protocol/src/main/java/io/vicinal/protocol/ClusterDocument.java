@@ -12,23 +12,26 @@ import org.jspecify.annotations.Nullable;
  * @param nodes its members; none for a node alone
  * @param logs that of the metadata first, then those of the shards that the asked node has
  * @param shards where those are that some of the nodes have; absent if every node has every shard
+ * @param splits those under way; absent if there is none
  */
 public record ClusterDocument(
     @Nullable String name,
     List<MemberDocument> nodes,
     List<LogDocument> logs,
-    @Nullable List<ShardDocument> shards) {
+    @Nullable List<ShardDocument> shards,
+    @Nullable List<SplitDocument> splits) {
   /** Copies the lists. */
   public ClusterDocument {
     nodes = Required.elements(nodes, "nodes");
     logs = Required.elements(logs, "logs");
     shards = shards == null ? null : Required.elements(shards, "shards");
+    splits = splits == null ? null : Required.elements(splits, "splits");
   }
 
   /** Nodes of which each has every shard. */
   public ClusterDocument(
       @Nullable String name, List<MemberDocument> nodes, List<LogDocument> logs) {
-    this(name, nodes, logs, null);
+    this(name, nodes, logs, null, null);
   }
 
   /**

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param collection the collection read
  * @param shard which of its shards, from 0; all of them, one after the other, if absent
+ * @param shards how many the collection had when {@code shard} was chosen, so that the scan has the
+ *     same records after a split; as many as it has now if absent
  * @param fields what is returned beside the id; everything if absent
  * @param filter a condition in SQL; none if absent
  * @param limit at most so many records, of all shards together if none is named; all if absent. A
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public record ScanDocument(
     String collection,
     @Nullable Integer shard,
+    @Nullable Integer shards,
     @Nullable Projection fields,
     @Nullable String filter,
     @Nullable Long limit) {
@@ -34,17 +37,22 @@ public record ScanDocument(
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT, "shard is " + shard + "; expected 0 or more");
     }
+    if (shards != null && shards < 1) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT, "shards is " + shards + "; expected 1 or more");
+    }
   }
 
   /** The scan of a whole collection. */
   public static ScanDocument all(String collection) {
-    return new ScanDocument(collection, null, null, null, null);
+    return new ScanDocument(collection, null, null, null, null, null);
   }
 
   /** The document of a request. */
   public static ScanDocument of(String collection, ScanRequest request) {
     return new ScanDocument(
         collection,
+        null,
         null,
         request.projection(),
         request.filter().map(FilterText::toSql).orElse(null),
@@ -55,9 +63,15 @@ public record ScanDocument(
    * This scan of one shard.
    *
    * @param name that of the collection, or of the snapshot that was meant at this moment
+   * @param count of its shards at this moment
    */
-  public ScanDocument ofShard(String name, int number) {
-    return new ScanDocument(name, number, fields, filter, limit);
+  public ScanDocument ofShard(String name, int number, int count) {
+    return new ScanDocument(name, number, count, fields, filter, limit);
+  }
+
+  /** The number of shards that {@link #shard} is one of, where the collection has so many now. */
+  public int shardsOr(int present) {
+    return shards == null ? present : shards;
   }
 
   /** What is returned beside the id. */

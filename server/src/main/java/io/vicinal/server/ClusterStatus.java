@@ -8,6 +8,7 @@ import io.vicinal.protocol.ClusterDocument;
 import io.vicinal.protocol.ClusterDocument.LogDocument;
 import io.vicinal.protocol.ClusterDocument.MemberDocument;
 import io.vicinal.protocol.ClusterDocument.ShardDocument;
+import io.vicinal.protocol.SplitDocument;
 import io.vicinal.server.config.NodeConfiguration;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +27,16 @@ final class ClusterStatus {
         cluster.members().isEmpty() ? null : cluster.name(),
         database.nodes().stream().map(node -> document(node, cluster.node(), silences)).toList(),
         database.logs().stream().map(ClusterStatus::document).toList(),
-        shards(database.shardNodes()));
+        shards(database.shardNodes()),
+        splits(database.clusterChanges().pendingSplits()));
+  }
+
+  private static @Nullable List<SplitDocument> splits(Map<String, Integer> pending) {
+    return pending.isEmpty()
+        ? null
+        : pending.entrySet().stream()
+            .map(each -> new SplitDocument(each.getKey(), each.getValue()))
+            .toList();
   }
 
   private static @Nullable List<ShardDocument> shards(Map<String, List<ShardNodes>> spread) {

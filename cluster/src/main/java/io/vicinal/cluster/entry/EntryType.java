@@ -26,7 +26,13 @@ public enum EntryType {
   /** Changes which nodes have a shard: one part, a JSON object that says from which to which. */
   MOVE_SHARD(9),
   /** Changes which nodes there are: one part, a JSON object with those before and after. */
-  CHANGE_NODES(10);
+  CHANGE_NODES(10),
+  /** Begins, finishes or cancels the split of a collection: one part; see {@link SplitStep}. */
+  SPLIT(19),
+  /** Stops all changes of a shard for a split: one part; see {@link FreezeEntries}. */
+  FREEZE(20),
+  /** Lets a shard change again after a split was cancelled: one part, as of {@link #FREEZE}. */
+  THAW(21);
 
   private final int code;
 

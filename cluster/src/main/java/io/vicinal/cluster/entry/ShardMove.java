@@ -56,11 +56,13 @@ public record ShardMove(long collection, int shard, ShardNodes before, ShardNode
     return one.get(0);
   }
 
-  /** The collection after it; empty if it has no effect. */
+  /** The collection after it; empty if it has no effect, as during a split. */
   public Optional<CatalogEntry> apply(CatalogEntry present) {
     // Where every node has every shard, they are not named before the first move.
     CatalogEntry named = present.naming(before.replicas());
-    return shard < named.nodes().size() && named.nodes().get(shard).equals(before)
+    return present.splits().pending().isEmpty()
+            && shard < named.nodes().size()
+            && named.nodes().get(shard).equals(before)
         ? Optional.of(named.with(shard, after))
         : Optional.empty();
   }

@@ -58,7 +58,13 @@ public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
     /** To delete what was prepared for a collection, whose UUID is in place of the group. */
     DISCARD_PREPARED(12),
     /** As {@link #WRITE}, of a transaction, which a leader that cannot apply it must not log. */
-    COMMIT(13);
+    COMMIT(13),
+    /** To submit the entry that freezes a shard, which is the body, unless it had its effect. */
+    FREEZE(19),
+    /** To get ready for the split into the layout whose UUID is in place of the group. */
+    PREPARE_SPLIT(20),
+    /** To write the new shards of that split; the body has an int64 for each old one. */
+    DIVIDE(21);
 
     private final int code;
 

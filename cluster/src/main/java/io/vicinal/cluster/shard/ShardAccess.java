@@ -9,7 +9,9 @@ import io.vicinal.core.engine.EntryBatch;
 import io.vicinal.core.engine.ShardReader;
 import io.vicinal.core.io.StorageDirectory;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /** A shard of a collection, on this node or on others. Thread safe. */
@@ -53,6 +55,13 @@ public interface ShardAccess {
 
   /** The last entry of its log that reads see, as far as this node knows. */
   long appliedSequence();
+
+  /**
+   * Stops all changes for a split, on every member; it may be called again.
+   *
+   * @return a position of its log at which it is frozen; empty if it cannot be frozen just now
+   */
+  OptionalLong freeze(UUID split);
 
   /** Seals what is in memory and lets go of the log before it. */
   void flush();

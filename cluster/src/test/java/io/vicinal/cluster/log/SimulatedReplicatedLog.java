@@ -132,6 +132,11 @@ public final class SimulatedReplicatedLog implements ReplicatedLog {
     holding = true;
   }
 
+  /** How many entries wait. */
+  public synchronized int waiting() {
+    return held.size();
+  }
+
   /** Lets entries go into the log that waited, and those that come. */
   public void release() {
     synchronized (this) {

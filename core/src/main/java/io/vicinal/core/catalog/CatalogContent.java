@@ -91,6 +91,7 @@ record CatalogContent(
       SpecJson.write(entry.spec(), node);
       entry.origin().ifPresent(origin -> node.put(ORIGIN, origin));
       ReplicasJson.write(entry.nodes(), node);
+      entry.splits().write(node);
     }
     if (!keys.isEmpty()) {
       ArrayNode array = json.putArray(KEYS);
@@ -104,7 +105,8 @@ record CatalogContent(
 
   /** The oldest that all of it can be written in: what needs no newer release goes without. */
   private int version() {
-    if (nodes.stream().anyMatch(ClusterNode::hasZone)) {
+    if (nodes.stream().anyMatch(ClusterNode::hasZone)
+        || entries.stream().anyMatch(entry -> !entry.splits().equals(Splits.NONE))) {
       return WITH_SPLITS;
     }
     boolean moves =
@@ -161,7 +163,8 @@ record CatalogContent(
           entry.uuid("uuid"),
           spec,
           entry.node().has(ORIGIN) ? Optional.of(entry.text(ORIGIN)) : Optional.empty(),
-          ReplicasJson.read(entry.node(), spec.shards()));
+          ReplicasJson.read(entry.node(), spec.shards()),
+          Splits.read(entry));
     } catch (IllegalArgumentException | VicinalException e) {
       throw new DamagedFileException(
           location, 0, "the specification of a collection", "" + e.getMessage());

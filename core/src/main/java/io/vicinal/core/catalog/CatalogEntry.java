@@ -15,12 +15,24 @@ import java.util.UUID;
  * @param spec what it was created from
  * @param origin the node of a cluster that had its first records, if it began with some
  * @param nodes the nodes of a cluster that have each shard; none if every node has every shard
+ * @param splits past and under way
  */
 public record CatalogEntry(
-    long id, UUID uuid, CollectionSpec spec, Optional<String> origin, List<ShardNodes> nodes) {
+    long id,
+    UUID uuid,
+    CollectionSpec spec,
+    Optional<String> origin,
+    List<ShardNodes> nodes,
+    Splits splits) {
   /** Copies the list. */
   public CatalogEntry {
     nodes = List.copyOf(nodes);
+  }
+
+  /** A collection that was never split. */
+  public CatalogEntry(
+      long id, UUID uuid, CollectionSpec spec, Optional<String> origin, List<ShardNodes> nodes) {
+    this(id, uuid, spec, origin, nodes, Splits.NONE);
   }
 
   /** A collection that began without records, or is of one node. */
@@ -48,11 +60,21 @@ public record CatalogEntry(
     return nodes.isEmpty() || nodes.get(shard).members().contains(node);
   }
 
+  /** Its present shards. */
+  public ShardLayout layout() {
+    return new ShardLayout(uuid, spec.shards());
+  }
+
+  /** The same collection with other splits. */
+  public CatalogEntry with(Splits others) {
+    return new CatalogEntry(id, uuid, spec, origin, nodes, others);
+  }
+
   /** The same collection with a shard on other nodes. */
   public CatalogEntry with(int shard, ShardNodes others) {
     List<ShardNodes> next = new ArrayList<>(nodes);
     next.set(shard, others);
-    return new CatalogEntry(id, uuid, spec, origin, next);
+    return new CatalogEntry(id, uuid, spec, origin, next, splits);
   }
 
   /**
@@ -63,7 +85,12 @@ public record CatalogEntry(
   public CatalogEntry naming(List<String> every) {
     return nodes.isEmpty()
         ? new CatalogEntry(
-            id, uuid, spec, origin, Collections.nCopies(spec.shards(), ShardNodes.of(every)))
+            id,
+            uuid,
+            spec,
+            origin,
+            Collections.nCopies(spec.shards(), ShardNodes.of(every)),
+            splits)
         : this;
   }
 }

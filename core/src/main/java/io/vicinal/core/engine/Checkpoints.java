@@ -14,6 +14,7 @@ import io.vicinal.core.manifest.Manifest.ManifestSegment;
 import io.vicinal.core.manifest.ManifestStore;
 import io.vicinal.core.manifest.SavedSnapshot;
 import io.vicinal.core.manifest.StateCopier;
+import io.vicinal.core.manifest.StateDivider;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.segment.SegmentWriter;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongToIntFunction;
 import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +53,7 @@ final class Checkpoints {
   private final InstantSource clock;
   private final Map<Long, ManifestSegment> entries = new HashMap<>();
   private SavedState saved;
+  private long sequenceBase;
   private volatile LogPosition durable;
 
   Checkpoints(
@@ -171,7 +174,8 @@ final class Checkpoints {
     checkpoint();
     long records = saved.segments().stream().mapToLong(SegmentView::liveRows).sum();
     Snapshot snapshot =
-        new Snapshot(name, createdAt, expiresAt, records, saved.position().sequenceNumber());
+        new Snapshot(
+            name, createdAt, expiresAt, records, sequenceBase + saved.position().sequenceNumber());
     manifests.keep(snapshot);
     return snapshot;
   }
@@ -180,6 +184,17 @@ final class Checkpoints {
   synchronized void copyTo(StorageDirectory target) {
     checkpoint();
     new StateCopier(directory, manifests).copyNewest(target);
+  }
+
+  /** Has empty directories hold a part each of the present state and of all snapshots. */
+  synchronized void divide(
+      CollectionSchema schema, List<StorageDirectory> targets, LongToIntFunction partOfKey) {
+    checkpoint();
+    new StateDivider(directory, manifests, schema, targets, partOfKey).run();
+  }
+
+  synchronized void numberSnapshotsFrom(long base) {
+    sequenceBase = base;
   }
 
   /** Deletes a snapshot; says whether there was one, be it that it could not be read. */

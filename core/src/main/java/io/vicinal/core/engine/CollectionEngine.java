@@ -7,6 +7,7 @@ import io.vicinal.core.hnsw.HnswIndex;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.manifest.ManifestStore;
+import io.vicinal.core.manifest.StateDivider;
 import io.vicinal.core.segment.SegmentWriter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongToIntFunction;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.slf4j.Logger;
@@ -363,6 +365,17 @@ public final class CollectionEngine implements AutoCloseable {
     checkpoints.copyTo(target);
   }
 
+  /** Divides the records and every snapshot among empty directories; see {@link StateDivider}. */
+  public void divideState(List<StorageDirectory> targets, LongToIntFunction partOfKey) {
+    snapshots.requireAll();
+    checkpoints.divide(schema, targets, partOfKey);
+  }
+
+  /** Adds what logs before this one have used up to the sequence numbers of new snapshots. */
+  public void numberSnapshotsFrom(long base) {
+    checkpoints.numberSnapshotsFrom(base);
+  }
+
   /** Memory that the records take, for metrics: it waits for nobody. */
   public MemoryUse memoryUse() {
     return new MemoryUse(
@@ -417,7 +430,8 @@ public final class CollectionEngine implements AutoCloseable {
         || state.growingBytes() / factor >= options.storage().maxGrowingBytes();
   }
 
-  private void compactLater() {
+  /** Merges segments in the background, as far as it pays. */
+  public void compactLater() {
     if (compacting.compareAndSet(false, true)) {
       inBackground(options.mergeExecutor(), "merging segments", compactor::run, compacting);
     }

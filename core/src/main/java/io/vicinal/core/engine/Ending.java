@@ -11,6 +11,8 @@ public enum Ending {
   REPLACED(ErrorCode.UNAVAILABLE, "was restored from a snapshot just now; try again"),
   /** Other nodes have it now. */
   MOVED(ErrorCode.UNAVAILABLE, "has moved to other nodes just now; try again"),
+  /** Its records are in more shards now. */
+  SPLIT(ErrorCode.SHARD_FROZEN, "was split just now; try again"),
   /** It is gone for ever. */
   DROPPED(ErrorCode.UNKNOWN_COLLECTION, "was dropped");
 

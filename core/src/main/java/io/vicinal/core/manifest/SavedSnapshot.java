@@ -47,6 +47,9 @@ public record SavedSnapshot(Snapshot description, Manifest manifest) {
     json.put("createdAt", description.createdAt().toEpochMilli());
     description.expiresAt().ifPresent(moment -> json.put("expiresAt", moment.toEpochMilli()));
     json.put("records", description.records());
+    if (description.sequenceNumber() != manifest.position().sequenceNumber()) {
+      json.put("sequenceNumber", description.sequenceNumber());
+    }
     json.set("manifest", manifest.toJson());
     ChecksummedJson.write(directory, file(description.name()), json);
   }
@@ -75,7 +78,7 @@ public record SavedSnapshot(Snapshot description, Manifest manifest) {
                   ? Optional.empty()
                   : Optional.of(Instant.ofEpochMilli(expiresAt)),
               json.number("records"),
-              manifest.position().sequenceNumber());
+              json.numberOr("sequenceNumber", manifest.position().sequenceNumber()));
       return new SavedSnapshot(description, manifest);
     } catch (VicinalException e) {
       throw new DamagedFileException(location, 0, "the name of a snapshot", name, e);

@@ -80,7 +80,8 @@ public final class StateCopier {
     ChecksummedJson.write(target, ManifestStore.name(first.version()), first.toJson());
   }
 
-  private void link(String name, StorageDirectory target) {
+  /** Has another directory share a segment, or a file of deletes. */
+  void link(String name, StorageDirectory target) {
     if (DeletesFile.isName(name)) {
       directory.link(name, target);
     } else {

@@ -79,6 +79,11 @@ class CatalogFormatTest {
       List.of(
           new ClusterNode("a", "db1", 8742, false), new ClusterNode("d", "10.0.0.4", 8742, true));
 
+  private static final Splits SPLITS =
+      new Splits(
+          List.of(new ShardLayout(new UUID(1, 2), 1)),
+          77,
+          Optional.of(new ShardLayout(new UUID(3, 4), 4)));
   private static final LogPosition POSITION = new LogPosition(2, 9);
 
   private final FaultyDirectory directory = FaultyDirectory.create();
@@ -86,7 +91,7 @@ class CatalogFormatTest {
   @Test
   void pageHasTheFieldsOfACatalog() {
     Catalog catalog = Catalog.open(directory);
-    catalog.add(catalog.prepare(POSITION, OWNER, NEWEST, Optional.of("a"), MOVING));
+    catalog.add(catalog.prepare(POSITION, OWNER, NEWEST, Optional.of("a"), MOVING).with(SPLITS));
     catalog.setApiKeys(List.of(KEY), POSITION);
     catalog.setNodes(NODES, catalog.entries(), POSITION);
     JsonNode json = ChecksummedJson.read(directory, "catalog.json");
@@ -174,6 +179,22 @@ class CatalogFormatTest {
     Catalog read = Catalog.open(directory);
     assertThat(read.entries()).containsExactly(moving);
     assertThat(read.nodes()).isEqualTo(NODES);
+  }
+
+  /** A reader of version 7 would delete the files of a pending split, and forget the zones. */
+  @Test
+  void writesAndReadsVersion8AsItWasReleased() {
+    Catalog catalog = Catalog.open(directory);
+    CatalogEntry split =
+        catalog.prepare(OWNER, new CollectionSpec("films", SPEC.schema(), 2)).with(SPLITS);
+    List<ClusterNode> nodes = List.of(NODES.get(0).inZone("west"));
+    catalog.setNodes(nodes, List.of(split), POSITION);
+
+    assertThat(directory.bytes("catalog.json"))
+        .isEqualTo(GoldenFile.read("catalog/v8/catalog.json"));
+    Catalog read = Catalog.open(directory);
+    assertThat(read.entries()).containsExactly(split);
+    assertThat(read.nodes()).isEqualTo(nodes);
   }
 
   @Test

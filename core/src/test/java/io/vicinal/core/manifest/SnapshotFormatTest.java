@@ -30,7 +30,8 @@ class SnapshotFormatTest {
 
   @Test
   void pageHasTheFieldsOfASnapshot() {
-    SNAPSHOT.write(directory);
+    Snapshot renumbered = new Snapshot("monday", Instant.EPOCH, Optional.of(Instant.EPOCH), 0, 7);
+    new SavedSnapshot(renumbered, SNAPSHOT.manifest()).write(directory);
     assertThat(FormatPage.read("snapshot.md").rowsUnder("field"))
         .extracting(row -> row.get(0).replace("`", ""))
         .containsExactlyElementsOf(ChecksummedJson.read(directory, FILE)::fieldNames);

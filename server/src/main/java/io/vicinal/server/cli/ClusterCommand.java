@@ -9,6 +9,7 @@ import io.vicinal.protocol.MovesDocument;
 import io.vicinal.protocol.NewNode;
 import io.vicinal.protocol.NodeReference;
 import io.vicinal.protocol.ReplicasDocument;
+import io.vicinal.protocol.SplitDocument;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ import picocli.CommandLine.Spec;
     subcommands = {
       ClusterCommand.Status.class,
       ClusterCommand.Move.class,
+      ClusterCommand.Split.class,
       ClusterCommand.Replicas.class,
       ClusterCommand.Balance.class,
       ClusterCommand.Drain.class,
@@ -56,7 +58,8 @@ final class ClusterCommand implements Runnable {
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "no command; expected status, move, replicas, balance, drain, undrain, add or remove");
+        "no command;"
+            + " expected status, move, split, replicas, balance, drain, undrain, add or remove");
   }
 
   /** Shows nodes and logs. */
@@ -129,6 +132,42 @@ final class ClusterCommand implements Runnable {
       MoveDocument begun = target.client().post(CLUSTER + "/moves", wanted, MoveDocument.class);
       format.print(target, begun, List.of());
       wait.run(target);
+    }
+  }
+
+  /** Gives a collection more shards. */
+  @Command(
+      name = "split",
+      description = {
+        "Splits every shard of a collection into equal parts, also on a node alone, and returns",
+        "when that is done. Searches go on; writes are held for a moment. The new shards are on",
+        "the nodes of the old ones until 'balance' spreads them."
+      },
+      mixinStandardHelpOptions = true,
+      versionProvider = Vicinal.Version.class,
+      footerHeading = "%nExample:%n",
+      footer = {"  vicinal cluster split books 8"})
+  static final class Split implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final AnswerFormat format = new AnswerFormat();
+
+    @Parameters(index = "0", paramLabel = "COLLECTION", description = "Its name.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    private String collection;
+
+    @Parameters(
+        index = "1",
+        paramLabel = "SHARDS",
+        description = "How many it is to have: two to eight times as many.")
+    private int shards;
+
+    @Override
+    public void run() {
+      SplitDocument wanted = new SplitDocument(collection, shards);
+      SplitDocument done =
+          target.client().patient().post(CLUSTER + "/splits", wanted, SplitDocument.class);
+      format.print(
+          target, done, List.of("collection '" + collection + "' has " + shards + " shards"));
     }
   }
 
@@ -317,6 +356,9 @@ final class ClusterCommand implements Runnable {
     if (cluster.shards() != null) {
       cluster.shards().forEach(shard -> lines.add(line(shard)));
     }
+    if (cluster.splits() != null) {
+      cluster.splits().forEach(split -> lines.add(line(split)));
+    }
     return lines;
   }
 
@@ -334,6 +376,11 @@ final class ClusterCommand implements Runnable {
     return node.heardSecondsAgo() == null
         ? line
         : line + "  heard from " + node.heardSecondsAgo() + " s ago";
+  }
+
+  private static String line(SplitDocument split) {
+    return "collection '%s'  is being split into %d shards"
+        .formatted(split.collection(), split.shards());
   }
 
   private static String line(ShardDocument shard) {

@@ -141,7 +141,7 @@ final class CollectionsCommand implements Runnable {
         names = "--shards",
         paramLabel = "N",
         defaultValue = "1",
-        description = "Parts that records are spread over, fixed for ever. Default: 1.")
+        description = "Parts that records are spread over; see 'cluster split'. Default: 1.")
     private int shards;
 
     @Option(

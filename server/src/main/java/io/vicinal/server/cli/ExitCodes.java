@@ -62,6 +62,7 @@ final class ExitCodes {
           WRITER_REPLACED,
           OVERLOADED,
           READ_ONLY,
+          SHARD_FROZEN,
           UNKNOWN_OUTCOME,
           STORAGE_FAILURE,
           INTERNAL ->

@@ -9,9 +9,13 @@ import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.VectorUnloader;
 import org.apache.arrow.vector.ipc.message.ArrowRecordBatch;
 
-/** The scans of all shards, one after the other; the limit holds for all of them together. */
+/**
+ * The scans of all shards, or of all that one was split into, one after the other; the limit holds
+ * for all of them together.
+ */
 final class AllShardsScan implements BatchSource {
   private final BatchCollection collection;
+  private final int stride;
   private final ScanRequest request;
   private final BufferAllocator allocator;
   private final VectorSchemaRoot root;
@@ -19,8 +23,16 @@ final class AllShardsScan implements BatchSource {
   private int shard;
   private long sent;
 
-  AllShardsScan(BatchCollection collection, ScanRequest request, BufferAllocator allocator) {
+  /** The scan of the shards {@code first}, {@code first + stride} and so on. */
+  AllShardsScan(
+      BatchCollection collection,
+      int first,
+      int stride,
+      ScanRequest request,
+      BufferAllocator allocator) {
     this.collection = collection;
+    this.shard = first;
+    this.stride = stride;
     this.request = request;
     this.allocator = allocator;
     this.root =
@@ -28,7 +40,7 @@ final class AllShardsScan implements BatchSource {
             ArrowSchemas.records(collection.collection().schema(), request.projection()),
             allocator);
     try {
-      this.current = collection.scan(0, request, allocator);
+      this.current = collection.scan(first, request, allocator);
     } catch (RuntimeException | Error e) {
       root.close();
       throw e;
@@ -43,7 +55,8 @@ final class AllShardsScan implements BatchSource {
   @Override
   public boolean loadNext() {
     while (!current.loadNext()) {
-      if (++shard >= collection.shards()) {
+      shard += stride;
+      if (shard >= collection.shards()) {
         root.clear();
         return false;
       }

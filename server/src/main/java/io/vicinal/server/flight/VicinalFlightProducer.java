@@ -204,10 +204,11 @@ final class VicinalFlightProducer implements FlightProducer {
     BatchCollection collection = batches.collection(scan.collection());
     Integer shard = scan.shard();
     checkShard(scan, collection);
-    if (shard == null && collection.shards() > 1) {
-      return () -> new AllShardsScan(collection, scan.toRequest(), limits.allocator());
-    }
     int one = shard == null ? 0 : shard;
+    int stride = shard == null ? 1 : scan.shardsOr(collection.shards());
+    if (stride < collection.shards()) {
+      return () -> new AllShardsScan(collection, one, stride, scan.toRequest(), limits.allocator());
+    }
     return () -> collection.scan(one, scan.toRequest(), limits.allocator());
   }
 
@@ -234,14 +235,26 @@ final class VicinalFlightProducer implements FlightProducer {
 
   private static void checkShard(ScanDocument scan, BatchCollection collection) {
     Integer shard = scan.shard();
-    if (shard != null && shard >= collection.shards()) {
+    int planned = scan.shardsOr(collection.shards());
+    if (collection.shards() % planned != 0) {
+      throw new VicinalException(
+          ErrorCode.UNAVAILABLE,
+          "a scan of "
+              + planned
+              + " shards of collection '"
+              + scan.collection()
+              + "', which has "
+              + collection.shards()
+              + " on this node; plan it again");
+    }
+    if (shard != null && shard >= planned) {
       throw invalid(
           "shard "
               + shard
               + " of collection '"
               + scan.collection()
               + "'; expected 0.."
-              + (collection.shards() - 1));
+              + (planned - 1));
     }
   }
 
@@ -265,11 +278,12 @@ final class VicinalFlightProducer implements FlightProducer {
     scan.toRequest().filter().ifPresent(filter -> FilterBinding.bind(filter, fields));
     Integer shard = scan.shard();
     String name = collection.collection().name();
-    IntStream shards =
-        shard == null ? IntStream.range(0, collection.shards()) : IntStream.of(shard);
+    int count = scan.shardsOr(collection.shards());
+    IntStream shards = shard == null ? IntStream.range(0, count) : IntStream.of(shard);
     List<FlightEndpoint> endpoints =
         shards
-            .mapToObj(each -> new Ticket(Json.write(TicketDocument.of(scan.ofShard(name, each)))))
+            .mapToObj(
+                each -> new Ticket(Json.write(TicketDocument.of(scan.ofShard(name, each, count)))))
             .map(ticket -> new FlightEndpoint(ticket, location.get()))
             .toList();
     CollectionStatistics statistics = collection.collection().statistics();

@@ -12,6 +12,7 @@ import io.vicinal.protocol.MovesDocument;
 import io.vicinal.protocol.NewNode;
 import io.vicinal.protocol.NodeReference;
 import io.vicinal.protocol.ReplicasDocument;
+import io.vicinal.protocol.SplitDocument;
 import io.vicinal.server.config.MemberList;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +38,7 @@ final class ClusterRoutes {
         Route.get(CLUSTER, this::show),
         Route.post(CLUSTER + "/moves", this::move),
         Route.post(CLUSTER + "/balance", this::balance),
+        Route.post(CLUSTER + "/splits", this::split),
         Route.post(CLUSTER + "/replicas", this::setReplicas),
         Route.post(NODES, this::add),
         Route.delete(NODE, this::remove),
@@ -75,6 +77,14 @@ final class ClusterRoutes {
     ReplicasDocument wanted = exchange.body(ReplicasDocument.class);
     exchange.answer(
         202, new MovesDocument(cluster.setReplicas(wanted.collection(), wanted.replicas())));
+  }
+
+  private void split(Exchange exchange) {
+    exchange.allowParameters();
+    ClusterChanges cluster = changes(exchange);
+    SplitDocument wanted = exchange.body(SplitDocument.class);
+    cluster.split(wanted.collection(), wanted.shards());
+    exchange.answer(200, wanted);
   }
 
   private void add(Exchange exchange) {

@@ -81,7 +81,7 @@ final class ProblemAnswers {
           409;
       case TOO_LARGE -> 413;
       case OVERLOADED -> 429;
-      case UNAVAILABLE, READ_ONLY, STORAGE_FAILURE -> 503;
+      case UNAVAILABLE, READ_ONLY, SHARD_FROZEN, STORAGE_FAILURE -> 503;
       case UNKNOWN_OUTCOME -> 504;
       case DAMAGED_FILE, FORMAT_TOO_OLD, FORMAT_TOO_NEW, INTERNAL -> 500;
     };

@@ -108,6 +108,10 @@ class AccessTest {
             "{'collection': 'books', 'shard': 0, 'to': 'd'}",
             "balance",
             "",
+            "splits",
+            "{'collection': 'books', 'shards': 0}",
+            "replicas",
+            "{'collection': 'books', 'replicas': 3}",
             "nodes",
             "{'name': 'd', 'address': 'db4:8742'}",
             "nodes/d/drain",
@@ -123,7 +127,8 @@ class AccessTest {
               assertThat(send("", method, path, body).status()).as(path).isEqualTo(401);
               assertThat(send(owner, method, path, body).status()).as(path).isEqualTo(403);
               assertThat(send(writer, method, path, body).status()).as(path).isEqualTo(403);
-              assertThat(send(admin, method, path, body).body()).contains("this node is alone");
+              assertThat(send(admin, method, path, body).body())
+                  .contains(route.equals("splits") ? "no collection" : "this node is alone");
             });
   }
 

@@ -2,13 +2,26 @@ package io.vicinal.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.ScanRequest;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.client.BatchStream;
+import io.vicinal.client.BatchWriter;
+import io.vicinal.client.RemoteCollection;
+import io.vicinal.client.RemoteDatabase;
+import io.vicinal.client.ScanEndpoint;
 import io.vicinal.protocol.ClusterDocument;
 import io.vicinal.protocol.ClusterDocument.LogDocument;
 import io.vicinal.protocol.ClusterDocument.MemberDocument;
 import io.vicinal.protocol.ClusterDocument.ShardDocument;
+import io.vicinal.protocol.SplitDocument;
 import io.vicinal.server.TestNode;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +45,50 @@ class ClusterCommandTest {
   }
 
   @Test
+  void splitsUnderAnOpenWriterAndAPlannedScan(@TempDir Path data) {
+    try (TestNode node = TestNode.start(data);
+        RemoteDatabase database = RemoteDatabase.connect(node.node().flightUri())) {
+      String at = "--node=" + node.node().restUri();
+      Outcome.of("collections", "create", "books", at, "--vector=v:1:dot", "--shards=2");
+      RemoteCollection books = database.collection("books");
+      List<ScanEndpoint> planned = books.planScan(ScanRequest.ALL);
+
+      try (BatchWriter writer = books.openWriter()) {
+        writer.await(writer.append(upserts(0, 30)));
+        assertThat(Outcome.of("cluster", "split", "books", "4", at).out())
+            .contains("collection 'books' has 4 shards");
+        writer.await(writer.append(upserts(30, 60)));
+      }
+
+      assertThat(planned.stream().mapToInt(endpoint -> rows(books, endpoint)).sum()).isEqualTo(60);
+      assertThat(books.planScan(ScanRequest.ALL)).hasSize(4);
+      assertThat(Outcome.of("cluster", "split", "books", "4", "--json", at).out())
+          .contains("\"shards\" : 4");
+      assertThat(Outcome.of("cluster", "split", "books", "6", at).err())
+          .contains("expected a multiple of its 4");
+    }
+    Outcome check = Outcome.of("check", data.toString());
+    assertThat(check.code()).as(check.out() + check.err()).isZero();
+  }
+
+  private static List<Mutation> upserts(int from, int to) {
+    return IntStream.range(from, to)
+        .mapToObj(id -> new VectorRecord(RecordId.of(id), Map.of("v", DenseVector.of(1)), Map.of()))
+        .<Mutation>map(Mutation.Upsert::new)
+        .toList();
+  }
+
+  private static int rows(RemoteCollection collection, ScanEndpoint endpoint) {
+    int rows = 0;
+    try (BatchStream stream = collection.openScan(endpoint)) {
+      while (stream.loadNext()) {
+        rows += stream.root().getRowCount();
+      }
+    }
+    return rows;
+  }
+
+  @Test
   void showsWhoWasNotHeardOfAndWhichLogsDoNotGoOn() {
     ClusterDocument cluster =
         new ClusterDocument(
@@ -41,7 +98,8 @@ class ClusterCommandTest {
                 new MemberDocument("b", "127.0.0.1:2", false, 12L, null, "west"),
                 new MemberDocument("c", "127.0.0.1:3", false, null, true, null)),
             List.of(new LogDocument("x", "a", 7, 6, null), new LogDocument("y", null, 7, 5, "no")),
-            List.of(new ShardDocument("books", 1, List.of("b", "c"), List.of("a"), null)));
+            List.of(new ShardDocument("books", 1, List.of("b", "c"), List.of("a"), null)),
+            List.of(new SplitDocument("films", 4)));
 
     assertThat(ClusterCommand.lines(cluster))
         .containsExactly(
@@ -51,6 +109,7 @@ class ClusterCommandTest {
             "node c  127.0.0.1:3  drained",
             "log of x  leader a  committed 7  applied 6",
             "log of y  no leader  committed 7  applied 5  failed: no",
-            "collection 'books', shard 1  on b, c  goes to a");
+            "collection 'books', shard 1  on b, c  goes to a",
+            "collection 'films'  is being split into 4 shards");
   }
 }

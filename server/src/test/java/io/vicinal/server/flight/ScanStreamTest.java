@@ -100,7 +100,7 @@ class ScanStreamTest {
             throw new IllegalStateException("on purpose");
           }
         };
-    assertThatThrownBy(() -> new AllShardsScan(failing, ScanRequest.ALL, memory))
+    assertThatThrownBy(() -> new AllShardsScan(failing, 0, 1, ScanRequest.ALL, memory))
         .hasMessage("on purpose");
   }
 

@@ -44,6 +44,7 @@ import io.vicinal.protocol.SearchDocument;
 import io.vicinal.protocol.SnapshotDocument;
 import io.vicinal.protocol.SnapshotList;
 import io.vicinal.protocol.SparseDocument;
+import io.vicinal.protocol.SplitDocument;
 import io.vicinal.protocol.TransactionDocument;
 import io.vicinal.protocol.UnreadableBackup;
 import io.vicinal.protocol.UpsertDocument;
@@ -119,6 +120,7 @@ class OpenApiTest {
             Map.entry("Cluster", ClusterDocument.class),
             Map.entry("Move", MoveDocument.class),
             Map.entry("Moves", MovesDocument.class),
+            Map.entry("Split", SplitDocument.class),
             Map.entry("Replicas", ReplicasDocument.class),
             Map.entry("NewNode", NewNode.class),
             Map.entry("NodeReference", NodeReference.class),

@@ -1,0 +1,186 @@
+package io.vicinal.cluster;
+
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.CollectionStatistics;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.FusedRequest;
+import io.vicinal.api.FusedResult;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.Projection;
+import io.vicinal.api.RecordCursor;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.ScanRequest;
+import io.vicinal.api.SearchRequest;
+import io.vicinal.api.SearchResult;
+import io.vicinal.api.Snapshot;
+import io.vicinal.api.SnapshotAddress;
+import io.vicinal.api.TransactionId;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.WriteResult;
+import io.vicinal.cluster.split.ChainedScan;
+import io.vicinal.core.engine.BatchScan;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.vector.VectorSchemaRoot;
+
+/**
+ * A handle that follows its collection through splits. Each call goes to the newest layout of
+ * shards. One that a split refuses had no effect; it is held, and made again until the new shards
+ * take it, or the old ones after a split that was cancelled. Thread safe.
+ */
+final class FollowingCollection extends ShardedCollection {
+  /** New shards read all their files before they take a write. */
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  private final ShardedCollection first;
+
+  FollowingCollection(ShardedCollection first) {
+    super(first);
+    this.first = first;
+  }
+
+  private <T> T call(Function<ShardedCollection, T> call) {
+    long start = System.nanoTime();
+    while (true) {
+      ShardedCollection layout = first.newest();
+      try {
+        return call.apply(layout);
+      } catch (VicinalException e) {
+        if (!layout.succession().explains(e) || System.nanoTime() - start > PATIENCE.toNanos()) {
+          throw e;
+        }
+        layout.succession().pause();
+      }
+    }
+  }
+
+  private void run(Consumer<ShardedCollection> task) {
+    boolean unused =
+        call(
+            layout -> {
+              task.accept(layout);
+              return true;
+            });
+  }
+
+  @Override
+  ShardedCollection at(SnapshotAddress address) {
+    return new FollowingCollection(call(layout -> layout.at(address)));
+  }
+
+  @Override
+  public CollectionSpec spec() {
+    return first.newest().spec();
+  }
+
+  /** Whoever reads shard after shard gets every record once, whatever is split in between. */
+  @Override
+  public BatchScan scanBatches(int shard, ScanRequest request, BufferAllocator target) {
+    boolean exists = shard >= 0 && shard < shards();
+    return call(
+        layout ->
+            layout.shards() == shards() || !exists
+                ? first.scanBatches(shard, request, target)
+                : ChainedScan.open(
+                    Placement.children(shard, shards(), layout.shards()),
+                    request,
+                    (child, rest) ->
+                        new FollowingCollection(layout).scanBatches(child, rest, target),
+                    target));
+  }
+
+  @Override
+  public WriteResult write(List<Mutation> mutations) {
+    return call(layout -> layout.write(mutations));
+  }
+
+  @Override
+  public WriteResult commit(TransactionId transaction, List<Mutation> mutations) {
+    return call(layout -> layout.commit(transaction, mutations));
+  }
+
+  @Override
+  public long lastCommitted(String writer) {
+    return call(layout -> layout.lastCommitted(writer));
+  }
+
+  @Override
+  public WriteResult writeBatch(VectorSchemaRoot batch) {
+    return call(layout -> layout.writeBatch(batch));
+  }
+
+  @Override
+  public WriteResult commitBatch(TransactionId transaction, VectorSchemaRoot batch) {
+    return call(layout -> layout.commitBatch(transaction, batch));
+  }
+
+  @Override
+  public List<VectorRecord> get(List<RecordId> ids, Projection projection) {
+    return call(layout -> layout.get(ids, projection));
+  }
+
+  @Override
+  public void awaitLatest() {
+    run(ShardedCollection::awaitLatest);
+  }
+
+  @Override
+  public SearchResult search(SearchRequest request) {
+    return call(layout -> layout.search(request));
+  }
+
+  @Override
+  public List<SearchResult> searchEach(SearchRequest request, List<DenseVector> queries) {
+    return call(layout -> layout.searchEach(request, queries));
+  }
+
+  @Override
+  public FusedResult searchFused(FusedRequest request) {
+    return call(layout -> layout.searchFused(request));
+  }
+
+  @Override
+  public RecordCursor scan(ScanRequest request) {
+    return call(layout -> layout.scan(request));
+  }
+
+  @Override
+  public CollectionStatistics statistics() {
+    return call(ShardedCollection::statistics);
+  }
+
+  @Override
+  public void flush() {
+    run(ShardedCollection::flush);
+  }
+
+  @Override
+  public Snapshot createSnapshot(String name, Optional<Duration> keepFor) {
+    return call(layout -> layout.createSnapshot(name, keepFor));
+  }
+
+  @Override
+  public List<Snapshot> snapshots() {
+    return call(ShardedCollection::snapshots);
+  }
+
+  @Override
+  public void verifySnapshot(String name) {
+    run(layout -> layout.verifySnapshot(name));
+  }
+
+  @Override
+  public void deleteSnapshot(String name) {
+    run(layout -> layout.deleteSnapshot(name));
+  }
+
+  @Override
+  public int compact() {
+    return call(ShardedCollection::compact);
+  }
+}

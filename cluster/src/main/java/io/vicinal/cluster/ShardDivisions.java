@@ -1,0 +1,187 @@
+package io.vicinal.cluster;
+
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.log.ReplicatedLogs;
+import io.vicinal.cluster.peer.PeerRequest;
+import io.vicinal.cluster.peer.PeerRequest.Kind;
+import io.vicinal.core.catalog.ShardLayout;
+import io.vicinal.core.io.StorageDirectory;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * What each node does for a split: it writes the new shards of those that it has, as {@link
+ * PreparedFiles}. They appear in one step, for all its shards together, and stay as long as the
+ * split is pending. Thread safe; the monitor is held while files are written, and taken before that
+ * of {@link CollectionChanges}.
+ */
+final class ShardDivisions implements AutoCloseable {
+  /** The part of the heap that sealed segments may take while old and new shards are open. */
+  private static final double HEAP_SHARE = 0.8;
+
+  private final CollectionChanges changes;
+  private final OpenCollections collections;
+  private final PreparedFiles files;
+  private final ReplicatedLogs logs;
+
+  /** The splits of which there may be files. */
+  private final Set<UUID> written = ConcurrentHashMap.newKeySet();
+
+  ShardDivisions(
+      CollectionChanges changes,
+      OpenCollections collections,
+      PreparedFiles files,
+      ReplicatedLogs logs) {
+    this.changes = changes;
+    this.collections = collections;
+    this.files = files;
+    this.logs = logs;
+    changes
+        .metadata()
+        .entries()
+        .forEach(entry -> entry.splits().pending().ifPresent(target -> written.add(target.uuid())));
+  }
+
+  /** Asks a node to do beforehand what would prolong the freeze, or make it vain. */
+  static PeerRequest preparation(UUID split) {
+    return new PeerRequest(Kind.PREPARE_SPLIT, split, ByteBuffer.allocate(0));
+  }
+
+  /**
+   * Asks a node to write its new shards.
+   *
+   * @param frozenAt for each old shard, a position of its log at which it is frozen
+   */
+  static PeerRequest division(UUID split, long[] frozenAt) {
+    ByteBuffer body =
+        ByteBuffer.allocate(frozenAt.length * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    body.asLongBuffer().put(frozenAt);
+    return new PeerRequest(Kind.DIVIDE, split, body);
+  }
+
+  /** Does what either request asks for; it may be asked again. */
+  void answer(PeerRequest request) {
+    changes.catchUp();
+    UUID split = request.group();
+    OpenCollection collection =
+        collections.all().stream()
+            .filter(each -> each.entry().splits().isPending(split))
+            .findAny()
+            .orElseThrow(() -> notPending(split));
+    ShardLayout target =
+        collection
+            .entry()
+            .splits()
+            .pending()
+            .filter(each -> each.uuid().equals(split))
+            .orElseThrow(() -> notPending(split));
+    if (request.kind() == Kind.PREPARE_SPLIT) {
+      prepare(collection, target);
+    } else {
+      divide(collection, target, request.body().slice().order(ByteOrder.LITTLE_ENDIAN));
+    }
+  }
+
+  private void prepare(OpenCollection collection, ShardLayout target) {
+    CollectionSpec spec = collection.entry().spec();
+    int factor = target.shards() / spec.shards();
+    logs.requireRoom(factor * collection.shards().size());
+    long added = 0;
+    for (Shard shard : collection.shards()) {
+      shard.requireAllSnapshots();
+      shard.engine().checkpoint();
+      added += factor * shard.engine().memoryUse().sealed().total();
+    }
+    long room =
+        (long) (HEAP_SHARE * Runtime.getRuntime().maxMemory())
+            - collections.memoryUse().sealed().total();
+    if (added > room) {
+      throw new VicinalException(
+          ErrorCode.TOO_LARGE,
+          "the new shards of collection '"
+              + spec.name()
+              + "' need "
+              + added
+              + " bytes of heap until they are compacted; expected at most "
+              + Math.max(0, room));
+    }
+  }
+
+  private synchronized void divide(
+      OpenCollection collection, ShardLayout target, ByteBuffer frozenAt) {
+    changes.requireOpen();
+    if (files.has(target.uuid())) {
+      return;
+    }
+    UUID draft = UUID.randomUUID();
+    try {
+      for (ShardHome home : collection.homes().stream().filter(ShardHome::isHere).toList()) {
+        Shard shard =
+            collection
+                .shard(home.shard())
+                .orElseThrow(
+                    () ->
+                        new VicinalException(
+                            ErrorCode.UNAVAILABLE, home.name() + " is not here yet"));
+        shard.awaitApplied(frozenAt.getLong(home.shard() * Long.BYTES));
+        writeChildren(home, shard, target, files.directory(draft));
+      }
+      changes.betweenChanges(() -> publish(draft, target.uuid()));
+    } catch (RuntimeException e) {
+      // The disk may be full because of it.
+      Teardown teardown = new Teardown();
+      teardown.add(() -> files.delete(draft));
+      teardown.runAfter(e);
+      throw e;
+    }
+  }
+
+  private static void writeChildren(
+      ShardHome home, Shard shard, ShardLayout target, StorageDirectory draft) {
+    if (!shard.frozen().isSettledFor(target.uuid())) {
+      throw notPending(target.uuid());
+    }
+    int before = home.entry().spec().shards();
+    List<StorageDirectory> children =
+        Placement.children(home.shard(), before, target.shards()).stream()
+            .map(child -> draft.subdirectory(ShardHome.PREFIX + child))
+            .toList();
+    shard.engine().divideState(children, key -> Placement.child(key, before, target.shards()));
+  }
+
+  /** Not after the split has finished without this node, which then copies from the others. */
+  private void publish(UUID draft, UUID split) {
+    if (changes.metadata().entries().stream().noneMatch(each -> each.splits().isPending(split))) {
+      throw notPending(split);
+    }
+    files.rename(draft, split);
+    written.add(split);
+  }
+
+  /** Deletes the files of splits that were cancelled, or whose collection is gone. */
+  void discardCancelled() {
+    for (UUID split : written) {
+      if (PreparedFiles.wanted(changes.metadata().entries()).noneMatch(split::equals)) {
+        files.delete(split);
+        written.remove(split);
+      }
+    }
+  }
+
+  private static VicinalException notPending(UUID split) {
+    return new VicinalException(
+        ErrorCode.UNAVAILABLE, "split " + split + " is not under way on this node");
+  }
+
+  /** Returns when no files are written; the database refuses further requests by then. */
+  @Override
+  public synchronized void close() {
+    written.clear();
+  }
+}

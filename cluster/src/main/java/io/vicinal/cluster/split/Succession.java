@@ -1,0 +1,66 @@
+package io.vicinal.cluster.split;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.core.engine.FutureValue;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Links one layout of a collection to those around it: it knows the sequence numbers that the
+ * former ones used up, and learns of the next one. Thread safe.
+ *
+ * @param <T> what a layout is used by
+ */
+public final class Succession<T> {
+  /** A split may also be cancelled, which only another attempt shows. */
+  private static final long RETRY_MILLIS = 250;
+
+  private final long sequenceBase;
+  private final CompletableFuture<T> next = new CompletableFuture<>();
+
+  /** Of a layout whose sequence numbers count on from a base. */
+  public Succession(long sequenceBase) {
+    this.sequenceBase = sequenceBase;
+  }
+
+  /** What is added to the sum of the positions in its logs. */
+  public long sequenceBase() {
+    return sequenceBase;
+  }
+
+  /** Names the next layout, before that takes a write on this node. */
+  public void handOver(T successor) {
+    next.complete(successor);
+  }
+
+  /** Says why the next layout could not be opened. */
+  public void fail(VicinalException cause) {
+    next.completeExceptionally(cause);
+  }
+
+  /**
+   * The next layout, if there is one by now.
+   *
+   * @throws VicinalException why it could not be opened
+   */
+  public Optional<T> next() {
+    return next.isDone() ? Optional.of(FutureValue.of(next)) : Optional.empty();
+  }
+
+  /** Whether a call failed without an effect, and for a reason that the end of a split removes. */
+  public boolean explains(RuntimeException failure) {
+    return Freeze.isCauseOf(failure)
+        || (next.isDone()
+            && failure instanceof VicinalException known
+            && known.code() == ErrorCode.UNAVAILABLE);
+  }
+
+  /** Waits until there is a next layout, or another attempt is due. */
+  public void pause() {
+    FutureValue.of(
+        next.thenApply(successor -> true)
+            .completeOnTimeout(false, RETRY_MILLIS, TimeUnit.MILLISECONDS));
+  }
+}

@@ -1,0 +1,235 @@
+package io.vicinal.cluster;
+
+import static io.vicinal.testkit.Refusal.assertRefused;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Existing;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.Projection;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.ScanRequest;
+import io.vicinal.api.Snapshot;
+import io.vicinal.api.TransactionId;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.WriteResult;
+import io.vicinal.cluster.log.SimulatedReplicatedLog;
+import io.vicinal.cluster.log.SimulatedReplicatedLogs;
+import io.vicinal.core.engine.BatchScan;
+import io.vicinal.core.engine.FutureValue;
+import io.vicinal.core.io.FaultyDirectory;
+import io.vicinal.core.io.FaultyDirectory.Unsynced;
+import io.vicinal.core.segment.Keys;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.arrow.memory.RootAllocator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Splits on a node alone, with simulated logs and disk. */
+class ShardSplitTest {
+  private final FaultyDirectory disk = FaultyDirectory.create();
+  private final SimulatedReplicatedLogs logs = SimulatedReplicatedLogs.create();
+  private final ShardedDatabase database = open(disk, logs);
+  private final ShardedCollection points = database.createCollection(Points.spec(2));
+
+  private static ShardedDatabase open(FaultyDirectory disk, SimulatedReplicatedLogs logs) {
+    ShardedOptions options = SimulatedDatabase.OPTIONS;
+    return ShardedDatabase.open(
+        disk,
+        options,
+        Membership.ALONE,
+        new RootAllocator(),
+        DatabaseThreads.start(options),
+        node -> logs);
+  }
+
+  @AfterEach
+  void close() {
+    database.close();
+  }
+
+  private void split(int shards) {
+    database.clusterChanges().split("points", shards);
+  }
+
+  private Shard oldShard(int number) {
+    return (Shard) points.parts().get(number);
+  }
+
+  /** A scan finds each record once, and a read by id finds it on the shard of its key. */
+  static void assertHas(VectorCollection collection, List<VectorRecord> records) {
+    assertThat(List.copyOf(Points.all(collection).values())).isEqualTo(records);
+    assertThat(collection.get(records.stream().map(VectorRecord::id).toList(), Projection.ALL))
+        .isEqualTo(records);
+  }
+
+  @Test
+  void keepsEveryRecordAndCompactsThoseOfSiblingsAway() {
+    points.upsert(Points.points(0, 200));
+    points.flush();
+    points.delete(List.of(RecordId.of(0), RecordId.of(1)));
+    points.upsert(Points.points(150, 300));
+
+    split(6);
+
+    assertThat(points.spec().shards()).isEqualTo(6);
+    assertHas(points, Points.points(2, 300));
+    await().atMost(TestCluster.PATIENCE).until(() -> points.statistics().deletedRows() == 0);
+    assertHas(database.collection("points"), Points.points(2, 300));
+    assertThat(logs.onDisk()).hasSize(1 + 6);
+  }
+
+  @Test
+  void keepsSnapshotsAndLetsSequenceNumbersGrowThroughSeveralSplits() {
+    points.upsert(Points.points(0, 50));
+    Snapshot first = points.createSnapshot("first", Optional.empty());
+    ShardedCollection then = database.collection("points@first");
+    long before = points.delete(List.of(RecordId.of(0))).sequenceNumber();
+
+    split(4);
+    long between = points.upsert(Points.points(50, 51)).sequenceNumber();
+    Snapshot second = points.createSnapshot("second", Optional.empty());
+    split(8);
+    long after = points.upsert(Points.points(51, 52)).sequenceNumber();
+
+    assertThat(between).isStrictlyBetween(before, after).isEqualTo(second.sequenceNumber());
+    assertThat(points.statistics().sequenceNumber()).isEqualTo(after);
+    assertThat(points.snapshots()).containsExactly(first, second);
+    assertThat(then.statistics().sequenceNumber()).isEqualTo(first.sequenceNumber());
+    assertHas(then, Points.points(0, 50));
+    assertHas(
+        database.restoreCollection("points@second", "copy", Existing.KEPT), Points.points(1, 51));
+  }
+
+  @Test
+  void remembersTheTransactionsOfWriters() {
+    ShardedCollection single = database.createCollection(Points.spec(1).named("single"));
+    single.commit(new TransactionId("loader", 7), List.of(new Mutation.Upsert(Points.point(1))));
+
+    database.clusterChanges().split("single", 3);
+
+    assertThat(single.lastCommitted("loader")).isEqualTo(7);
+  }
+
+  @Test
+  void aScanOfOneShardAfterTheOtherGetsEveryRecordOnce() {
+    points.upsert(Points.points(0, 100));
+    List<RecordId> ids = ids(0, ScanRequest.ALL);
+
+    split(6);
+    ids.addAll(ids(1, ScanRequest.ALL));
+
+    assertThat(ids).containsExactlyInAnyOrderElementsOf(Points.all(points).keySet());
+    assertThat(ids(1, ScanRequest.ALL.limit(25))).hasSize(25);
+  }
+
+  private List<RecordId> ids(int shard, ScanRequest request) {
+    List<RecordId> ids = new ArrayList<>();
+    try (BatchScan scan = points.scanBatches(shard, request, database.allocator())) {
+      while (scan.loadNext()) {
+        for (int row = 0; row < scan.root().getRowCount(); row++) {
+          ids.add(Keys.id(scan.root().getVector(CollectionSchema.ID), row));
+        }
+      }
+    }
+    return ids;
+  }
+
+  @Test
+  void sendsOnlyTheRefusedPartOfAWriteAgain() {
+    points.upsert(Points.points(0, 40));
+    List<RecordId> ids = List.copyOf(Points.all(points).keySet());
+    SimulatedReplicatedLog second = logs.of(oldShard(1).group());
+    second.hold();
+    long applied = oldShard(1).appliedSequence();
+    // The part of shard 1 comes before its freeze, that of shard 0 behind.
+    SimulatedReplicatedLog first = logs.of(oldShard(0).group());
+    first.hold();
+    CompletableFuture<Void> done = CompletableFuture.runAsync(() -> split(4), TestCluster.THREADS);
+    await().atMost(TestCluster.PATIENCE).until(() -> first.waiting() == 1);
+    CompletableFuture<WriteResult> write =
+        CompletableFuture.supplyAsync(() -> points.delete(ids), TestCluster.THREADS);
+    await().atMost(TestCluster.PATIENCE).until(() -> second.waiting() == 1);
+
+    second.release();
+    first.release();
+    done.join();
+
+    assertThat(oldShard(1).appliedSequence()).isGreaterThan(applied);
+    assertThat(write.join().deleted()).isEqualTo(40);
+    assertThat(Points.all(points)).isEmpty();
+  }
+
+  @Test
+  void isCancelledWhenTheDiskFailsAndWritesGoOn() {
+    points.upsert(Points.points(0, 50));
+    SimulatedReplicatedLog held = logs.of(oldShard(1).group());
+    held.hold();
+    CompletableFuture<Void> done = CompletableFuture.runAsync(() -> split(4), TestCluster.THREADS);
+    await().atMost(TestCluster.PATIENCE).until(() -> held.waiting() == 1);
+
+    disk.capacity(0);
+    logs.first().hold();
+    held.release();
+    await().atMost(TestCluster.PATIENCE).until(() -> logs.first().waiting() == 1);
+    disk.capacity(Long.MAX_VALUE);
+    logs.first().release();
+
+    assertRefused(ErrorCode.STORAGE_FAILURE, () -> FutureValue.of(done), "was not split");
+    points.upsert(Points.points(50, 60));
+    assertThat(points.spec().shards()).isEqualTo(2);
+    assertThat(new PreparedFiles(disk).names()).isEmpty();
+    split(4);
+    assertHas(points, Points.points(0, 60));
+  }
+
+  @Test
+  void finishesByItselfAfterARestart() {
+    points.upsert(Points.points(0, 50));
+    SimulatedReplicatedLog held = logs.of(oldShard(1).group());
+    held.hold();
+    CompletableFuture<Void> done = CompletableFuture.runAsync(() -> split(4), TestCluster.THREADS);
+    await().atMost(TestCluster.PATIENCE).until(() -> held.waiting() == 1);
+    assertThat(database.clusterChanges().pendingSplits()).isEqualTo(Map.of("points", 4));
+    assertRefused(ErrorCode.UNAVAILABLE, () -> split(6), "are being moved or split");
+    // Trimming the log must not lose the freeze.
+    points.flush();
+
+    try (ShardedDatabase restarted =
+        open(disk.afterPowerFailure(Unsynced.DROPPED, 1), logs.restarted())) {
+      ShardedCollection same = restarted.collection("points");
+      same.upsert(Points.points(50, 70));
+
+      assertThat(same.spec().shards()).isEqualTo(4);
+      assertHas(same, Points.points(0, 70));
+    } finally {
+      held.release();
+      done.join();
+    }
+  }
+
+  @Test
+  void refusesWhatIsNoMultipleOrTooMany() {
+    for (int shards : List.of(0, 1, 3, 18)) {
+      assertRefused(
+          ErrorCode.INVALID_ARGUMENT, () -> split(shards), "a multiple of its 2, up to 16");
+    }
+  }
+
+  /** A method that is not overridden would stay with the old shards, and fail after a split. */
+  @Test
+  void everyCallOfAHandleFollowsSplits() {
+    assertThat(FollowingCollection.class.getMethods())
+        .filteredOn(method -> method.getDeclaringClass() == ShardedCollection.class)
+        .extracting(Method::getName)
+        .containsOnly("name", "shards");
+  }
+}

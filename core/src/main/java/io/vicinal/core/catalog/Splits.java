@@ -1,0 +1,71 @@
+package io.vicinal.core.catalog;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vicinal.core.io.StoredJson;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * The splits of a collection, past and under way.
+ *
+ * @param former the layouts that it had before the present one, the oldest first
+ * @param sequenceBase the sequence numbers that those used up; the present logs count on from it
+ * @param pending the layout that it is about to have
+ */
+public record Splits(List<ShardLayout> former, long sequenceBase, Optional<ShardLayout> pending) {
+  /** Of a collection that has the shards it was created with. */
+  public static final Splits NONE = new Splits(List.of(), 0, Optional.empty());
+
+  private static final String FORMER = "splitFrom";
+  private static final String BASE = "sequenceBase";
+  private static final String PENDING = "splitTo";
+
+  /** Copies the list. */
+  public Splits {
+    former = List.copyOf(former);
+  }
+
+  /** Whether the split into the layout with that UUID is under way. */
+  public boolean isPending(UUID layout) {
+    return pending.filter(each -> each.uuid().equals(layout)).isPresent();
+  }
+
+  /** The same with another split under way, or none. */
+  public Splits withPending(Optional<ShardLayout> next) {
+    return new Splits(former, sequenceBase, next);
+  }
+
+  /**
+   * The same when the pending split is done.
+   *
+   * @param entries the sum of the last positions in the logs of the layout that ends
+   */
+  public Splits after(ShardLayout ended, long entries) {
+    return new Splits(
+        Stream.concat(former.stream(), Stream.of(ended)).toList(),
+        sequenceBase + entries,
+        Optional.empty());
+  }
+
+  void write(ObjectNode collection) {
+    if (!former.isEmpty()) {
+      ArrayNode layouts = collection.putArray(FORMER);
+      former.forEach(layout -> layout.write(layouts.addObject()));
+      collection.put(BASE, sequenceBase);
+    }
+    pending.ifPresent(layout -> layout.write(collection.putObject(PENDING)));
+  }
+
+  static Splits read(StoredJson collection) {
+    Optional<ShardLayout> pending = collection.findObject(PENDING).map(ShardLayout::read);
+    return collection.node().has(FORMER)
+        ? new Splits(
+            collection.list(FORMER).stream().map(ShardLayout::read).toList(),
+            collection.number(BASE),
+            pending)
+        : NONE.withPending(pending);
+  }
+}
