@@ -16,9 +16,8 @@ import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
-import io.vicinal.cluster.split.ChainedScan;
+import io.vicinal.cluster.split.Succession;
 import io.vicinal.core.engine.BatchScan;
 import java.time.Duration;
 import java.util.List;
@@ -34,8 +33,6 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  * take it, or the old ones after a split that was cancelled. Thread safe.
  */
 final class FollowingCollection extends ShardedCollection {
-  /** New shards read all their files before they take a write. */
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   private final ShardedCollection first;
 
@@ -45,18 +42,7 @@ final class FollowingCollection extends ShardedCollection {
   }
 
   private <T> T call(Function<ShardedCollection, T> call) {
-    long start = System.nanoTime();
-    while (true) {
-      ShardedCollection layout = first.newest();
-      try {
-        return call.apply(layout);
-      } catch (VicinalException e) {
-        if (!layout.succession().explains(e) || System.nanoTime() - start > PATIENCE.toNanos()) {
-          throw e;
-        }
-        layout.succession().pause();
-      }
-    }
+    return Succession.follow(first::newest, ShardedCollection::succession, call);
   }
 
   private void run(Consumer<ShardedCollection> task) {
@@ -81,17 +67,17 @@ final class FollowingCollection extends ShardedCollection {
   /** Whoever reads shard after shard gets every record once, whatever is split in between. */
   @Override
   public BatchScan scanBatches(int shard, ScanRequest request, BufferAllocator target) {
-    boolean exists = shard >= 0 && shard < shards();
-    return call(
-        layout ->
-            layout.shards() == shards() || !exists
-                ? first.scanBatches(shard, request, target)
-                : ChainedScan.open(
-                    Placement.children(shard, shards(), layout.shards()),
-                    request,
-                    (child, rest) ->
-                        new FollowingCollection(layout).scanBatches(child, rest, target),
-                    target));
+    return scanBatches(shard, shards(), request, target);
+  }
+
+  @Override
+  public BatchScan scanBatches(int shard, int before, ScanRequest request, BufferAllocator target) {
+    return call(layout -> layout.scanBatches(shard, before, request, target));
+  }
+
+  @Override
+  public List<BatchScan> scanBatches(ScanRequest request, BufferAllocator target) {
+    return call(layout -> layout.scanBatches(request, target));
   }
 
   @Override

@@ -91,7 +91,17 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
           case MOVE_SHARD -> move(position, ShardMove.of(entry, location));
           case CHANGE_NODES -> changeNodes(position, NodesChange.of(entry, location));
           case SPLIT -> split(position, SplitStep.of(entry, location));
-          case WRITE, SLICE, FREEZE, THAW, KEEP_SNAPSHOT, FORGET_SNAPSHOT ->
+          case WRITE,
+              SLICE,
+              KEEP_SNAPSHOT,
+              FORGET_SNAPSHOT,
+              STAGE,
+              DECIDE,
+              CLAIM,
+              APPLY,
+              FINISH,
+              FREEZE,
+              THAW ->
               throw new DamagedFileException(
                   location, 0, "a change of metadata", entry.type().name());
         };

@@ -15,6 +15,7 @@ import io.vicinal.cluster.log.ReplicatedLogs;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
+import io.vicinal.cluster.shard.ReadPoint;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.cluster.split.Freeze;
 import io.vicinal.core.engine.BatchOutcome;
@@ -22,7 +23,11 @@ import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.CollectionReader;
 import io.vicinal.core.engine.Ending;
 import io.vicinal.core.engine.EntryBatch;
+import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.ledger.CommitRange;
+import io.vicinal.core.ledger.Step;
+import io.vicinal.core.ledger.StepOutcome;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -305,9 +310,36 @@ final class Shard implements ShardAccess {
   }
 
   @Override
+  public CollectionReader reader(ReadPoint point) {
+    if (commits().newest() < point.commit()) {
+      FutureValue.of(askCommits(point.commit()));
+    }
+    return engine.commits().reader(point.commit());
+  }
+
+  @Override
   public CollectionReader reader(Snapshot snapshot) {
     awaitEntry(seen.dueHere());
     return engine.snapshotReader(snapshot);
+  }
+
+  @Override
+  public CommitRange commits() {
+    awaitEntry(seen.dueHere());
+    return engine.commits().range();
+  }
+
+  @Override
+  public CompletableFuture<CommitRange> askCommits(long atLeast) {
+    awaitEntry(seen.dueHere());
+    return Futures.inTime(engine.commits().reached(atLeast), "commit " + atLeast + " of " + name)
+        .thenApply(nothing -> engine.commits().range());
+  }
+
+  @Override
+  public CompletableFuture<StepOutcome> step(Step step) {
+    writes.requireOpen();
+    return changes.step(step);
   }
 
   @Override
@@ -362,6 +394,7 @@ final class Shard implements ShardAccess {
           writes
               .write(request.body(), request.kind() == Kind.WRITE_CONDITIONALLY)
               .thenApply(Shard::applied);
+      case STEP -> writes.step(request.body());
       case READ -> log.confirm().thenApply(frozen()::latest);
       case FREEZE -> frozen().submit(request.body(), log);
       case OFFER_STATE,

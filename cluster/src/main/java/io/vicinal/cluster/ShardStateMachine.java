@@ -6,6 +6,7 @@ import io.vicinal.cluster.entry.EntrySlices;
 import io.vicinal.cluster.entry.FreezeEntries;
 import io.vicinal.cluster.entry.LogEntry;
 import io.vicinal.cluster.entry.SnapshotEntries;
+import io.vicinal.cluster.entry.StepEntries;
 import io.vicinal.cluster.entry.WriteOutcomes;
 import io.vicinal.cluster.log.ReplicatedStateMachine;
 import io.vicinal.cluster.split.Freeze;
@@ -60,14 +61,17 @@ final class ShardStateMachine implements ReplicatedStateMachine {
     this.allocator = allocator;
     this.witness = witness;
     this.lacking = lacking;
-    this.freeze = new Freeze(name, () -> true);
+    this.freeze = new Freeze(name, () -> engine.ledger().isIdle());
   }
 
   @Override
   public ByteBuffer apply(LogPosition position, ByteBuffer bytes) {
     appliedBytes.addAndGet(bytes.remaining());
     String location = name + ", entry " + position.sequenceNumber();
-    LogEntry entry = LogEntry.decode(bytes, location);
+    return apply(position, LogEntry.decode(bytes, location), location);
+  }
+
+  private ByteBuffer apply(LogPosition position, LogEntry entry, String location) {
     if (freeze.refuses(entry.type())) {
       slices.clear();
       return Freeze.refusal();
@@ -81,7 +85,11 @@ final class ShardStateMachine implements ReplicatedStateMachine {
         ByteBuffer whole = slices.add(entry, location);
         yield whole == null
             ? NO_RESULT
-            : write(position, LogEntry.decode(whole, location), location);
+            : apply(position, LogEntry.decode(whole, location), location);
+      }
+      case STAGE, DECIDE, CLAIM, APPLY, FINISH -> {
+        slices.clear();
+        yield StepEntries.result(engine.applyStep(position, StepEntries.decode(entry, location)));
       }
       case KEEP_SNAPSHOT -> keep(SnapshotEntries.named(entry, location));
       case FORGET_SNAPSHOT -> forget(SnapshotEntries.named(entry, location));

@@ -22,7 +22,9 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.cluster.split.ChainedScan;
 import io.vicinal.cluster.split.Succession;
+import io.vicinal.cluster.transaction.AtomicRead;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.BatchSearch;
 import io.vicinal.core.engine.BatchValidator;
@@ -47,11 +49,12 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  * A collection of a {@link ShardedDatabase}, or a snapshot of one, which also takes and gives Arrow
  * batches.
  *
- * <p>A record is on the shard that a hash of its id says. A write is atomic on each shard. The
- * sequence numbers of {@link WriteResult} and {@link CollectionStatistics} are the sum of the
- * positions in the logs of all shards: whatever shards they went to, of two writes one after the
- * other the later has the larger number. Of shards that are on other nodes a write counts what this
- * node was told of, so that only writes through one node can be compared then.
+ * <p>A record is on the shard that a hash of its id says. A write is atomic on each shard, a
+ * transaction on all of them. The sequence numbers of {@link WriteResult} and {@link
+ * CollectionStatistics} are the sum of the positions in the logs of all shards: whatever shards
+ * they went to, of two writes one after the other the later has the larger number. Of shards that
+ * are on other nodes a write counts what this node was told of, so that only writes through one
+ * node can be compared then.
  *
  * <p>An object of this class uses one layout of shards. A database hands out its subclass, which
  * follows the collection through splits, so that callers notice no more of one than a pause.
@@ -62,6 +65,7 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
   private final List<ShardAccess> shards;
   private final Function<ShardAccess, ShardReader> view;
   private final ShardedSnapshots snapshots;
+  private final ShardedStaging staging;
   private final WriteBatches batches;
   private final BatchValidator validator;
   private final DatabaseMemory memory;
@@ -77,6 +81,7 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
   ShardedCollection(
       CollectionSpec spec,
       List<ShardAccess> shards,
+      ShardedStaging staging,
       ShardContext context,
       Succession<ShardedCollection> succession) {
     this.spec = spec;
@@ -84,6 +89,7 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
     this.shards = shards;
     this.view = ShardAccess::reader;
     this.snapshots = new ShardedSnapshots(this.shards, context);
+    this.staging = staging;
     this.batches = WriteBatches.of(spec.schema());
     this.validator = new BatchValidator(spec.schema());
     this.memory = context.memory();
@@ -107,6 +113,7 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
     this.shards = present.shards;
     this.view = view;
     this.snapshots = present.snapshots;
+    this.staging = present.staging;
     this.batches = present.batches;
     this.validator = present.validator;
     this.memory = present.memory;
@@ -167,7 +174,21 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
   public long lastCommitted(String writer) {
     TransactionId.checkWriter(writer);
     awaitLatest(shards);
-    return readers().stream().mapToLong(reader -> reader.lastCommitted(writer)).min().orElseThrow();
+    long number = reader(0).lastCommitted(writer);
+    if (number > 0 && snapshot.isEmpty()) {
+      AtomicRead.awaitDecided(shards);
+    }
+    return number;
+  }
+
+  /**
+   * Transactions in two phases, and bulk commits.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} of a snapshot
+   */
+  public ShardedStaging staging() {
+    requireChangeable();
+    return staging;
   }
 
   private WriteResult change(List<Mutation> mutations, Optional<TransactionId> transaction) {
@@ -203,7 +224,9 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
 
   private WriteResult submit(EntryBatch batch) {
     requireChangeable();
-    batch.transaction().ifPresent(transaction -> transaction.check(spec));
+    if (batch.transaction().isPresent() && shards.size() > 1) {
+      return staging.commitAtOnce(batch.transaction().get(), batch.changes());
+    }
     validator.validate(batch.changes());
     if (batch.isEmpty()) {
       return new WriteResult(sequenceNumber(), 0, 0);
@@ -240,14 +263,21 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
       int shard = Placement.shard(id, shards.size());
       byShard.computeIfAbsent(shard, each -> new ArrayList<>()).add(id);
     }
-    awaitLatest(byShard.keySet().stream().map(shards::get).toList());
-    Map<RecordId, VectorRecord> found = new HashMap<>();
-    byShard.forEach(
-        (shard, wanted) ->
-            reader(shard)
-                .get(wanted, projection)
-                .forEach(record -> found.put(record.id(), record)));
+    List<ShardAccess> asked = byShard.keySet().stream().map(shards::get).toList();
+    awaitLatest(asked);
+    List<List<RecordId>> wanted = List.copyOf(byShard.values());
+    Map<RecordId, VectorRecord> found =
+        read(AtomicRead.LATEST, asked, readers -> get(readers, wanted, projection));
     return ids.stream().filter(found::containsKey).map(found::get).toList();
+  }
+
+  private static Map<RecordId, VectorRecord> get(
+      List<ShardReader> readers, List<List<RecordId>> ids, Projection projection) {
+    Map<RecordId, VectorRecord> found = new HashMap<>();
+    for (int i = 0; i < readers.size(); i++) {
+      readers.get(i).get(ids.get(i), projection).forEach(record -> found.put(record.id(), record));
+    }
+    return found;
   }
 
   @Override
@@ -267,31 +297,29 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
   @Override
   public SearchResult search(SearchRequest request) {
     shards.forEach(ShardAccess::awaitReady);
-    return ShardedSearch.run(readers(), spec.schema(), request.resolve(this), searchers);
+    SearchRequest resolved = request.resolve(this);
+    return read(readers -> ShardedSearch.run(readers, spec.schema(), resolved, searchers));
   }
 
   @Override
   public List<SearchResult> searchEach(SearchRequest request, List<DenseVector> queries) {
     shards.forEach(ShardAccess::awaitReady);
-    return BatchSearch.run(request, queries, spec.schema(), readers(), searchers);
+    return read(readers -> BatchSearch.run(request, queries, spec.schema(), readers, searchers));
   }
 
   @Override
   public FusedResult searchFused(FusedRequest request) {
     shards.forEach(ShardAccess::awaitReady);
-    return FusedSearch.run(request, spec.schema(), readers(), searchers);
+    return read(readers -> FusedSearch.run(request, spec.schema(), readers, searchers));
   }
 
   @Override
   public RecordCursor scan(ScanRequest request) {
     shards.forEach(ShardAccess::awaitReady);
-    List<RecordCursor> cursors = new ArrayList<>();
-    try {
-      readers().forEach(reader -> cursors.add(reader.scan(request)));
-    } catch (RuntimeException e) {
-      cursors.forEach(RecordCursor::close);
-      throw e;
-    }
+    List<RecordCursor> cursors =
+        read(
+            readers ->
+                ShardedScan.openAll(readers, reader -> reader.scan(request), RecordCursor::close));
     return new ShardedScan(cursors, request.limit().orElse(Long.MAX_VALUE));
   }
 
@@ -312,9 +340,33 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
     return reader(shard).scanBatches(request, target);
   }
 
+  /** As above, of what was one of so many shards before splits: a divisor of {@link #shards}. */
+  public BatchScan scanBatches(int shard, int before, ScanRequest request, BufferAllocator target) {
+    return before == shards()
+        ? scanBatches(shard, request, target)
+        : ChainedScan.open(
+            Placement.children(shard, before, shards()),
+            request,
+            (child, rest) -> new FollowingCollection(this).scanBatches(child, rest, target),
+            target);
+  }
+
+  /**
+   * As above, of every shard, between the same transactions. A limit holds for each; the caller
+   * closes all.
+   */
+  public List<BatchScan> scanBatches(ScanRequest request, BufferAllocator target) {
+    shards.forEach(ShardAccess::awaitReady);
+    return read(
+        readers ->
+            ShardedScan.openAll(
+                readers, reader -> reader.scanBatches(request, target), BatchScan::close));
+  }
+
   @Override
   public CollectionStatistics statistics() {
-    List<CollectionStatistics> each = readers().stream().map(ShardReader::statistics).toList();
+    List<CollectionStatistics> each =
+        read(readers -> readers.stream().map(ShardReader::statistics).toList());
     return new CollectionStatistics(
         each.stream().mapToLong(CollectionStatistics::records).sum(),
         each.stream().mapToLong(CollectionStatistics::deletedRows).sum(),
@@ -387,8 +439,12 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
     snapshots.deleteIncomplete();
   }
 
-  private List<ShardReader> readers() {
-    return shards.stream().map(view).toList();
+  private <T> T read(Function<List<ShardReader>, T> read) {
+    return read(AtomicRead.WITHOUT_WAITING, shards, read);
+  }
+
+  private <T> T read(AtomicRead how, List<ShardAccess> some, Function<List<ShardReader>, T> read) {
+    return snapshot.isPresent() ? read.apply(some.stream().map(view).toList()) : how.of(some, read);
   }
 
   private ShardReader reader(int shard) {

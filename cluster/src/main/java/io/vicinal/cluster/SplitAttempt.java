@@ -46,7 +46,7 @@ record SplitAttempt(
   private static final Logger logger = LoggerFactory.getLogger(SplitAttempt.class);
 
   /** For how long a shard may refuse to be frozen. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private static final long RETRY_MILLIS = 50;
 
@@ -132,7 +132,7 @@ record SplitAttempt(
                 + shard
                 + " had unfinished transactions for "
                 + PATIENCE.toSeconds()
-                + " s; expected a moment without any"
+                + " s; commit or discard the staged parts"
             : "the split was cancelled by another node, or the collection is gone");
   }
 

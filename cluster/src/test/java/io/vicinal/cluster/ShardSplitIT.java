@@ -6,10 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.Existing;
+import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.cluster.log.SimulatedReplicatedLogs;
 import io.vicinal.cluster.split.Freeze;
@@ -63,6 +65,12 @@ class ShardSplitIT {
     AtomicBoolean done = new AtomicBoolean();
     CompletableFuture<Integer> writes =
         repeat("write", done, round -> writeAndRead(handles, round));
+    List<Mutation> same = Points.points(0, 9).stream().<Mutation>map(Mutation.Upsert::new).toList();
+    CompletableFuture<Integer> commits =
+        repeat(
+            "commit",
+            done,
+            round -> handles.get(round % 4).commit(new TransactionId("w", round + 1), same));
     CompletableFuture<Integer> searches =
         repeat("search", done, round -> search(handles.get(round % 4)));
 
@@ -73,6 +81,8 @@ class ShardSplitIT {
     }
 
     searches.join();
+    long committed = commits.join();
+    assertThat(created.lastCommitted("w")).isEqualTo(committed);
     List<VectorRecord> written = Points.points(0, 500 + 5L * writes.join());
     for (ShardedCollection handle : handles) {
       handle.awaitLatest();

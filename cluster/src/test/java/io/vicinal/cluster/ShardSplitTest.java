@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CommitMode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.Mutation;
@@ -12,10 +13,14 @@ import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.StagedPart;
+import io.vicinal.api.Staging;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.WriteResult;
+import io.vicinal.api.WriterClaim;
+import io.vicinal.cluster.log.ReplicatedLog;
 import io.vicinal.cluster.log.SimulatedReplicatedLog;
 import io.vicinal.cluster.log.SimulatedReplicatedLogs;
 import io.vicinal.core.engine.BatchScan;
@@ -24,6 +29,7 @@ import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.FaultyDirectory.Unsynced;
 import io.vicinal.core.segment.Keys;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -117,6 +123,27 @@ class ShardSplitTest {
     database.clusterChanges().split("single", 3);
 
     assertThat(single.lastCommitted("loader")).isEqualTo(7);
+  }
+
+  @Test
+  void waitsForAStagedPartAndKeepsTheClaimOfItsWriter() {
+    Staging staging = points.staging();
+    WriterClaim claim = staging.claim("loader");
+    StagedPart first = staging.stage(Points.upserts(0, 20, 1), Duration.ofHours(1));
+    ReplicatedLog log = oldShard(0).log();
+    long staged = log.status().committed();
+    CompletableFuture<Void> done = CompletableFuture.runAsync(() -> split(4), TestCluster.THREADS);
+    await().atMost(TestCluster.PATIENCE).until(() -> log.status().committed() > staged + 1);
+    assertThat(oldShard(0).frozen().split()).isEmpty();
+
+    WriteResult before = staging.commit(claim, 1, List.of(first), CommitMode.APPEND);
+    done.join();
+    StagedPart second = staging.stage(Points.upserts(20, 30, 1), Duration.ofHours(1));
+    WriteResult after = staging.commit(claim, 2, List.of(second), CommitMode.APPEND);
+
+    assertThat(staging.commit(claim, 1, List.of(first), CommitMode.APPEND).replayed()).isTrue();
+    assertThat(after.sequenceNumber()).isGreaterThan(before.sequenceNumber());
+    assertThat(Points.all(points)).hasSize(30);
   }
 
   @Test
@@ -230,6 +257,6 @@ class ShardSplitTest {
     assertThat(FollowingCollection.class.getMethods())
         .filteredOn(method -> method.getDeclaringClass() == ShardedCollection.class)
         .extracting(Method::getName)
-        .containsOnly("name", "shards");
+        .containsOnly("name", "shards", "staging");
   }
 }

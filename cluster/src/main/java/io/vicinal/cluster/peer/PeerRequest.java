@@ -59,6 +59,8 @@ public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
     DISCARD_PREPARED(12),
     /** As {@link #WRITE}, of a transaction, which a leader that cannot apply it must not log. */
     COMMIT(13),
+    /** To submit a step of a transaction, in turn with writes; the body is its entry. */
+    STEP(14),
     /** To submit the entry that freezes a shard, which is the body, unless it had its effect. */
     FREEZE(19),
     /** To get ready for the split into the layout whose UUID is in place of the group. */

@@ -148,7 +148,7 @@ public final class Freeze {
             || (known.code() == ErrorCode.UNAVAILABLE && isCauseOf(known.getCause())));
   }
 
-  private static VicinalException error(String shard) {
+  static VicinalException error(String shard) {
     return new VicinalException(ErrorCode.SHARD_FROZEN, shard + " is being split; try again");
   }
 }

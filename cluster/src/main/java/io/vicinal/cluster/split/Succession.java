@@ -3,9 +3,13 @@ package io.vicinal.cluster.split;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.engine.FutureValue;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Links one layout of a collection to those around it: it knows the sequence numbers that the
@@ -17,12 +21,51 @@ public final class Succession<T> {
   /** A split may also be cancelled, which only another attempt shows. */
   private static final long RETRY_MILLIS = 250;
 
+  /** New shards read all their files before they take a write. */
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
   private final long sequenceBase;
+  private final BooleanSupplier isPending;
   private final CompletableFuture<T> next = new CompletableFuture<>();
 
   /** Of a layout whose sequence numbers count on from a base. */
-  public Succession(long sequenceBase) {
+  public Succession(long sequenceBase, BooleanSupplier isPending) {
     this.sequenceBase = sequenceBase;
+    this.isPending = isPending;
+  }
+
+  /**
+   * Makes a call on the newest layout, and again for as long as a split refuses it.
+   *
+   * @param link has the succession of a layout
+   * @throws VicinalException what the call throws; that of a split after two minutes
+   */
+  public static <L, R> R follow(
+      Supplier<L> newest, Function<L, Succession<?>> link, Function<L, R> call) {
+    long start = System.nanoTime();
+    while (true) {
+      L layout = newest.get();
+      try {
+        return call.apply(layout);
+      } catch (VicinalException e) {
+        Succession<?> succession = link.apply(layout);
+        if (!succession.explains(e) || System.nanoTime() - start > PATIENCE.toNanos()) {
+          throw e;
+        }
+        succession.pause();
+      }
+    }
+  }
+
+  /**
+   * Holds back what would keep a pending split from freezing the shards.
+   *
+   * @throws VicinalException {@link ErrorCode#SHARD_FROZEN}
+   */
+  public void requireNonePending(String collection) {
+    if (isPending.getAsBoolean()) {
+      throw Freeze.error("collection '" + collection + "'");
+    }
   }
 
   /** What is added to the sum of the positions in its logs. */
@@ -58,7 +101,7 @@ public final class Succession<T> {
   }
 
   /** Waits until there is a next layout, or another attempt is due. */
-  public void pause() {
+  private void pause() {
     FutureValue.of(
         next.thenApply(successor -> true)
             .completeOnTimeout(false, RETRY_MILLIS, TimeUnit.MILLISECONDS));
