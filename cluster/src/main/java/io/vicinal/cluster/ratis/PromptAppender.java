@@ -5,13 +5,16 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the entries of a leader to a follower, and tells it at once what has been committed.
@@ -31,10 +34,14 @@ final class PromptAppender extends GrpcLogAppender {
   /** A follower that has answered since is there. */
   private static final long SILENCE_MILLIS = 1000;
 
+  /** By how much a heartbeat is put off for entries: far less than an election timeout. */
+  private static final long ENTRIES_FIRST_MILLIS = 50;
+
   private final Leadership leadership;
   private final OverdueEntries overdue = new OverdueEntries();
   private volatile long active = System.nanoTime();
   private volatile long questioned;
+  private volatile boolean refused;
   private long sent;
 
   private PromptAppender(
@@ -101,9 +108,35 @@ final class PromptAppender extends GrpcLogAppender {
     return questioned;
   }
 
+  /**
+   * Has entries follow a refusal, and not another heartbeat.
+   *
+   * <p>A follower whose copied state is beyond the next entry refuses heartbeats, and says how far
+   * it is only when it gets entries. After many failures Ratis pauses for so long that a heartbeat
+   * is always due: it would go back by one entry a second, or stay where it is.
+   */
+  @Override
+  protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
+    refused = true;
+    return super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
+  }
+
+  @Override
+  public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
+      throws RaftLogIOException {
+    try {
+      return super.newAppendEntriesRequest(callId, heartbeat);
+    } finally {
+      refused = false;
+    }
+  }
+
   @Override
   public long getHeartbeatWaitTimeMs() {
     long wait = super.getHeartbeatWaitTimeMs();
+    if (refused && hasAppendEntries()) {
+      return Math.max(wait, ENTRIES_FIRST_MILLIS);
+    }
     boolean lacksNews =
         getRaftLog().getLastCommittedIndex() > getFollower().getCommitIndex()
             && !hasAppendEntries()
