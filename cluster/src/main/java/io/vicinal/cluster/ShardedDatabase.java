@@ -164,8 +164,7 @@ public final class ShardedDatabase implements VectorDatabase {
       NodeFile node = introductions.introduce(logs.peers());
       MetadataLog metadata = MetadataLog.open(node, catalog, logs, membership, context.nodes());
       catalog.deleteOrphans();
-      deleteOrphans(node, metadata.entries(), logs, context);
-      preparedFiles.deleteOrphans(metadata.entries());
+      deleteOrphans(node, metadata.entries(), logs, context, preparedFiles);
       teardown.add(collections::closeWrites);
       CollectionChanges changes =
           new CollectionChanges(directory.location(), metadata, collections, logs, context);
@@ -173,9 +172,7 @@ public final class ShardedDatabase implements VectorDatabase {
       MemberChanges members = new MemberChanges(context, logs.peers());
       teardown.add(members::close);
       ShardSplits splits = new ShardSplits(changes, collections, preparedFiles, logs, membership);
-      teardown.add(splits::close);
-      keepUp(collections, splits, threads);
-      teardown.add(threads::stopRepeating);
+      keepUp(collections, splits, threads, teardown);
       ShardMoves moves = new ShardMoves(changes, collections, context, members);
       NodeChanges nodes = new NodeChanges(changes, context, members, introductions);
       if (!membership.isAlone()) {
@@ -187,8 +184,7 @@ public final class ShardedDatabase implements VectorDatabase {
         threads.repeat(moves::advance);
         threads.repeat(nodes::advance);
       }
-      ClusterChanges clusterChanges =
-          new ClusterChanges(moves, splits, nodes, metadata, context.nodes());
+      ClusterChanges cluster = new ClusterChanges(moves, splits, nodes, metadata, context.nodes());
       Restoration restoration =
           new Restoration(changes, collections, preparedFiles, membership.node(), logs.peers());
       StateOffers offers = StateOffers.open(directory);
@@ -199,7 +195,7 @@ public final class ShardedDatabase implements VectorDatabase {
       answers.begin(changes, offers, shardAnswers, preparedFiles, splits.divisions());
       nodes.announceZone();
       return new ShardedDatabase(
-          keys, allocator, collections, changes, clusterChanges, restoration, teardown);
+          keys, allocator, collections, changes, cluster, restoration, teardown);
     } catch (RuntimeException | Error e) {
       teardown.runAfter(e);
       throw e;
@@ -207,7 +203,9 @@ public final class ShardedDatabase implements VectorDatabase {
   }
 
   private static void keepUp(
-      OpenCollections collections, ShardSplits splits, DatabaseThreads threads) {
+      OpenCollections collections, ShardSplits splits, DatabaseThreads threads, Teardown teardown) {
+    teardown.add(splits::close);
+    teardown.add(threads::stopRepeating);
     threads.repeat(() -> collections.upkeep(System.nanoTime()));
     threads.repeat(collections::forgetExpiredSnapshots);
     threads.repeat(collections::bearWitness);
@@ -376,14 +374,19 @@ public final class ShardedDatabase implements VectorDatabase {
     teardown.run();
   }
 
-  /** Deletes what there still is of shards that were dropped, beside their files. */
+  /** Deletes what there still is of shards that were dropped, and of those that never came. */
   private static void deleteOrphans(
-      NodeFile node, List<CatalogEntry> catalog, ReplicatedLogs logs, ShardContext context) {
+      NodeFile node,
+      List<CatalogEntry> catalog,
+      ReplicatedLogs logs,
+      ShardContext context,
+      PreparedFiles prepared) {
     Set<UUID> shards = Placement.groups(catalog, context.membership().node());
     Set<UUID> orphans = new HashSet<>(logs.onDisk());
     orphans.remove(node.cluster());
     orphans.removeAll(shards);
     orphans.forEach(logs::delete);
     context.begun().retain(shards);
+    prepared.deleteOrphans(catalog);
   }
 }

@@ -12,16 +12,21 @@ import io.vicinal.cluster.entry.EntrySlices;
 import io.vicinal.cluster.entry.EntryType;
 import io.vicinal.cluster.entry.FreezeEntries;
 import io.vicinal.cluster.entry.LogEntry;
+import io.vicinal.cluster.entry.StepEntries;
 import io.vicinal.cluster.entry.WriteOutcomes;
 import io.vicinal.cluster.log.SimulatedGroup.Entry;
 import io.vicinal.cluster.split.Freeze;
 import io.vicinal.core.engine.BatchOutcome;
+import io.vicinal.core.ledger.Decision;
+import io.vicinal.core.ledger.Step;
 import io.vicinal.testkit.ExactCollection;
 import io.vicinal.testkit.ExactDatabase;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -35,15 +40,19 @@ final class RecordHistory {
   private final ExactCollection exact;
   private final EntrySlices slices = new EntrySlices();
   private final List<State> states = new ArrayList<>();
+  private final Map<UUID, List<Mutation>> staged = new HashMap<>();
+  private long lastCommit;
   private final Set<Long> refused = new HashSet<>();
   private Optional<UUID> frozenFor = Optional.empty();
 
   /**
    * The state after an entry.
    *
+   * @param isStep whether it completed a step of a transaction
    * @param outcomes of the batches that the entry wrote; a refused one is empty
    */
-  private record State(List<VectorRecord> records, List<Optional<WriteResult>> outcomes) {}
+  private record State(
+      List<VectorRecord> records, boolean isStep, List<Optional<WriteResult>> outcomes) {}
 
   RecordHistory(RandomChanges changes) {
     this.changes = changes;
@@ -56,15 +65,47 @@ final class RecordHistory {
     for (Entry entry : committed.subList(states.size(), committed.size())) {
       Optional<LogEntry> write = entry.bytes().flatMap(bytes -> write(bytes, entry));
       List<Optional<WriteResult>> outcomes = new ArrayList<>();
-      write.ifPresent(
-          present -> present.parts().forEach(part -> outcomes.add(write(changes.of(part)))));
-      boolean changed = states.isEmpty() || !outcomes.isEmpty();
+      boolean isStep = write.filter(present -> present.type() != EntryType.WRITE).isPresent();
+      if (isStep) {
+        take(StepEntries.decode(write.orElseThrow(), "a step"));
+      } else {
+        write.ifPresent(
+            present -> present.parts().forEach(part -> outcomes.add(write(changes.of(part)))));
+      }
+      boolean changed = states.isEmpty() || write.isPresent();
       states.add(
           new State(
               changed
                   ? exact.get(RandomChanges.IDS, Projection.ALL)
                   : states.get(states.size() - 1).records(),
+              isStep,
               outcomes));
+    }
+  }
+
+  private void take(Step step) {
+    if (step instanceof Step.Stage stage) {
+      staged
+          .computeIfAbsent(stage.header().id(), id -> new ArrayList<>())
+          .addAll(changes.of(stage.content()));
+    } else {
+      ((Step.Apply) step).decisions().forEach(this::apply);
+    }
+  }
+
+  private void apply(Decision decision) {
+    if (decision.number() <= lastCommit) {
+      return;
+    }
+    lastCommit++;
+    if (decision.action() == Decision.Action.REPLACE) {
+      exact.delete(RandomChanges.IDS);
+    }
+    for (UUID id : decision.parts()) {
+      List<Mutation> part = staged.remove(id);
+      if (part != null && decision.action() != Decision.Action.DISCARD) {
+        exact.write(part);
+      }
     }
   }
 
@@ -72,10 +113,16 @@ final class RecordHistory {
     String location = "" + from.position();
     LogEntry entry = LogEntry.decode(bytes, location);
     if (entry.type() == EntryType.FREEZE) {
-      frozenFor = frozenFor.or(() -> Optional.of(FreezeEntries.split(entry, location)));
-    } else if (entry.type() == EntryType.THAW) {
+      if (frozenFor.isEmpty() && staged.isEmpty()) {
+        frozenFor = Optional.of(FreezeEntries.split(entry, location));
+      }
+      return Optional.empty();
+    }
+    if (entry.type() == EntryType.THAW) {
       frozenFor = frozenFor.filter(split -> !split.equals(FreezeEntries.split(entry, location)));
-    } else if (frozenFor.isPresent()) {
+      return Optional.empty();
+    }
+    if (frozenFor.isPresent()) {
       refused.add(from.position().sequenceNumber());
       slices.clear();
       return Optional.empty();
@@ -84,7 +131,7 @@ final class RecordHistory {
       return Optional.ofNullable(slices.add(entry, location))
           .map(whole -> LogEntry.decode(whole, location));
     }
-    if (entry.type() != EntryType.WRITE) {
+    if (entry.type() == EntryType.KEEP_SNAPSHOT || entry.type() == EntryType.FORGET_SNAPSHOT) {
       return Optional.empty();
     }
     slices.clear();
@@ -97,6 +144,11 @@ final class RecordHistory {
     } catch (VicinalException e) {
       return Optional.empty();
     }
+  }
+
+  /** The number of the last commit that was followed. */
+  long lastCommit() {
+    return lastCommit;
   }
 
   /** The split for which the shard is frozen at the end of its log. */
@@ -114,6 +166,9 @@ final class RecordHistory {
     long number = entry.position().sequenceNumber();
     if (refused.contains(number)) {
       assertThat(result).as("%s", entry).isEqualTo(Freeze.refusal());
+      return;
+    }
+    if (states.get((int) number).isStep()) {
       return;
     }
     List<Optional<WriteResult>> expected = states.get((int) number).outcomes();

@@ -10,7 +10,6 @@ import io.vicinal.core.ledger.Step;
 import io.vicinal.core.ledger.StepOutcome;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.manifest.ManifestStore;
-import io.vicinal.core.manifest.StateDivider;
 import io.vicinal.core.segment.SegmentWriter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -212,9 +211,7 @@ public final class CollectionEngine implements AutoCloseable {
     return outcome;
   }
 
-  /**
-   * As {@link #apply(LogPosition, List)}, for the entries of a log without terms and transactions.
-   */
+  /** As {@link #apply(LogPosition, List)}, for a log without terms and transactions. */
   public List<BatchOutcome> apply(long sequenceNumber, List<VectorSchemaRoot> batches) {
     return apply(LogPosition.of(sequenceNumber), batches.stream().map(EntryBatch::of).toList());
   }
@@ -395,7 +392,7 @@ public final class CollectionEngine implements AutoCloseable {
     checkpoints.copyTo(target);
   }
 
-  /** Divides the records and every snapshot among empty directories; see {@link StateDivider}. */
+  /** Divides the records and every snapshot by key among empty directories, for new shards. */
   public void divideState(List<StorageDirectory> targets, LongToIntFunction partOfKey) {
     snapshots.requireAll();
     checkpoints.divide(schema, targets, partOfKey);
