@@ -166,7 +166,7 @@ final class ShardDivisions implements AutoCloseable {
 
   /** Deletes the files of splits that were cancelled, or whose collection is gone. */
   void discardCancelled() {
-    for (UUID split : written) {
+    for (UUID split : List.copyOf(written)) {
       if (PreparedFiles.wanted(changes.metadata().entries()).noneMatch(split::equals)) {
         files.delete(split);
         written.remove(split);
