@@ -7,6 +7,7 @@ import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
@@ -57,6 +58,11 @@ final class FollowingCollection extends ShardedCollection {
   @Override
   ShardedCollection at(SnapshotAddress address) {
     return new FollowingCollection(call(layout -> layout.at(address)));
+  }
+
+  @Override
+  public ShardedCollection reading(ReadOptions options) {
+    return new FollowingCollection(first.reading(options));
   }
 
   @Override

@@ -2,10 +2,10 @@ package io.vicinal.cluster;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
-import io.vicinal.cluster.entry.WriteOutcomes;
 import io.vicinal.cluster.log.Applied;
 import io.vicinal.cluster.log.LogEvidence;
 import io.vicinal.cluster.log.LogStatus;
@@ -13,17 +13,20 @@ import io.vicinal.cluster.log.LogStorage;
 import io.vicinal.cluster.log.ReplicatedLog;
 import io.vicinal.cluster.log.ReplicatedLogs;
 import io.vicinal.cluster.peer.PeerRequest;
-import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
+import io.vicinal.cluster.read.Freshness;
+import io.vicinal.cluster.read.ReplicaSearches;
 import io.vicinal.cluster.shard.ReadPoint;
+import io.vicinal.cluster.shard.SearchTrace;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.cluster.split.Freeze;
-import io.vicinal.core.engine.BatchOutcome;
 import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.CollectionReader;
 import io.vicinal.core.engine.Ending;
 import io.vicinal.core.engine.EntryBatch;
 import io.vicinal.core.engine.FutureValue;
+import io.vicinal.core.engine.ShardReader;
+import io.vicinal.core.engine.ShardSearcher;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.ledger.CommitRange;
 import io.vicinal.core.ledger.Step;
@@ -60,6 +63,8 @@ final class Shard implements ShardAccess {
   private final WriteGathering writes;
   private final ShardChanges changes;
   private final ReadBarrier barrier;
+  private final Freshness freshness;
+  private final ReplicaSearches searches;
   private final long state;
   private final CompletableFuture<Void> complete;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -88,6 +93,8 @@ final class Shard implements ShardAccess {
     LeaderCalls leader = new LeaderCalls(known, peers, membership, this::answer);
     this.changes = new ShardChanges(name, group, leader, home.context().forwarded());
     this.barrier = new ReadBarrier(() -> leader.latest(group));
+    this.freshness = leader.freshness(group, barrier);
+    this.searches = home.context().searches(log);
     this.state = membership.isAlone() || witness.hasBegun() ? 0 : engine.durableSequence();
     this.complete = log.ready();
   }
@@ -324,6 +331,28 @@ final class Shard implements ShardAccess {
   }
 
   @Override
+  public ShardSearcher searcher(ShardReader reader, SearchTrace trace) {
+    return searches.searcher(reader, trace);
+  }
+
+  @Override
+  public CompletableFuture<Void> reach(ReadOptions options) {
+    Ending how = ending;
+    if (how != null) {
+      throw how.error(name);
+    }
+    if (membership.isAlone()) {
+      return ready;
+    }
+    long due = seen.dueHere();
+    CompletableFuture<Void> readable =
+        continues && !ready.isDone() ? CompletableFuture.completedFuture(null) : ready;
+    return readable
+        .thenCompose(nothing -> due > engine.appliedSequence() ? log.applied(due) : readable)
+        .thenCompose(nothing -> freshness.reach(options));
+  }
+
+  @Override
   public CommitRange commits() {
     awaitEntry(seen.dueHere());
     return engine.commits().range();
@@ -380,46 +409,12 @@ final class Shard implements ShardAccess {
 
   /** Does what only the leader of the log can, if this node is that. */
   CompletableFuture<Applied> answer(PeerRequest request) {
-    if (request.kind() != Kind.READ && request.kind() != Kind.FREEZE) {
-      // An entry that is on its way when the split closes the log would have an unknown outcome.
-      frozen().requireThawed();
-    }
-    return switch (request.kind()) {
-      case SUBMIT -> {
-        // What an entry about a snapshot has to seal keeps those behind it waiting.
-        engine.checkpoint();
-        yield log.submit(request.body()).thenApply(done -> Freeze.requireAccepted(done, name));
-      }
-      case WRITE, WRITE_CONDITIONALLY, COMMIT ->
-          writes
-              .write(request.body(), request.kind() == Kind.WRITE_CONDITIONALLY)
-              .thenApply(Shard::applied);
-      case STEP -> writes.step(request.body());
-      case READ -> log.confirm().thenApply(frozen()::latest);
-      case FREEZE -> frozen().submit(request.body(), log);
-      case OFFER_STATE,
-          READ_STATE,
-          END_OFFER,
-          INTRODUCE,
-          DATA_KEYS,
-          READ_SHARD,
-          PREPARE_SHARD,
-          DISCARD_PREPARED,
-          PREPARE_SPLIT,
-          DIVIDE,
-          HAS_LOG ->
-          throw new IllegalArgumentException(request.kind() + " is not for a log");
-    };
+    return new ShardLeader(name, engine, log, writes, frozen()).answer(request);
   }
 
   /** Up to where a reader has to wait. */
   static Applied read(long last) {
     return new Applied(last, ByteBuffer.allocate(0));
-  }
-
-  private static Applied applied(WriteResult result) {
-    return new Applied(
-        result.sequenceNumber(), WriteOutcomes.encode(List.of(BatchOutcome.of(result))));
   }
 
   @Override
@@ -489,6 +484,7 @@ final class Shard implements ShardAccess {
         bearWitness();
       }
     } finally {
+      searches.forget();
       witness.close();
       engine.close(how);
     }

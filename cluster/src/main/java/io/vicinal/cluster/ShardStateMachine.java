@@ -98,6 +98,8 @@ final class ShardStateMachine implements ReplicatedStateMachine {
       case CREATE_COLLECTION,
           SPLIT,
           DROP_COLLECTION,
+          CREATE_FEDERATION,
+          DROP_FEDERATION,
           CREATE_KEY,
           REVOKE_KEY,
           MOVE_SHARD,

@@ -8,6 +8,7 @@ import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
@@ -21,16 +22,15 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.cluster.read.Coordinator;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.cluster.split.ChainedScan;
 import io.vicinal.cluster.split.Succession;
 import io.vicinal.cluster.transaction.AtomicRead;
 import io.vicinal.core.engine.BatchScan;
-import io.vicinal.core.engine.BatchSearch;
 import io.vicinal.core.engine.BatchValidator;
 import io.vicinal.core.engine.DatabaseMemory;
 import io.vicinal.core.engine.EntryBatch;
-import io.vicinal.core.engine.FusedSearch;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.engine.ShardReader;
 import java.time.Duration;
@@ -70,6 +70,7 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
   private final BatchValidator validator;
   private final DatabaseMemory memory;
   private final Executor searchers;
+  private final Optional<ReadOptions> options;
   private final Succession<ShardedCollection> succession;
   private final Optional<Snapshot> shown;
 
@@ -94,20 +95,22 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
     this.validator = new BatchValidator(spec.schema());
     this.memory = context.memory();
     this.searchers = context.searchers();
+    this.options = Optional.empty();
     this.succession = succession;
     this.shown = Optional.empty();
   }
 
   /** Another handle of the same. */
   ShardedCollection(ShardedCollection same) {
-    this(same, same.shown, same.view);
+    this(same, same.shown, same.view, same.options);
   }
 
-  /** A snapshot of a collection. */
+  /** Another way to read a collection. */
   private ShardedCollection(
       ShardedCollection present,
       Optional<Snapshot> shown,
-      Function<ShardAccess, ShardReader> view) {
+      Function<ShardAccess, ShardReader> view,
+      Optional<ReadOptions> options) {
     this.spec = present.spec;
     this.snapshot = shown.map(each -> new SnapshotAddress(spec.name(), each.name()));
     this.shards = present.shards;
@@ -118,6 +121,7 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
     this.validator = present.validator;
     this.memory = present.memory;
     this.searchers = present.searchers;
+    this.options = options;
     this.succession = present.succession;
     this.shown = shown;
   }
@@ -128,7 +132,7 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
   }
 
   private ShardedCollection at(Snapshot chosen) {
-    return new ShardedCollection(this, Optional.of(chosen), shard -> shard.reader(chosen));
+    return new ShardedCollection(this, Optional.of(chosen), shard -> shard.reader(chosen), options);
   }
 
   Succession<ShardedCollection> succession() {
@@ -137,7 +141,16 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
 
   /** The same in the newest layout that this node has. */
   ShardedCollection newest() {
-    return succession.next().map(next -> shown.map(next::at).orElse(next).newest()).orElse(this);
+    return succession.next().map(next -> sameIn(next).newest()).orElse(this);
+  }
+
+  private ShardedCollection sameIn(ShardedCollection layout) {
+    return new ShardedCollection(layout, shown, view, options);
+  }
+
+  @Override
+  public ShardedCollection reading(ReadOptions others) {
+    return new ShardedCollection(this, shown, view, Optional.of(others));
   }
 
   /** The snapshot that an address means. */
@@ -296,26 +309,33 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
 
   @Override
   public SearchResult search(SearchRequest request) {
-    shards.forEach(ShardAccess::awaitReady);
     SearchRequest resolved = request.resolve(this);
-    return read(readers -> ShardedSearch.run(readers, spec.schema(), resolved, searchers));
+    return coordinator().search(resolved);
   }
 
   @Override
   public List<SearchResult> searchEach(SearchRequest request, List<DenseVector> queries) {
-    shards.forEach(ShardAccess::awaitReady);
-    return read(readers -> BatchSearch.run(request, queries, spec.schema(), readers, searchers));
+    return coordinator().searchEach(request, queries);
   }
 
   @Override
   public FusedResult searchFused(FusedRequest request) {
-    shards.forEach(ShardAccess::awaitReady);
-    return read(readers -> FusedSearch.run(request, spec.schema(), readers, searchers));
+    return coordinator().searchFused(request);
+  }
+
+  private Coordinator coordinator() {
+    return new Coordinator(
+        spec,
+        shards,
+        id -> Placement.shard(id, shards.size()),
+        snapshot.map(address -> view),
+        options,
+        searchers);
   }
 
   @Override
   public RecordCursor scan(ScanRequest request) {
-    shards.forEach(ShardAccess::awaitReady);
+    coordinator().awaitLevel(shard -> true);
     List<RecordCursor> cursors =
         read(
             readers ->
@@ -336,7 +356,7 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
           ErrorCode.INVALID_ARGUMENT,
           "shard " + shard + " of collection '" + name() + "'; expected 0.." + (shards.size() - 1));
     }
-    shards.get(shard).awaitReady();
+    coordinator().awaitLevel(each -> each == shard);
     return reader(shard).scanBatches(request, target);
   }
 
@@ -356,7 +376,7 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
    * closes all.
    */
   public List<BatchScan> scanBatches(ScanRequest request, BufferAllocator target) {
-    shards.forEach(ShardAccess::awaitReady);
+    coordinator().awaitLevel(shard -> true);
     return read(
         readers ->
             ShardedScan.openAll(

@@ -118,8 +118,8 @@ final class RandomChanges {
           Optional.empty(),
           plain.message());
     }
-    Decision.Action action =
-        Decision.Action.values()[random.nextInt(Decision.Action.values().length)];
+    List<Decision.Action> actions = List.of(Decision.Action.values());
+    Decision.Action action = actions.get(random.nextInt(actions.size()));
     return new Step.Apply(List.of(new Decision(lastCommit + 1, action, List.of(part(random)))));
   }
 

@@ -59,7 +59,7 @@ class SplitCrashTest {
 
   private static boolean crashesInASplit(FaultyDirectory disk, SimulatedReplicatedLogs logs) {
     try (ShardedDatabase database = open(disk, logs)) {
-      database.clusterChanges().split("points", 2);
+      disk.whilePowered(() -> database.clusterChanges().split("points", 2));
     } catch (PowerFailure e) {
       return true;
     }

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param filter a condition in SQL; none if absent
  * @param limit at most so many records, of all shards together if none is named; all if absent. A
  *     scan that is planned for several readers has the limit at each of its endpoints
+ * @param read how the shards are read; by the defaults if absent
  */
 public record ScanDocument(
     String collection,
@@ -28,7 +29,8 @@ public record ScanDocument(
     @Nullable Integer shards,
     @Nullable Projection fields,
     @Nullable String filter,
-    @Nullable Long limit) {
+    @Nullable Long limit,
+    @Nullable ReadDocument read) {
 
   /** Refuses a document without collection and a negative shard. */
   public ScanDocument {
@@ -45,7 +47,7 @@ public record ScanDocument(
 
   /** The scan of a whole collection. */
   public static ScanDocument all(String collection) {
-    return new ScanDocument(collection, null, null, null, null, null);
+    return new ScanDocument(collection, null, null, null, null, null, null);
   }
 
   /** The document of a request. */
@@ -56,7 +58,8 @@ public record ScanDocument(
         null,
         request.projection(),
         request.filter().map(FilterText::toSql).orElse(null),
-        request.limit().isPresent() ? request.limit().getAsLong() : null);
+        request.limit().isPresent() ? request.limit().getAsLong() : null,
+        null);
   }
 
   /**
@@ -66,12 +69,17 @@ public record ScanDocument(
    * @param count of its shards at this moment
    */
   public ScanDocument ofShard(String name, int number, int count) {
-    return new ScanDocument(name, number, count, fields, filter, limit);
+    return new ScanDocument(name, number, count, fields, filter, limit, read);
   }
 
   /** The number of shards that {@link #shard} is one of, where the collection has so many now. */
   public int shardsOr(int present) {
     return shards == null ? present : shards;
+  }
+
+  /** This scan with read options, or without any. */
+  public ScanDocument reading(@Nullable ReadDocument options) {
+    return new ScanDocument(collection, shard, shards, fields, filter, limit, options);
   }
 
   /** What is returned beside the id. */

@@ -7,6 +7,7 @@ import io.vicinal.cluster.shard.ShardCall.Operation;
 import io.vicinal.core.engine.DatabaseMemory;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.engine.ShardReader;
+import io.vicinal.core.engine.ShardSearcher;
 import io.vicinal.core.ledger.CommitRange;
 import io.vicinal.protocol.SnapshotDocument;
 import java.util.List;
@@ -79,6 +80,11 @@ public final class RemoteShardReads {
   private CommitRange remember(CommitRange range) {
     commits = range;
     return range;
+  }
+
+  /** The searches of a {@link #reader}, which tell a trace which replica answers. */
+  public static ShardSearcher searcher(ShardReader reader, SearchTrace trace) {
+    return ((RemoteReader) reader).searcher(trace);
   }
 
   /** Has a node seal what it has in memory. */

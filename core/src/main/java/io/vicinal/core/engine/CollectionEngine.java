@@ -323,11 +323,7 @@ public final class CollectionEngine implements AutoCloseable {
     return snapshots.list();
   }
 
-  /**
-   * Refuses to go on where there are snapshots that cannot be read.
-   *
-   * @throws VicinalException naming one
-   */
+  /** Throws a {@link VicinalException} naming a snapshot that cannot be read, if there is one. */
   public void requireAllSnapshots() {
     snapshots.requireAll();
   }

@@ -1,6 +1,7 @@
 package io.vicinal.server.flight;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.TransactionId;
@@ -24,6 +25,16 @@ public interface BatchCollection {
 
   /** The number of parts that can be scanned independently, at least 1. */
   int shards();
+
+  /** Any collection, its batches taken apart into records and put together again. */
+  static BatchCollection ofRecords(VectorCollection collection) {
+    return new RecordBatchCollection(collection);
+  }
+
+  /** See {@link VectorCollection#reading}. By way of records, where there is no shorter one. */
+  default BatchCollection reading(ReadOptions options) {
+    return new RecordBatchCollection(collection().reading(options));
+  }
 
   /**
    * Refuses whoever may not write, before anything is done for their sake.

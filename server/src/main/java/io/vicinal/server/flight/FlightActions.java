@@ -8,11 +8,13 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriterClaim;
 import io.vicinal.protocol.Actions;
+import io.vicinal.protocol.CollectionDefinition;
 import io.vicinal.protocol.CollectionDescription;
 import io.vicinal.protocol.CollectionDocument;
 import io.vicinal.protocol.CollectionList;
 import io.vicinal.protocol.CollectionReference;
 import io.vicinal.protocol.CommitDocument;
+import io.vicinal.protocol.FederationDocument;
 import io.vicinal.protocol.Json;
 import io.vicinal.protocol.PartsReference;
 import io.vicinal.protocol.PutAcknowledgement;
@@ -31,9 +33,11 @@ final class FlightActions {
   private static final List<ActionType> TYPES =
       List.of(
           new ActionType(Actions.CREATE_COLLECTION, "Creates an empty collection."),
+          new ActionType(Actions.CREATE_FEDERATION, "Creates a view over other clusters."),
           new ActionType(Actions.DROP_COLLECTION, "Removes a collection and its records."),
           new ActionType(Actions.LIST_COLLECTIONS, "Names the collections."),
           new ActionType(Actions.DESCRIBE_COLLECTION, "Shows schema and counts of a collection."),
+          new ActionType(Actions.COLLECTION_DEFINITION, "Shows a collection without its counts."),
           new ActionType(Actions.AWAIT_LATEST, "Waits for what any node has acknowledged."),
           new ActionType(Actions.LAST_COMMITTED, "Shows the last transaction of a writer."),
           new ActionType(Actions.CLAIM_WRITER, "Takes the id of a writer over."),
@@ -65,6 +69,8 @@ final class FlightActions {
         CollectionSpec spec = Json.read(body, CollectionDocument.class, "collection").toSpec();
         yield describe(database.createCollection(spec));
       }
+      case Actions.CREATE_FEDERATION ->
+          Json.read(body, FederationDocument.class, "federation").createIn(database);
       case Actions.DROP_COLLECTION -> {
         CollectionReference reference = reference(body);
         database.dropCollection(reference.collection());
@@ -73,6 +79,8 @@ final class FlightActions {
       case Actions.LIST_COLLECTIONS -> new CollectionList(database.collectionNames());
       case Actions.DESCRIBE_COLLECTION ->
           describe(database.collection(reference(body).collection()));
+      case Actions.COLLECTION_DEFINITION ->
+          CollectionDefinition.of(database.collection(reference(body).collection()));
       case Actions.AWAIT_LATEST -> {
         CollectionReference reference = reference(body);
         database.collection(reference.collection()).awaitLatest();
@@ -143,8 +151,7 @@ final class FlightActions {
   }
 
   private static CollectionDescription describe(VectorCollection collection) {
-    return new CollectionDescription(
-        CollectionDocument.of(collection.spec()), collection.statistics());
+    return CollectionDescription.of(collection);
   }
 
   private static CollectionReference reference(byte[] body) {
