@@ -2,6 +2,7 @@ package io.vicinal.cluster;
 
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.cluster.split.Succession;
 import io.vicinal.cluster.transaction.TransactionUpkeep;
 import io.vicinal.cluster.transaction.TwoPhaseCommit;
 import io.vicinal.core.catalog.CatalogEntry;
@@ -10,6 +11,7 @@ import io.vicinal.core.io.StorageDirectory;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
@@ -59,12 +61,16 @@ final class OpenCollection {
     this.context = context;
     this.options = options;
     this.peers = peers;
-    this.commits = new TwoPhaseCommit(entry.spec().name(), accesses);
+    this.commits = new TwoPhaseCommit(entry.spec().name(), accesses, entry.splits().sequenceBase());
     this.seen = Stream.generate(SeenEntries::new).limit(entry.spec().shards()).toList();
     shards.forEach(this::put);
     homes().forEach(home -> accesses.add(access(home, null)));
-    ShardedStaging staging = new ShardedStaging(entry.spec(), commits, directory, context.memory());
-    this.collection = new ShardedCollection(entry.spec(), accesses, staging, context);
+    Succession<ShardedCollection> succession =
+        new Succession<>(
+            entry.splits().sequenceBase(), () -> entry().splits().pending().isPresent());
+    ShardedStaging staging =
+        new ShardedStaging(entry.spec(), commits, directory, context.memory(), succession);
+    this.collection = new ShardedCollection(entry.spec(), accesses, staging, context, succession);
   }
 
   private void put(int number, Shard shard) {
@@ -79,6 +85,10 @@ final class OpenCollection {
             commits,
             now);
     here.put(number, new Replica(shard, shard.upkeep(options, now), transactions));
+    if (!entry.splits().former().isEmpty()) {
+      // It may still have the rows of its siblings, and no write need come that has them go.
+      CompletableFuture<?> unused = shard.ready().thenRun(shard.engine()::compactLater);
+    }
   }
 
   /** A shard, as the catalog has it now. */
@@ -185,6 +195,12 @@ final class OpenCollection {
     here.remove(number);
     update(home(number));
     return true;
+  }
+
+  /** Sends those who use it on to the shards that it was split into. */
+  void handOver(OpenCollection successor) {
+    successor.shards().forEach(Shard::continueParent);
+    collection.succession().handOver(successor.collection());
   }
 
   /** Takes no more shards, and ends calls of those elsewhere; the caller closes those here. */

@@ -1,7 +1,10 @@
 package io.vicinal.cluster;
 
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.VicinalException;
 import io.vicinal.core.catalog.CatalogEntry;
+import io.vicinal.core.catalog.ShardLayout;
 import io.vicinal.core.segment.KeyShards;
 import io.vicinal.core.segment.Keys;
 import java.nio.ByteBuffer;
@@ -58,10 +61,40 @@ final class Placement {
 
   /** Whether the log of a shard is that of one of these collections, whoever keeps it. */
   static boolean isOf(List<CatalogEntry> collections, UUID group) {
+    return collections.stream().anyMatch(entry -> has(entry.layout(), group));
+  }
+
+  /** Whether it was, before a split. */
+  static boolean wasOf(List<CatalogEntry> collections, UUID group) {
     return collections.stream()
-        .anyMatch(
-            entry ->
-                IntStream.range(0, entry.spec().shards())
-                    .anyMatch(shard -> group(entry.uuid(), shard).equals(group)));
+        .flatMap(entry -> entry.splits().former().stream())
+        .anyMatch(layout -> has(layout, group));
+  }
+
+  private static boolean has(ShardLayout layout, UUID group) {
+    return IntStream.range(0, layout.shards())
+        .anyMatch(shard -> group(layout.uuid(), shard).equals(group));
+  }
+
+  /**
+   * The shards that have the keys of one after a split.
+   *
+   * @param before how many there were
+   * @param after how many there are, a multiple of that
+   */
+  static List<Integer> children(int shard, int before, int after) {
+    if (shard < 0 || shard >= before || after % before != 0) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "shard " + shard + " of " + before + "; expected one of " + after + ", or of a divisor");
+    }
+    return IntStream.iterate(shard, child -> child < after, child -> child + before)
+        .boxed()
+        .toList();
+  }
+
+  /** The index among these of the one that has a key. */
+  static int child(long key, int before, int after) {
+    return KeyShards.of(key, after) / before;
   }
 }

@@ -22,7 +22,9 @@ import io.vicinal.core.ledger.Step;
 import io.vicinal.core.ledger.StepOutcome;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -137,6 +139,7 @@ final class RemoteShard implements ShardAccess {
   /** Takes no more calls. */
   void close(Ending how) {
     ending = how;
+    changes.end(how);
   }
 
   @Override
@@ -227,6 +230,11 @@ final class RemoteShard implements ShardAccess {
   @Override
   public long appliedSequence() {
     return log.seen.dueElsewhere();
+  }
+
+  @Override
+  public OptionalLong freeze(UUID split) {
+    return changes.freeze(split);
   }
 
   @Override

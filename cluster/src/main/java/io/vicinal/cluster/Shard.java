@@ -6,7 +6,6 @@ import io.vicinal.api.ReadOptions;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
-import io.vicinal.cluster.entry.WriteOutcomes;
 import io.vicinal.cluster.log.Applied;
 import io.vicinal.cluster.log.LogEvidence;
 import io.vicinal.cluster.log.LogStatus;
@@ -14,14 +13,13 @@ import io.vicinal.cluster.log.LogStorage;
 import io.vicinal.cluster.log.ReplicatedLog;
 import io.vicinal.cluster.log.ReplicatedLogs;
 import io.vicinal.cluster.peer.PeerRequest;
-import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.read.Freshness;
 import io.vicinal.cluster.read.ReplicaSearches;
 import io.vicinal.cluster.shard.ReadPoint;
 import io.vicinal.cluster.shard.SearchTrace;
 import io.vicinal.cluster.shard.ShardAccess;
-import io.vicinal.core.engine.BatchOutcome;
+import io.vicinal.cluster.split.Freeze;
 import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.CollectionReader;
 import io.vicinal.core.engine.Ending;
@@ -36,6 +34,7 @@ import io.vicinal.core.ledger.StepOutcome;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -71,6 +70,7 @@ final class Shard implements ShardAccess {
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private volatile SeenEntries seen = new SeenEntries();
   private volatile @Nullable Ending ending;
+  private volatile boolean continues;
   private boolean refused;
 
   private Shard(
@@ -213,7 +213,7 @@ final class Shard implements ShardAccess {
 
   @Override
   public void awaitReady() {
-    if (!ready.isDone() || ready.isCompletedExceptionally()) {
+    if ((!ready.isDone() && !continues) || ready.isCompletedExceptionally()) {
       Ending how = ending;
       if (how != null) {
         // The log knows that it is closed, but not why.
@@ -255,6 +255,18 @@ final class Shard implements ShardAccess {
     seen = entries;
   }
 
+  /**
+   * Lets it be read before its log has a leader. For a shard that a split has just made: it has all
+   * that this node has acknowledged.
+   */
+  void continueParent() {
+    continues = true;
+  }
+
+  Freeze frozen() {
+    return machine.freeze();
+  }
+
   /** Leaves it to another member to lead, if this one does. */
   void resign() {
     log.resign();
@@ -280,14 +292,16 @@ final class Shard implements ShardAccess {
   public Snapshot createSnapshot(Snapshot wanted) {
     // Alone beside writes, which an entry in the log would keep waiting.
     return membership.isAlone()
-        ? engine.createSnapshot(wanted.name(), wanted.createdAt(), wanted.expiresAt())
+        ? frozen()
+            .whileThawed(
+                () -> engine.createSnapshot(wanted.name(), wanted.createdAt(), wanted.expiresAt()))
         : changes.createSnapshot(wanted);
   }
 
   @Override
   public boolean deleteSnapshot(Snapshot snapshot) {
     return membership.isAlone()
-        ? engine.deleteSnapshot(snapshot.name())
+        ? frozen().whileThawed(() -> engine.deleteSnapshot(snapshot.name()))
         : changes.deleteSnapshot(snapshot);
   }
 
@@ -331,8 +345,10 @@ final class Shard implements ShardAccess {
       return ready;
     }
     long due = seen.dueHere();
-    return ready
-        .thenCompose(nothing -> due > engine.appliedSequence() ? log.applied(due) : ready)
+    CompletableFuture<Void> readable =
+        continues && !ready.isDone() ? CompletableFuture.completedFuture(null) : ready;
+    return readable
+        .thenCompose(nothing -> due > engine.appliedSequence() ? log.applied(due) : readable)
         .thenCompose(nothing -> freshness.reach(options));
   }
 
@@ -393,31 +409,7 @@ final class Shard implements ShardAccess {
 
   /** Does what only the leader of the log can, if this node is that. */
   CompletableFuture<Applied> answer(PeerRequest request) {
-    return switch (request.kind()) {
-      case SUBMIT -> {
-        // What an entry about a snapshot has to seal keeps those behind it waiting.
-        engine.checkpoint();
-        yield log.submit(request.body());
-      }
-      case WRITE, WRITE_CONDITIONALLY, COMMIT ->
-          writes
-              .write(request.body(), request.kind() == Kind.WRITE_CONDITIONALLY)
-              .thenApply(Shard::applied);
-      case STEP -> writes.step(request.body());
-      case READ ->
-          (request.body().hasRemaining() ? log.committedAsLeader() : log.confirm())
-              .thenApply(Shard::read);
-      case OFFER_STATE,
-          READ_STATE,
-          END_OFFER,
-          INTRODUCE,
-          DATA_KEYS,
-          READ_SHARD,
-          PREPARE_SHARD,
-          DISCARD_PREPARED,
-          HAS_LOG ->
-          throw new IllegalArgumentException(request.kind() + " is not for a log");
-    };
+    return new ShardLeader(name, engine, log, writes, frozen()).answer(request);
   }
 
   /** Up to where a reader has to wait. */
@@ -425,9 +417,9 @@ final class Shard implements ShardAccess {
     return new Applied(last, ByteBuffer.allocate(0));
   }
 
-  private static Applied applied(WriteResult result) {
-    return new Applied(
-        result.sequenceNumber(), WriteOutcomes.encode(List.of(BatchOutcome.of(result))));
+  @Override
+  public OptionalLong freeze(UUID split) {
+    return changes.freeze(split);
   }
 
   @Override
@@ -443,7 +435,7 @@ final class Shard implements ShardAccess {
   void forgetExpiredSnapshots() {
     try {
       engine.forgetExpiredSnapshots();
-      if (!membership.isAlone() && isLeader()) {
+      if (!membership.isAlone() && isLeader() && frozen().split().isEmpty()) {
         engine.expiredSnapshots().forEach(changes::deleteSnapshot);
       }
     } catch (RuntimeException e) {
@@ -484,6 +476,7 @@ final class Shard implements ShardAccess {
   /** Closes it, with a reason for those who come too late. */
   void close(Ending how) {
     ending = how;
+    changes.end(how);
     writes.close(how);
     try {
       log.close();

@@ -3,11 +3,13 @@ package io.vicinal.cluster;
 import io.vicinal.api.Snapshot;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.entry.EntrySlices;
+import io.vicinal.cluster.entry.FreezeEntries;
 import io.vicinal.cluster.entry.LogEntry;
 import io.vicinal.cluster.entry.SnapshotEntries;
 import io.vicinal.cluster.entry.StepEntries;
 import io.vicinal.cluster.entry.WriteOutcomes;
 import io.vicinal.cluster.log.ReplicatedStateMachine;
+import io.vicinal.cluster.split.Freeze;
 import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.EntryBatch;
 import io.vicinal.core.engine.EntryBatchFormat;
@@ -37,6 +39,7 @@ final class ShardStateMachine implements ReplicatedStateMachine {
   private final BufferAllocator allocator;
   private final LogWitness witness;
   private final Consumer<String> lacking;
+  private final Freeze freeze;
   private final EntrySlices slices = new EntrySlices();
   private final AtomicLong appliedBytes = new AtomicLong();
 
@@ -58,6 +61,7 @@ final class ShardStateMachine implements ReplicatedStateMachine {
     this.allocator = allocator;
     this.witness = witness;
     this.lacking = lacking;
+    this.freeze = new Freeze(name, () -> engine.ledger().isIdle());
   }
 
   @Override
@@ -68,6 +72,10 @@ final class ShardStateMachine implements ReplicatedStateMachine {
   }
 
   private ByteBuffer apply(LogPosition position, LogEntry entry, String location) {
+    if (freeze.refuses(entry.type())) {
+      slices.clear();
+      return Freeze.refusal();
+    }
     return switch (entry.type()) {
       case WRITE -> {
         slices.clear();
@@ -85,7 +93,10 @@ final class ShardStateMachine implements ReplicatedStateMachine {
       }
       case KEEP_SNAPSHOT -> keep(SnapshotEntries.named(entry, location));
       case FORGET_SNAPSHOT -> forget(SnapshotEntries.named(entry, location));
+      case FREEZE -> freeze.freeze(FreezeEntries.split(entry, location));
+      case THAW -> freeze.thaw(FreezeEntries.split(entry, location));
       case CREATE_COLLECTION,
+          SPLIT,
           DROP_COLLECTION,
           CREATE_FEDERATION,
           DROP_FEDERATION,
@@ -115,6 +126,10 @@ final class ShardStateMachine implements ReplicatedStateMachine {
   @Override
   public void lacksEntries(String leader) {
     lacking.accept(leader);
+  }
+
+  Freeze freeze() {
+    return freeze;
   }
 
   /** The bytes of all entries applied since this was created. */

@@ -24,6 +24,8 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.read.Coordinator;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.cluster.split.ChainedScan;
+import io.vicinal.cluster.split.Succession;
 import io.vicinal.cluster.transaction.AtomicRead;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.BatchValidator;
@@ -53,8 +55,11 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  * they went to, of two writes one after the other the later has the larger number. Of shards that
  * are on other nodes a write counts what this node was told of, so that only writes through one
  * node can be compared then.
+ *
+ * <p>An object of this class uses one layout of shards. A database hands out its subclass, which
+ * follows the collection through splits, so that callers notice no more of one than a pause.
  */
-public final class ShardedCollection implements VectorCollection {
+public sealed class ShardedCollection implements VectorCollection permits FollowingCollection {
   private final CollectionSpec spec;
   private final Optional<SnapshotAddress> snapshot;
   private final List<ShardAccess> shards;
@@ -66,6 +71,8 @@ public final class ShardedCollection implements VectorCollection {
   private final DatabaseMemory memory;
   private final Executor searchers;
   private final Optional<ReadOptions> options;
+  private final Succession<ShardedCollection> succession;
+  private final Optional<Snapshot> shown;
 
   /**
    * A collection.
@@ -73,7 +80,11 @@ public final class ShardedCollection implements VectorCollection {
    * @param shards in their order; a shard may be replaced by another way to it at any time
    */
   ShardedCollection(
-      CollectionSpec spec, List<ShardAccess> shards, ShardedStaging staging, ShardContext context) {
+      CollectionSpec spec,
+      List<ShardAccess> shards,
+      ShardedStaging staging,
+      ShardContext context,
+      Succession<ShardedCollection> succession) {
     this.spec = spec;
     this.snapshot = Optional.empty();
     this.shards = shards;
@@ -85,16 +96,23 @@ public final class ShardedCollection implements VectorCollection {
     this.memory = context.memory();
     this.searchers = context.searchers();
     this.options = Optional.empty();
+    this.succession = succession;
+    this.shown = Optional.empty();
+  }
+
+  /** Another handle of the same. */
+  ShardedCollection(ShardedCollection same) {
+    this(same, same.shown, same.view, same.options);
   }
 
   /** Another way to read a collection. */
   private ShardedCollection(
       ShardedCollection present,
-      Optional<SnapshotAddress> snapshot,
+      Optional<Snapshot> shown,
       Function<ShardAccess, ShardReader> view,
       Optional<ReadOptions> options) {
     this.spec = present.spec;
-    this.snapshot = snapshot;
+    this.snapshot = shown.map(each -> new SnapshotAddress(spec.name(), each.name()));
     this.shards = present.shards;
     this.view = view;
     this.snapshots = present.snapshots;
@@ -104,21 +122,35 @@ public final class ShardedCollection implements VectorCollection {
     this.memory = present.memory;
     this.searchers = present.searchers;
     this.options = options;
+    this.succession = present.succession;
+    this.shown = shown;
   }
 
   /** The snapshot of that name, or of that moment. */
   ShardedCollection at(SnapshotAddress address) {
-    Snapshot chosen = snapshots.choose(address);
-    return new ShardedCollection(
-        this,
-        Optional.of(new SnapshotAddress(spec.name(), chosen.name())),
-        shard -> shard.reader(chosen),
-        options);
+    return at(snapshots.choose(address));
+  }
+
+  private ShardedCollection at(Snapshot chosen) {
+    return new ShardedCollection(this, Optional.of(chosen), shard -> shard.reader(chosen), options);
+  }
+
+  Succession<ShardedCollection> succession() {
+    return succession;
+  }
+
+  /** The same in the newest layout that this node has. */
+  ShardedCollection newest() {
+    return succession.next().map(next -> sameIn(next).newest()).orElse(this);
+  }
+
+  private ShardedCollection sameIn(ShardedCollection layout) {
+    return new ShardedCollection(layout, shown, view, options);
   }
 
   @Override
   public ShardedCollection reading(ReadOptions others) {
-    return new ShardedCollection(this, snapshot, view, Optional.of(others));
+    return new ShardedCollection(this, shown, view, Optional.of(others));
   }
 
   /** The snapshot that an address means. */
@@ -136,7 +168,7 @@ public final class ShardedCollection implements VectorCollection {
     return spec;
   }
 
-  /** The number of shards, at least 1. */
+  /** The number of shards when this handle was made, by which {@link #scanBatches} goes. */
   public int shards() {
     return shards.size();
   }
@@ -219,7 +251,9 @@ public final class ShardedCollection implements VectorCollection {
     try {
       ShardedWrite write =
           ShardedWrite.submit(spec.name(), shards, batch.changes(), memory.allocator());
-      return write.outcome(this::sequenceNumber);
+      return write
+          .resent(this, batch.changes(), memory.allocator())
+          .outcome(() -> newest().sequenceNumber());
     } finally {
       memory.release();
     }
@@ -326,6 +360,17 @@ public final class ShardedCollection implements VectorCollection {
     return reader(shard).scanBatches(request, target);
   }
 
+  /** As above, of what was one of so many shards before splits: a divisor of {@link #shards}. */
+  public BatchScan scanBatches(int shard, int before, ScanRequest request, BufferAllocator target) {
+    return before == shards()
+        ? scanBatches(shard, request, target)
+        : ChainedScan.open(
+            Placement.children(shard, before, shards()),
+            request,
+            (child, rest) -> new FollowingCollection(this).scanBatches(child, rest, target),
+            target);
+  }
+
   /**
    * As above, of every shard, between the same transactions. A limit holds for each; the caller
    * closes all.
@@ -347,7 +392,11 @@ public final class ShardedCollection implements VectorCollection {
         each.stream().mapToLong(CollectionStatistics::deletedRows).sum(),
         each.stream().mapToInt(CollectionStatistics::segments).sum(),
         each.stream().mapToLong(CollectionStatistics::bytes).sum(),
-        each.stream().mapToLong(CollectionStatistics::sequenceNumber).sum(),
+        shown
+            .map(Snapshot::sequenceNumber)
+            .orElse(
+                succession.sequenceBase()
+                    + each.stream().mapToLong(CollectionStatistics::sequenceNumber).sum()),
         each.stream()
             .map(CollectionStatistics::fields)
             .reduce(Map.of(), CollectionStatistics::sum));
@@ -433,6 +482,7 @@ public final class ShardedCollection implements VectorCollection {
   }
 
   private long sequenceNumber() {
-    return shards.stream().mapToLong(ShardAccess::appliedSequence).sum();
+    return succession.sequenceBase()
+        + shards.stream().mapToLong(ShardAccess::appliedSequence).sum();
   }
 }

@@ -55,7 +55,7 @@ import org.apache.arrow.memory.RootAllocator;
  * catalog.json                       which collections there are
  * collection-ID/shard-N/             the files of a shard, as an embedded database has them
  * collection-ID/shard-N/log.json     how far its log went
- * restored-UUID/shard-N/             the same of a collection that is about to be restored
+ * restored-UUID/shard-N/             the same of a collection that is being restored or split
  * raft/GROUP/                        the log of a shard, or of the metadata
  * begun/GROUP                        says that a shard has been complete
  * </pre>
@@ -165,16 +165,15 @@ public final class ShardedDatabase implements VectorDatabase {
       NodeFile node = introductions.introduce(logs.peers());
       MetadataLog metadata = MetadataLog.open(node, catalog, logs, membership, context.nodes());
       catalog.deleteOrphans();
-      deleteOrphans(node, metadata.entries(), logs, context);
-      preparedFiles.deleteOrphans(metadata.entries());
+      deleteOrphans(node, metadata.entries(), logs, context, preparedFiles);
       teardown.add(collections::closeWrites);
       CollectionChanges changes =
           new CollectionChanges(directory.location(), metadata, collections, logs, context);
       changes.followLatest();
       MemberChanges members = new MemberChanges(context, logs.peers());
       teardown.add(members::close);
-      keepUp(collections, threads);
-      teardown.add(threads::stopRepeating);
+      ShardSplits splits = new ShardSplits(changes, collections, preparedFiles, logs, membership);
+      keepUp(collections, splits, threads, teardown);
       ShardMoves moves = new ShardMoves(changes, collections, context, members);
       NodeChanges nodes = new NodeChanges(changes, context, members, introductions);
       if (!membership.isAlone()) {
@@ -187,7 +186,7 @@ public final class ShardedDatabase implements VectorDatabase {
         threads.repeat(moves::advance);
         threads.repeat(nodes::advance);
       }
-      ClusterChanges clusterChanges = new ClusterChanges(moves, nodes, metadata, context.nodes());
+      ClusterChanges cluster = new ClusterChanges(moves, splits, nodes, metadata, context.nodes());
       Restoration restoration =
           new Restoration(changes, collections, preparedFiles, membership.node(), logs.peers());
       StateOffers offers = StateOffers.open(directory);
@@ -195,38 +194,43 @@ public final class ShardedDatabase implements VectorDatabase {
       ShardAnswers shardAnswers = new ShardAnswers(memory);
       teardown.add(shardAnswers::close);
       threads.repeat(shardAnswers::endAbandoned);
-      answers.begin(changes, offers, shardAnswers, preparedFiles);
+      answers.begin(changes, offers, shardAnswers, preparedFiles, splits.divisions());
+      nodes.announceZone();
       return new ShardedDatabase(
-          keys, allocator, collections, changes, clusterChanges, restoration, teardown);
+          keys, allocator, collections, changes, cluster, restoration, teardown);
     } catch (RuntimeException | Error e) {
       teardown.runAfter(e);
       throw e;
     }
   }
 
-  private static void keepUp(OpenCollections collections, DatabaseThreads threads) {
+  private static void keepUp(
+      OpenCollections collections, ShardSplits splits, DatabaseThreads threads, Teardown teardown) {
+    teardown.add(splits::close);
+    teardown.add(threads::stopRepeating);
     threads.repeat(() -> collections.upkeep(System.nanoTime()));
     threads.repeat(collections::forgetExpiredSnapshots);
     threads.repeat(collections::bearWitness);
     threads.repeat(() -> collections.tendTransactions(System.nanoTime()));
+    threads.repeat(splits::advance);
   }
 
   @Override
   public ShardedCollection createCollection(CollectionSpec spec) {
-    return changes.create(spec);
+    return new FollowingCollection(changes.create(spec));
   }
 
   @Override
   public ShardedCollection collection(String name) {
     return SnapshotAddress.parse(name)
-        .map(address -> changes.find(address.collection()).at(address))
-        .orElseGet(() -> changes.find(name));
+        .map(address -> new FollowingCollection(changes.find(address.collection())).at(address))
+        .orElseGet(() -> new FollowingCollection(changes.find(name)));
   }
 
   @Override
   public ShardedCollection restoreCollection(String snapshot, String name, Existing existing) {
     changes.requireOpen();
-    return restoration.restoreSnapshot(snapshot, name, existing);
+    return new FollowingCollection(restoration.restoreSnapshot(snapshot, name, existing));
   }
 
   /**
@@ -254,7 +258,9 @@ public final class ShardedDatabase implements VectorDatabase {
   public ShardedCollection restoreBackup(
       BackupStore backups, String backup, String name, Existing existing) {
     changes.requireOpen();
-    return restoration.restoreBackup(backups, backup, name, existing);
+    ShardedCollection restored = restoration.restoreBackup(backups, backup, name, existing);
+    clusterChanges.keepDrained();
+    return new FollowingCollection(restored);
   }
 
   @Override
@@ -380,14 +386,19 @@ public final class ShardedDatabase implements VectorDatabase {
     teardown.run();
   }
 
-  /** Deletes what there still is of shards that were dropped, beside their files. */
+  /** Deletes what there still is of shards that were dropped, and of those that never came. */
   private static void deleteOrphans(
-      NodeFile node, List<CatalogEntry> catalog, ReplicatedLogs logs, ShardContext context) {
+      NodeFile node,
+      List<CatalogEntry> catalog,
+      ReplicatedLogs logs,
+      ShardContext context,
+      PreparedFiles prepared) {
     Set<UUID> shards = Placement.groups(catalog, context.membership().node());
     Set<UUID> orphans = new HashSet<>(logs.onDisk());
     orphans.remove(node.cluster());
     orphans.removeAll(shards);
     orphans.forEach(logs::delete);
     context.begun().retain(shards);
+    prepared.deleteOrphans(catalog);
   }
 }

@@ -12,6 +12,7 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.api.WriterClaim;
 import io.vicinal.arrow.BatchMessages;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.cluster.split.Succession;
 import io.vicinal.cluster.transaction.TwoPhaseCommit;
 import io.vicinal.core.bulk.FilePieces;
 import io.vicinal.core.bulk.SegmentUpload;
@@ -38,7 +39,8 @@ import org.apache.arrow.vector.VectorSchemaRoot;
 
 /**
  * Transactions in two phases on a {@link ShardedCollection}; also of Arrow batches, and of segments
- * that arrive in pieces.
+ * that arrive in pieces. It follows the collection through splits, but a segment has to be built
+ * for the shards that there are when it is staged.
  */
 public final class ShardedStaging implements Staging {
   /** Of a part whose commit follows at once: longer than the calls of it wait for leaders. */
@@ -49,24 +51,35 @@ public final class ShardedStaging implements Staging {
   private final BatchValidator validator;
   private final StorageDirectory directory;
   private final DatabaseMemory memory;
+  private final Succession<ShardedCollection> succession;
 
   /** With a directory for segments that are not verified yet. */
   ShardedStaging(
       CollectionSpec spec,
       TwoPhaseCommit commits,
       StorageDirectory directory,
-      DatabaseMemory memory) {
+      DatabaseMemory memory,
+      Succession<ShardedCollection> succession) {
     this.spec = spec;
     this.commits = commits;
     this.validator = new BatchValidator(spec.schema());
     this.directory = directory;
     this.memory = memory;
+    this.succession = succession;
+  }
+
+  private ShardedStaging newest() {
+    return succession.next().map(next -> next.newest().staging()).orElse(this);
+  }
+
+  private <T> T follow(Function<ShardedStaging, T> call) {
+    return Succession.follow(this::newest, layout -> layout.succession, call);
   }
 
   @Override
   public WriterClaim claim(String writer) {
     TransactionId.checkWriter(writer);
-    return commits.claim(writer);
+    return follow(layout -> layout.commits.claim(writer));
   }
 
   @Override
@@ -83,6 +96,10 @@ public final class ShardedStaging implements Staging {
 
   /** As {@link #stage}, of a batch as {@link ShardedCollection#writeBatch} takes it. */
   public StagedPart stageBatch(VectorSchemaRoot batch, Duration keepFor) {
+    return follow(layout -> layout.stageHere(batch, keepFor));
+  }
+
+  private StagedPart stageHere(VectorSchemaRoot batch, Duration keepFor) {
     check(keepFor);
     validator.validate(batch);
     if (WriteBatches.hasCondition(batch)) {
@@ -91,7 +108,7 @@ public final class ShardedStaging implements Staging {
           "a condition in a transaction on collection '"
               + spec.name()
               + "' that is staged, as all are on several shards; expected none: write that record"
-+ " by itself, or let a version field decide");
+              + " by itself, or let a version field decide");
     }
     return commits.stage(withMemory(allocator -> messages(batch, allocator)), keepFor);
   }
@@ -122,6 +139,10 @@ public final class ShardedStaging implements Staging {
    * @param sender appends the files, and returns after the last
    */
   public StagedPart stageUpload(Consumer<SegmentUpload> sender, Duration keepFor) {
+    return newest().uploadHere(sender, keepFor);
+  }
+
+  private StagedPart uploadHere(Consumer<SegmentUpload> sender, Duration keepFor) {
     check(keepFor);
     try (SegmentUpload upload = SegmentUpload.begin(directory)) {
       sender.accept(upload);
@@ -133,14 +154,16 @@ public final class ShardedStaging implements Staging {
   @Override
   public WriteResult commit(
       WriterClaim claim, long number, List<StagedPart> parts, CommitMode mode) {
-    return commits.commit(
-        new Step.Commit(
-            new TransactionId(claim.writer(), number), claim.epoch(), mode, ids(parts)));
+    Step.Commit commit =
+        new Step.Commit(new TransactionId(claim.writer(), number), claim.epoch(), mode, ids(parts));
+    return follow(layout -> layout.commits.commit(commit));
   }
 
   /** Both phases of a transaction of one batch. */
   WriteResult commitAtOnce(TransactionId transaction, VectorSchemaRoot batch) {
-    UUID part = stageBatch(batch, BRIEFLY).id();
+    // Transactions that overlap would never leave a split the moment without any that it needs.
+    succession.requireNonePending(spec.name());
+    UUID part = stageHere(batch, BRIEFLY).id();
     try {
       return commits.commit(
           new Step.Commit(transaction, Writers.UNCLAIMED, CommitMode.APPEND, List.of(part)));
@@ -156,7 +179,7 @@ public final class ShardedStaging implements Staging {
 
   @Override
   public void discard(List<StagedPart> parts) {
-    FutureValue.of(commits.discard(ids(parts)));
+    List<?> unused = follow(layout -> FutureValue.of(layout.commits.discard(ids(parts))));
   }
 
   private static List<UUID> ids(List<StagedPart> parts) {

@@ -120,7 +120,7 @@ final class RandomChanges {
     }
     List<Decision.Action> actions = List.of(Decision.Action.values());
     Decision.Action action = actions.get(random.nextInt(actions.size()));
-return new Step.Apply(List.of(new Decision(lastCommit + 1, action, List.of(part(random)))));
+    return new Step.Apply(List.of(new Decision(lastCommit + 1, action, List.of(part(random)))));
   }
 
   private static UUID part(SplittableRandom random) {

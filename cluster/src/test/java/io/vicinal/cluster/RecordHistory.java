@@ -10,10 +10,12 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.cluster.entry.EntrySlices;
 import io.vicinal.cluster.entry.EntryType;
+import io.vicinal.cluster.entry.FreezeEntries;
 import io.vicinal.cluster.entry.LogEntry;
 import io.vicinal.cluster.entry.StepEntries;
 import io.vicinal.cluster.entry.WriteOutcomes;
 import io.vicinal.cluster.log.SimulatedGroup.Entry;
+import io.vicinal.cluster.split.Freeze;
 import io.vicinal.core.engine.BatchOutcome;
 import io.vicinal.core.ledger.Decision;
 import io.vicinal.core.ledger.Step;
@@ -22,9 +24,11 @@ import io.vicinal.testkit.ExactDatabase;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -38,6 +42,8 @@ final class RecordHistory {
   private final List<State> states = new ArrayList<>();
   private final Map<UUID, List<Mutation>> staged = new HashMap<>();
   private long lastCommit;
+  private final Set<Long> refused = new HashSet<>();
+  private Optional<UUID> frozenFor = Optional.empty();
 
   /**
    * The state after an entry.
@@ -106,6 +112,21 @@ final class RecordHistory {
   private Optional<LogEntry> write(ByteBuffer bytes, Entry from) {
     String location = "" + from.position();
     LogEntry entry = LogEntry.decode(bytes, location);
+    if (entry.type() == EntryType.FREEZE) {
+      if (frozenFor.isEmpty() && staged.isEmpty()) {
+        frozenFor = Optional.of(FreezeEntries.split(entry, location));
+      }
+      return Optional.empty();
+    }
+    if (entry.type() == EntryType.THAW) {
+      frozenFor = frozenFor.filter(split -> !split.equals(FreezeEntries.split(entry, location)));
+      return Optional.empty();
+    }
+    if (frozenFor.isPresent()) {
+      refused.add(from.position().sequenceNumber());
+      slices.clear();
+      return Optional.empty();
+    }
     if (entry.type() == EntryType.SLICE) {
       return Optional.ofNullable(slices.add(entry, location))
           .map(whole -> LogEntry.decode(whole, location));
@@ -130,6 +151,11 @@ final class RecordHistory {
     return lastCommit;
   }
 
+  /** The split for which the shard is frozen at the end of its log. */
+  Optional<UUID> frozenFor() {
+    return frozenFor;
+  }
+
   /** The records after an entry; none before the first. */
   List<VectorRecord> records(long entry) {
     return entry == 0 ? List.of() : states.get((int) entry).records();
@@ -138,6 +164,10 @@ final class RecordHistory {
   /** Compares what a state machine answered to an entry that writes. */
   void check(Entry entry, ByteBuffer result) {
     long number = entry.position().sequenceNumber();
+    if (refused.contains(number)) {
+      assertThat(result).as("%s", entry).isEqualTo(Freeze.refusal());
+      return;
+    }
     if (states.get((int) number).isStep()) {
       return;
     }

@@ -357,7 +357,7 @@ class ShardedStagingTest {
         "a shard",
         shard(shard).engine(),
         () -> true,
-        new TwoPhaseCommit("points", points.parts()),
+        new TwoPhaseCommit("points", points.parts(), 0),
         0);
   }
 

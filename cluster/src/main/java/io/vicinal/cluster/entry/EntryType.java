@@ -43,7 +43,13 @@ public enum EntryType {
   /** Creates a federation: one part, a JSON object as the catalog has it. */
   CREATE_FEDERATION(16),
   /** Drops a federation: one part, a JSON object with its UUID. */
-  DROP_FEDERATION(17);
+  DROP_FEDERATION(17),
+  /** Begins, finishes or cancels the split of a collection: one part; see {@link SplitStep}. */
+  SPLIT(19),
+  /** Stops all changes of a shard for a split: one part; see {@link FreezeEntries}. */
+  FREEZE(20),
+  /** Lets a shard change again after a split was cancelled: one part, as of {@link #FREEZE}. */
+  THAW(21);
 
   private final int code;
 

@@ -11,6 +11,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.cluster.shard.SearchTrace;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.cluster.split.Freeze;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.engine.Hit;
 import io.vicinal.core.engine.OpenGroups;
@@ -164,12 +165,13 @@ final class ShardRead implements ShardSearcher {
 
   /**
    * A request that is wrong, or is for a collection that is gone, has no partial answer. One that a
-   * commit overtook is repeated.
+   * commit or a split overtook is repeated.
    */
   private boolean isTolerated(VicinalException error) {
     return options.partial()
         && error.category() != ErrorCategory.USER
-        && !(error instanceof ReadOvertakenException);
+        && !(error instanceof ReadOvertakenException)
+        && !Freeze.isCauseOf(error);
   }
 
   private <T> CompletableFuture<T> limited(CompletableFuture<T> step, Duration limit, String late) {

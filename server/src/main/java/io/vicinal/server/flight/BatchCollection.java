@@ -94,4 +94,15 @@ public interface BatchCollection {
     List<StagedPart> parts = commit.parts().stream().map(StagedPart::new).toList();
     return staging().commit(commit.toClaim(), commit.number(), parts, commit.toMode());
   }
+
+  /**
+   * A scan of the records that a shard had before a split.
+   *
+   * @param before the number of shards then, which divides {@link #shards}
+   */
+  default BatchSource scanSplit(
+      int shard, int before, ScanRequest request, BufferAllocator allocator) {
+    throw new VicinalException(
+        ErrorCode.INVALID_ARGUMENT, "a scan of " + before + " shards; expected " + shards());
+  }
 }

@@ -70,6 +70,12 @@ final class MeasuredBatches implements BatchCollection {
   }
 
   @Override
+  public BatchSource scanSplit(
+      int shard, int before, ScanRequest request, BufferAllocator allocator) {
+    return scanned(() -> inner.scanSplit(shard, before, request, allocator));
+  }
+
+  @Override
   public BatchSource scanAll(ScanRequest request, BufferAllocator allocator) {
     return scanned(() -> inner.scanAll(request, allocator));
   }

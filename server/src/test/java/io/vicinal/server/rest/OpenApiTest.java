@@ -38,6 +38,7 @@ import io.vicinal.protocol.NodeDocument;
 import io.vicinal.protocol.NodeReference;
 import io.vicinal.protocol.Problem;
 import io.vicinal.protocol.RecordList;
+import io.vicinal.protocol.ReplicasDocument;
 import io.vicinal.protocol.ReportDocument;
 import io.vicinal.protocol.RestoreDocument;
 import io.vicinal.protocol.RestoreTarget;
@@ -47,6 +48,7 @@ import io.vicinal.protocol.SearchDocument;
 import io.vicinal.protocol.SnapshotDocument;
 import io.vicinal.protocol.SnapshotList;
 import io.vicinal.protocol.SparseDocument;
+import io.vicinal.protocol.SplitDocument;
 import io.vicinal.protocol.TransactionDocument;
 import io.vicinal.protocol.UnreadableBackup;
 import io.vicinal.protocol.UpsertDocument;
@@ -125,6 +127,8 @@ class OpenApiTest {
             Map.entry("Cluster", ClusterDocument.class),
             Map.entry("Move", MoveDocument.class),
             Map.entry("Moves", MovesDocument.class),
+            Map.entry("Split", SplitDocument.class),
+            Map.entry("Replicas", ReplicasDocument.class),
             Map.entry("NewNode", NewNode.class),
             Map.entry("NodeReference", NodeReference.class),
             Map.entry("ClusterMember", ClusterDocument.MemberDocument.class),

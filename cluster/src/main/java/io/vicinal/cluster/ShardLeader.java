@@ -1,0 +1,61 @@
+package io.vicinal.cluster;
+
+import io.vicinal.api.WriteResult;
+import io.vicinal.cluster.entry.WriteOutcomes;
+import io.vicinal.cluster.log.Applied;
+import io.vicinal.cluster.log.ReplicatedLog;
+import io.vicinal.cluster.peer.PeerRequest;
+import io.vicinal.cluster.peer.PeerRequest.Kind;
+import io.vicinal.cluster.split.Freeze;
+import io.vicinal.core.engine.BatchOutcome;
+import io.vicinal.core.engine.CollectionEngine;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * What a replica does for all nodes while it leads the log of its shard. Thread safe.
+ *
+ * @param name of the shard, for messages
+ */
+record ShardLeader(
+    String name, CollectionEngine engine, ReplicatedLog log, WriteGathering writes, Freeze freeze) {
+  CompletableFuture<Applied> answer(PeerRequest request) {
+    if (request.kind() != Kind.READ && request.kind() != Kind.FREEZE) {
+      // An entry that is on its way when the split closes the log would have an unknown outcome.
+      freeze.requireThawed();
+    }
+    return switch (request.kind()) {
+      case SUBMIT -> {
+        // What an entry about a snapshot has to seal keeps those behind it waiting.
+        engine.checkpoint();
+        yield log.submit(request.body()).thenApply(done -> Freeze.requireAccepted(done, name));
+      }
+      case WRITE, WRITE_CONDITIONALLY, COMMIT ->
+          writes
+              .write(request.body(), request.kind() == Kind.WRITE_CONDITIONALLY)
+              .thenApply(ShardLeader::applied);
+      case STEP -> writes.step(request.body());
+      case READ ->
+          (request.body().hasRemaining() ? log.committedAsLeader() : log.confirm())
+              .thenApply(freeze::latest);
+      case FREEZE -> freeze.submit(request.body(), log);
+      case OFFER_STATE,
+          READ_STATE,
+          END_OFFER,
+          INTRODUCE,
+          DATA_KEYS,
+          READ_SHARD,
+          PREPARE_SHARD,
+          DISCARD_PREPARED,
+          PREPARE_SPLIT,
+          DIVIDE,
+          HAS_LOG ->
+          throw new IllegalArgumentException(request.kind() + " is not for a log");
+    };
+  }
+
+  private static Applied applied(WriteResult result) {
+    return new Applied(
+        result.sequenceNumber(), WriteOutcomes.encode(List.of(BatchOutcome.of(result))));
+  }
+}
