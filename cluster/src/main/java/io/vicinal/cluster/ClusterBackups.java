@@ -36,6 +36,7 @@ public final class ClusterBackups {
   private final Restoration restoration;
   private final BackupStore store;
   private final InstantSource clock;
+  private final ClusterChanges cluster;
 
   /** What a backup has of the catalog; where shards are does not matter. */
   private record Contents(
@@ -45,11 +46,16 @@ public final class ClusterBackups {
       List<FederationEntry> federations) {}
 
   ClusterBackups(
-      CollectionChanges changes, Restoration restoration, BackupStore store, InstantSource clock) {
+      CollectionChanges changes,
+      Restoration restoration,
+      BackupStore store,
+      InstantSource clock,
+      ClusterChanges cluster) {
     this.changes = changes;
     this.restoration = restoration;
     this.store = store;
     this.clock = clock;
+    this.cluster = cluster;
   }
 
   /**
@@ -157,6 +163,7 @@ public final class ClusterBackups {
           "the collections are restored, but not all aliases and federations: " + e.getMessage(),
           e);
     }
+    cluster.keepDrained();
     return skipped;
   }
 

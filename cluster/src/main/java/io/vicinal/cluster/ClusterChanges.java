@@ -6,9 +6,14 @@ import io.vicinal.cluster.MovePlan.Move;
 import io.vicinal.cluster.log.LogMember;
 import io.vicinal.cluster.upgrade.ClusterVersions;
 import io.vicinal.cluster.upgrade.VersionAgreement;
+import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.ClusterNode;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Changes which nodes a cluster has, and which of them have which shards. It can be used meanwhile.
@@ -20,7 +25,10 @@ import java.util.Optional;
  * nodes run.
  */
 public final class ClusterChanges {
+  private static final Logger logger = LoggerFactory.getLogger(ClusterChanges.class);
+
   private final ShardMoves moves;
+  private final ShardSplits splits;
   private final NodeChanges nodes;
   private final MetadataLog metadata;
   private final ClusterNodes present;
@@ -28,11 +36,13 @@ public final class ClusterChanges {
 
   ClusterChanges(
       ShardMoves moves,
+      ShardSplits splits,
       NodeChanges nodes,
       MetadataLog metadata,
       ClusterNodes present,
       VersionAgreement versions) {
     this.moves = moves;
+    this.splits = splits;
     this.nodes = nodes;
     this.metadata = metadata;
     this.present = present;
@@ -51,7 +61,10 @@ public final class ClusterChanges {
     moves.begin(collection, shard, from, to);
   }
 
-  /** Has shards go from nodes with many to nodes with few; says how many. */
+  /**
+   * Has shards go to zones that lack them, and from nodes with many to nodes with few; says how
+   * many.
+   */
   public int balance() {
     return begin(plan().balance());
   }
@@ -65,15 +78,66 @@ public final class ClusterChanges {
     return begin(plan().empty(node));
   }
 
+  /**
+   * Gives every shard of a collection so many replicas; says how many are added or removed. After a
+   * failure another call begins the rest.
+   *
+   * @param replicas from three to the number of nodes that are not drained, and fewer than twice as
+   *     many as a shard has
+   */
+  public int setReplicas(String collection, int replicas) {
+    MovePlan plan = plan();
+    moves.requireReachable(collection, replicas);
+    return begin(plan.resize(collection, replicas));
+  }
+
+  /** Has a drained node pass on shards that began on it, as those of a restored backup do. */
+  void keepDrained() {
+    try {
+      nodes.self().filter(ClusterNode::drained).ifPresent(self -> begin(plan().empty(self.name())));
+    } catch (VicinalException e) {
+      // The restoration has succeeded, and its caller must not be told otherwise.
+      logger.warn("this node is drained and keeps restored shards; drain it again", e);
+    }
+  }
+
+  /**
+   * Splits every shard of a collection into equal parts, on the nodes that have it; also on a node
+   * alone. Unlike the other calls it returns when that is done. Searches go on meanwhile; writes
+   * and reads by id are held for a moment.
+   *
+   * @param shards how many it is to have: up to eight times as many. Nothing happens if it has them
+   * @throws VicinalException {@link ErrorCode#UNKNOWN_OUTCOME} when the split may finish later;
+   *     {@link ErrorCode#TOO_LARGE} when a node lacks the memory
+   */
+  public void split(String collection, int shards) {
+    splits.split(collection, shards);
+  }
+
+  /** How many shards the collections are to have that are being split, by their names. */
+  public Map<String, Integer> pendingSplits() {
+    Map<String, Integer> pending = new TreeMap<>();
+    for (CatalogEntry entry : metadata.entries()) {
+      entry
+          .splits()
+          .pending()
+          .ifPresent(target -> pending.put(entry.spec().name(), target.shards()));
+    }
+    return pending;
+  }
+
   private MovePlan plan() {
     nodes.catchUp();
     // Collections without names of nodes are on all alike, and there are none after a drain.
-    return new MovePlan(present.available(), metadata.entries());
+    return new MovePlan(
+        present.available(),
+        present.zones(),
+        metadata.entries().stream().map(entry -> entry.naming(present.names())).toList());
   }
 
   private int begin(List<Move> plan) {
     for (Move move : plan) {
-      moves.begin(move.entry().spec().name(), move.shard(), Optional.of(move.from()), move.to());
+      moves.begin(move.entry().spec().name(), move.shard(), move.from(), move.to());
     }
     return plan.size();
   }

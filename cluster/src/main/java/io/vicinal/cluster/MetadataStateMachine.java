@@ -8,6 +8,7 @@ import io.vicinal.cluster.entry.MetadataEntries.Creation;
 import io.vicinal.cluster.entry.MetadataResult;
 import io.vicinal.cluster.entry.NodesChange;
 import io.vicinal.cluster.entry.ShardMove;
+import io.vicinal.cluster.entry.SplitStep;
 import io.vicinal.cluster.log.ReplicatedStateMachine;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.catalog.Catalog;
@@ -63,6 +64,11 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     changed = task;
   }
 
+  /** Goes back to where a restart would; the entries since have changed nothing. */
+  synchronized void rewind() {
+    applied = durable;
+  }
+
   /** The collections, the oldest first. */
   List<CatalogEntry> entries() {
     return entries;
@@ -113,7 +119,18 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
           case SET_ALIAS -> setAlias(position, AliasChange.of(entry, location));
           case MOVE_SHARD -> move(position, ShardMove.of(entry, location));
           case CHANGE_NODES -> changeNodes(position, NodesChange.of(entry, location));
-          case WRITE, SLICE, KEEP_SNAPSHOT, FORGET_SNAPSHOT, STAGE, DECIDE, CLAIM, APPLY, FINISH ->
+          case SPLIT -> split(position, SplitStep.of(entry, location));
+          case WRITE,
+              SLICE,
+              KEEP_SNAPSHOT,
+              FORGET_SNAPSHOT,
+              STAGE,
+              DECIDE,
+              CLAIM,
+              APPLY,
+              FINISH,
+              FREEZE,
+              THAW ->
               throw new DamagedFileException(
                   location, 0, "a change of metadata", entry.type().name());
         };
@@ -181,6 +198,12 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     catalog.replace(moved.get(), position);
     publish();
     return MetadataResult.DONE;
+  }
+
+  private MetadataResult split(LogPosition position, SplitStep step) {
+    MetadataResult result = step.apply(catalog, position);
+    publish();
+    return result;
   }
 
   private boolean exist(ShardNodes named) {

@@ -30,7 +30,11 @@ final class PeerAnswers implements PeerHandler {
   private volatile @Nullable Opened opened;
 
   private record Opened(
-      CollectionChanges changes, StateOffers offers, ShardAnswers answers, PreparedFiles prepared) {
+      CollectionChanges changes,
+      StateOffers offers,
+      ShardAnswers answers,
+      PreparedFiles prepared,
+      ShardDivisions divisions) {
     private CompletableFuture<Applied> lead(PeerRequest request) {
       return request.group().equals(changes.metadata().cluster())
           ? changes.metadata().answer(request)
@@ -78,8 +82,12 @@ final class PeerAnswers implements PeerHandler {
 
   /** The database is open. */
   void begin(
-      CollectionChanges changes, StateOffers offers, ShardAnswers answers, PreparedFiles prepared) {
-    opened = new Opened(changes, offers, answers, prepared);
+      CollectionChanges changes,
+      StateOffers offers,
+      ShardAnswers answers,
+      PreparedFiles prepared,
+      ShardDivisions divisions) {
+    opened = new Opened(changes, offers, answers, prepared, divisions);
     introductions.begin(changes);
   }
 
@@ -87,7 +95,7 @@ final class PeerAnswers implements PeerHandler {
   public CompletableFuture<ByteBuffer> answer(ByteBuffer bytes) {
     PeerRequest request = PeerRequest.decode(bytes);
     return switch (request.kind()) {
-      case SUBMIT, WRITE, WRITE_CONDITIONALLY, COMMIT, STEP, READ, CUT ->
+      case SUBMIT, WRITE, WRITE_CONDITIONALLY, COMMIT, STEP, READ, CUT, FREEZE ->
           opened().lead(request).thenApply(Applied::encode);
       case OFFER_STATE ->
           done(opened().offers().offer(opened().shard(request.group()), request.body()).encode());
@@ -103,6 +111,10 @@ final class PeerAnswers implements PeerHandler {
       }
       case DISCARD_PREPARED -> {
         opened().prepared().delete(request.group());
+        yield done(NOTHING);
+      }
+      case PREPARE_SPLIT, DIVIDE -> {
+        opened().divisions().answer(request);
         yield done(NOTHING);
       }
       case HAS_LOG -> {

@@ -21,6 +21,7 @@ import io.vicinal.cluster.read.ReplicaSearches;
 import io.vicinal.cluster.shard.ReadPoint;
 import io.vicinal.cluster.shard.SearchTrace;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.cluster.split.Freeze;
 import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.CollectionReader;
 import io.vicinal.core.engine.Ending;
@@ -35,6 +36,7 @@ import io.vicinal.core.ledger.StepOutcome;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -65,12 +67,13 @@ final class Shard implements ShardAccess {
   private final ReadBarrier barrier;
   private final Freshness freshness;
   private final ReplicaSearches searches;
-  private final LeaderAnswers answers;
+  private final CutAnswers cuts;
   private final long state;
   private final CompletableFuture<Void> complete;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private volatile SeenEntries seen = new SeenEntries();
   private volatile @Nullable Ending ending;
+  private volatile boolean continues;
   private boolean refused;
 
   private Shard(
@@ -95,9 +98,9 @@ final class Shard implements ShardAccess {
     this.barrier = new ReadBarrier(() -> leader.latest(group));
     this.freshness = leader.freshness(group, barrier);
     this.searches = home.context().searches(log);
-    CutAnswers cuts =
+    this.cuts =
         membership.isAlone() ? CutAnswers.alone(log, engine) : CutAnswers.replicated(log, engine);
-    this.answers = new LeaderAnswers(log, engine, writes, cuts);
+
     this.state = membership.isAlone() || witness.hasBegun() ? 0 : engine.durableSequence();
     this.complete = log.ready();
   }
@@ -216,7 +219,7 @@ final class Shard implements ShardAccess {
 
   @Override
   public void awaitReady() {
-    if (!ready.isDone() || ready.isCompletedExceptionally()) {
+    if ((!ready.isDone() && !continues) || ready.isCompletedExceptionally()) {
       Ending how = ending;
       if (how != null) {
         // The log knows that it is closed, but not why.
@@ -258,6 +261,18 @@ final class Shard implements ShardAccess {
     seen = entries;
   }
 
+  /**
+   * Lets it be read before its log has a leader. For a shard that a split has just made: it has all
+   * that this node has acknowledged.
+   */
+  void continueParent() {
+    continues = true;
+  }
+
+  Freeze frozen() {
+    return machine.freeze();
+  }
+
   /** Leaves it to another member to lead, if this one does. */
   void resign() {
     log.resign();
@@ -283,7 +298,9 @@ final class Shard implements ShardAccess {
   public Snapshot createSnapshot(Snapshot wanted) {
     // Alone beside writes, which an entry in the log would keep waiting.
     return membership.isAlone()
-        ? engine.createSnapshot(wanted.name(), wanted.createdAt(), wanted.expiresAt())
+        ? frozen()
+            .whileThawed(
+                () -> engine.createSnapshot(wanted.name(), wanted.createdAt(), wanted.expiresAt()))
         : changes.createSnapshot(wanted);
   }
 
@@ -304,7 +321,7 @@ final class Shard implements ShardAccess {
   @Override
   public boolean deleteSnapshot(Snapshot snapshot) {
     return membership.isAlone()
-        ? engine.deleteSnapshot(snapshot.name())
+        ? frozen().whileThawed(() -> engine.deleteSnapshot(snapshot.name()))
         : changes.deleteSnapshot(snapshot);
   }
 
@@ -348,8 +365,10 @@ final class Shard implements ShardAccess {
       return ready;
     }
     long due = seen.dueHere();
-    return ready
-        .thenCompose(nothing -> due > engine.appliedSequence() ? log.applied(due) : ready)
+    CompletableFuture<Void> readable =
+        continues && !ready.isDone() ? CompletableFuture.completedFuture(null) : ready;
+    return readable
+        .thenCompose(nothing -> due > engine.appliedSequence() ? log.applied(due) : readable)
         .thenCompose(nothing -> freshness.reach(options));
   }
 
@@ -410,12 +429,17 @@ final class Shard implements ShardAccess {
 
   /** Does what only the leader of the log can, if this node is that. */
   CompletableFuture<Applied> answer(PeerRequest request) {
-    return answers.answer(request);
+    return new ShardLeader(name, engine, log, writes, frozen(), cuts).answer(request);
   }
 
   /** Up to where a reader has to wait. */
   static Applied read(long last) {
     return new Applied(last, ByteBuffer.allocate(0));
+  }
+
+  @Override
+  public OptionalLong freeze(UUID split) {
+    return changes.freeze(split);
   }
 
   @Override
@@ -431,7 +455,7 @@ final class Shard implements ShardAccess {
   void forgetExpiredSnapshots() {
     try {
       engine.forgetExpiredSnapshots();
-      if (!membership.isAlone() && isLeader()) {
+      if (!membership.isAlone() && isLeader() && frozen().split().isEmpty()) {
         engine.expiredSnapshots().forEach(changes::deleteSnapshot);
       }
     } catch (RuntimeException e) {
@@ -472,6 +496,7 @@ final class Shard implements ShardAccess {
   /** Closes it, with a reason for those who come too late. */
   void close(Ending how) {
     ending = how;
+    changes.end(how);
     writes.close(how);
     try {
       log.close();

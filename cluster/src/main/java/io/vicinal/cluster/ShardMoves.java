@@ -102,6 +102,10 @@ final class ShardMoves {
     if (shard < 0 || shard >= entry.spec().shards()) {
       throw invalid(name + "; expected 0.." + (entry.spec().shards() - 1));
     }
+    if (entry.splits().pending().isPresent()) {
+      throw new VicinalException(
+          ErrorCode.UNAVAILABLE, name + " is being split; move it when that is done");
+    }
     ShardNodes present = entry.nodes().get(shard);
     // Where it goes to at present, if it does.
     List<String> now = present.switched().replicas();
@@ -129,6 +133,27 @@ final class ShardMoves {
               + " at once; expected fewer nodes than have it: wait for the moves under way");
     }
     return new ShardMove(entry.id(), shard, present, next);
+  }
+
+  /** Refuses a replica count that the shards of a collection cannot go to in one step. */
+  void requireReachable(String collection, int replicas) {
+    int fewest =
+        changes.latest(collection).replicas().stream().mapToInt(List::size).min().orElseThrow();
+    String wanted = replicas + " replicas of collection '" + collection + "'";
+    List<String> available = context.nodes().available();
+    if (replicas < FEWEST || replicas > available.size()) {
+      throw invalid(
+          wanted + "; expected " + FEWEST + " or more, and at most one on each of " + available);
+    }
+    if (replicas >= 2 * fewest) {
+      throw invalid(
+          wanted
+              + ", which has "
+              + fewest
+              + "; expected at most "
+              + (2 * fewest - 1)
+              + " in one step");
+    }
   }
 
   private void requireAvailable(String node) {

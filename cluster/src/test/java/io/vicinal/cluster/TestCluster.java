@@ -31,7 +31,7 @@ final class TestCluster implements AutoCloseable {
   static final Duration PATIENCE = Duration.ofMinutes(1);
 
   /** One for each task: they wait for each other. */
-  private static final Executor THREADS = task -> new Thread(task).start();
+  static final Executor THREADS = task -> new Thread(task).start();
 
   private final Path folder;
   private final ShardedOptions options;
@@ -146,7 +146,8 @@ final class TestCluster implements AutoCloseable {
   private ShardedDatabase open(String node) {
     List<String> names = Objects.requireNonNull(told.get(node));
     List<LogMember> known = members.stream().filter(each -> names.contains(each.node())).toList();
-    Membership membership = new Membership("test", node, known, replicas, Optional.empty());
+    Membership membership =
+        new Membership("test", node, known, replicas, zone(node), Optional.empty());
     Path home = folder.resolve(node);
     Path logs = home.resolve(DataDirectory.NODE_LOGS);
     return ShardedDatabase.open(
@@ -158,6 +159,11 @@ final class TestCluster implements AutoCloseable {
         file ->
             decoration.apply(
                 node, ShardedDatabase.startLogs(logs, file, options.log(), membership)));
+  }
+
+  /** A node named as in "west-1" is in a zone. */
+  private static String zone(String node) {
+    return node.substring(0, Math.max(0, node.indexOf('-')));
   }
 
   /** The database of a node that runs. */

@@ -82,6 +82,9 @@ class WriteGatheringTest {
             APPLY,
             FINISH,
             MOVE_SHARD,
+            SPLIT,
+            FREEZE,
+            THAW,
             CHANGE_NODES ->
             throw new AssertionError(entry);
       };

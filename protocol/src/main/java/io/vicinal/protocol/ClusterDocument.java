@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param nodes its members; none for a node alone
  * @param logs that of the metadata first, then those of the shards that the asked node has
  * @param shards where those are that some of the nodes have; absent if every node has every shard
+ * @param splits those under way; absent if there is none
  * @param versions of the formats; absent for a node alone
  */
 public record ClusterDocument(
@@ -19,18 +20,20 @@ public record ClusterDocument(
     List<MemberDocument> nodes,
     List<LogDocument> logs,
     @Nullable List<ShardDocument> shards,
+    @Nullable List<SplitDocument> splits,
     @Nullable VersionsDocument versions) {
   /** Copies the lists. */
   public ClusterDocument {
     nodes = Required.elements(nodes, "nodes");
     logs = Required.elements(logs, "logs");
     shards = shards == null ? null : Required.elements(shards, "shards");
+    splits = splits == null ? null : Required.elements(splits, "splits");
   }
 
   /** Nodes of which each has every shard. */
   public ClusterDocument(
       @Nullable String name, List<MemberDocument> nodes, List<LogDocument> logs) {
-    this(name, nodes, logs, null, null);
+    this(name, nodes, logs, null, null, null);
   }
 
   /**
@@ -65,13 +68,15 @@ public record ClusterDocument(
    * @param heardSecondsAgo how long ago the node that was asked heard from it, in whole seconds; 0
    *     while all is well, absent where it cannot tell
    * @param drained whether it is to have no shards; absent if it may
+   * @param zone its failure domain; absent if it has none
    */
   public record MemberDocument(
       String name,
       String address,
       boolean self,
       @Nullable Long heardSecondsAgo,
-      @Nullable Boolean drained) {
+      @Nullable Boolean drained,
+      @Nullable String zone) {
     /** Refuses a document that lacks something. */
     public MemberDocument {
       name = Required.present(name, "name");

@@ -9,6 +9,7 @@ import io.vicinal.protocol.ClusterDocument;
 import io.vicinal.protocol.ClusterDocument.LogDocument;
 import io.vicinal.protocol.ClusterDocument.MemberDocument;
 import io.vicinal.protocol.ClusterDocument.ShardDocument;
+import io.vicinal.protocol.SplitDocument;
 import io.vicinal.protocol.VersionsDocument;
 import io.vicinal.server.config.NodeConfiguration;
 import java.time.Duration;
@@ -30,9 +31,18 @@ final class ClusterStatus {
         database.nodes().stream().map(node -> document(node, cluster.node(), silences)).toList(),
         database.logs().stream().map(ClusterStatus::document).toList(),
         shards(database.shardNodes()),
+        splits(database.clusterChanges().pendingSplits()),
         cluster.members().isEmpty()
             ? null
             : new VersionsDocument(versions.agreed(), versions.nodes()));
+  }
+
+  private static @Nullable List<SplitDocument> splits(Map<String, Integer> pending) {
+    return pending.isEmpty()
+        ? null
+        : pending.entrySet().stream()
+            .map(each -> new SplitDocument(each.getKey(), each.getValue()))
+            .toList();
   }
 
   private static @Nullable List<ShardDocument> shards(Map<String, List<ShardNodes>> spread) {
@@ -60,7 +70,8 @@ final class ClusterStatus {
         node.host() + ":" + node.port(),
         node.name().equals(self),
         Optional.ofNullable(silences.get(node.name())).map(Duration::toSeconds).orElse(null),
-        node.drained() ? true : null);
+        node.drained() ? true : null,
+        node.hasZone() ? node.zone() : null);
   }
 
   private static LogDocument document(LogStatus log) {

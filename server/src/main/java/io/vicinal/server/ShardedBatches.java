@@ -71,6 +71,12 @@ final class ShardedBatches implements BatchDatabase {
     }
 
     @Override
+    public BatchSource scanSplit(
+        int shard, int before, ScanRequest request, BufferAllocator allocator) {
+      return new Scan(sharded.scanBatches(shard, before, request, allocator));
+    }
+
+    @Override
     public BatchSource scanAll(ScanRequest request, BufferAllocator allocator) {
       return new AllShardsScan(
           sharded.scanBatches(request, allocator),

@@ -42,7 +42,8 @@ final class EntryDescriptor {
    * or conditions, version 4 that of API keys, version 5 that of what only several nodes need:
    * snapshots, and the origins of collections, version 6 that of collections whose shards some of
    * the nodes have, version 7 that of nodes that come and go, and of shards that move, version 8
-   * that of transactions, version 9 that of those in two phases, version 10 that of federations.
+   * that of transactions, version 9 that of those in two phases, version 10 that of federations,
+   * version 11 that of zones and splits.
    */
   static final FormatVersions VERSIONS = new FormatVersions(1, 12);
 
@@ -64,6 +65,9 @@ final class EntryDescriptor {
 
   /** Of federations that are created and dropped. */
   static final int WITH_FEDERATIONS = 10;
+
+  /** Of splits, and of nodes that have a zone. */
+  static final int WITH_SPLITS = 11;
 
   /** Of snapshots that are kept at a given position only, and of aliases. */
   static final int WITH_CUTS = 12;

@@ -72,6 +72,11 @@ public abstract class ForwardingLog implements ReplicatedLog {
   }
 
   @Override
+  public boolean hasRoomAgain() {
+    return log.hasRoomAgain();
+  }
+
+  @Override
   public LogStatus status() {
     return log.status();
   }

@@ -68,6 +68,12 @@ public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
     COMMIT(13),
     /** To submit a step of a transaction, in turn with writes; the body is its entry. */
     STEP(14),
+    /** To submit the entry that freezes a shard, which is the body, unless it had its effect. */
+    FREEZE(19),
+    /** To get ready for the split into the layout whose UUID is in place of the group. */
+    PREPARE_SPLIT(20),
+    /** To write the new shards of that split; the body has an int64 for each old one. */
+    DIVIDE(21),
     /** Which versions of entries the node applies: {@link VersionMessage}, as is the answer. */
     VERSIONS(23),
     /** To take a step of a snapshot of several shards, as the leader: {@link CutStep}. */

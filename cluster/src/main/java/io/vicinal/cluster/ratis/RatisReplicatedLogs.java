@@ -57,6 +57,7 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
   private final Map<RaftGroupId, RatisStateMachine> machines;
   private final PeerPort port;
   private final Leadership leadership;
+  private final FirstElections elections;
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
   private volatile boolean closed;
@@ -76,6 +77,7 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
     this.machines = machines;
     this.port = port;
     this.leadership = leadership;
+    this.elections = new FirstElections(server.getProperties());
   }
 
   /**
@@ -254,7 +256,10 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
       throw new IllegalStateException("the log of " + group.name() + " is open already");
     }
     try {
-      return open(id, group, adapter, machine);
+      boolean isNew = Files.notExists(directory.resolve(group.id().toString()));
+      return isNew && !group.members().isEmpty()
+          ? elections.hurry(() -> open(id, group, adapter, machine))
+          : open(id, group, adapter, machine);
     } catch (RuntimeException e) {
       try {
         stop(id);
@@ -282,6 +287,10 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
     try {
       require(server.groupManagement(add(id, group.members())));
       division = server.getDivision(id);
+      if (isShared) {
+        VoteFile.install(division, adapter::voteFailed);
+      }
+      adapter.beforeClose(new IdleWriter(division.getRaftLog())::wakeWhenClosed);
       adapter.opened();
     } catch (IOException | IllegalStateException e) {
       throw LogDamage.explain(group.name(), files, e);

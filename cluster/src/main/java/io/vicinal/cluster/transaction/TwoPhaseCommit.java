@@ -7,6 +7,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.WriterClaim;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.cluster.split.Freeze;
 import io.vicinal.core.bulk.FilePieces;
 import io.vicinal.core.bulk.SegmentUpload;
 import io.vicinal.core.engine.FutureValue;
@@ -38,11 +39,15 @@ public final class TwoPhaseCommit {
 
   private final String collection;
   private final List<ShardAccess> shards;
+  private final long sequenceBase;
 
-  /** For the shards of a collection, in their order. */
-  public TwoPhaseCommit(String collection, List<ShardAccess> shards) {
+  /**
+   * For the shards of a collection, in their order, whose sequence numbers count on from a base.
+   */
+  public TwoPhaseCommit(String collection, List<ShardAccess> shards, long sequenceBase) {
     this.collection = collection;
     this.shards = shards;
+    this.sequenceBase = sequenceBase;
   }
 
   /** Stages a batch of changes on each of some shards, as Arrow messages. */
@@ -156,7 +161,8 @@ public final class TwoPhaseCommit {
     StepOutcome decided = FutureValue.of(submit(0, commit));
     try {
       List<StepOutcome> applied = FutureValue.of(finish(decided.unfinished()));
-      long sequenceNumber = shards.stream().mapToLong(ShardAccess::appliedSequence).sum();
+      long sequenceNumber =
+          sequenceBase + shards.stream().mapToLong(ShardAccess::appliedSequence).sum();
       return decided.saysReplay()
           ? WriteResult.ofReplay(sequenceNumber)
           : sum(applied, sequenceNumber);
@@ -202,7 +208,18 @@ public final class TwoPhaseCommit {
       return applied;
     }
     Step finish = new Step.Finish(unfinished.get(unfinished.size() - 1).number());
-    return applied.thenCompose(outcomes -> submit(0, finish).thenApply(done -> outcomes));
+    return applied.thenCompose(outcomes -> forget(finish).thenApply(done -> outcomes));
+  }
+
+  /** A first shard that is frozen for a split has no decisions: somebody else has finished them. */
+  private CompletableFuture<Void> forget(Step finish) {
+    return submit(0, finish)
+        .thenAccept(done -> {})
+        .exceptionallyCompose(
+            failure ->
+                Freeze.isCauseOf(FutureValue.cause(failure))
+                    ? CompletableFuture.completedFuture(null)
+                    : CompletableFuture.failedFuture(failure));
   }
 
   /** Completes when every shard can be read at a commit. */

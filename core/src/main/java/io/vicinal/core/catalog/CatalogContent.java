@@ -54,6 +54,9 @@ record CatalogContent(
   /** The first version with nodes that come and go, and shards that move. */
   private static final int WITH_NODES = 7;
 
+  /** The first version with zones and splits. */
+  private static final int WITH_SPLITS = 8;
+
   /** The first version with federations. */
   private static final int WITH_FEDERATIONS = 9;
 
@@ -118,6 +121,7 @@ record CatalogContent(
       SpecJson.write(entry.spec(), node);
       entry.origin().ifPresent(origin -> node.put(ORIGIN, origin));
       ReplicasJson.write(entry.nodes(), node);
+      entry.splits().write(node);
     }
     if (!keys.isEmpty()) {
       ArrayNode array = json.putArray(KEYS);
@@ -143,6 +147,10 @@ record CatalogContent(
     }
     if (!federations.isEmpty()) {
       return WITH_FEDERATIONS;
+    }
+    if (nodes.stream().anyMatch(ClusterNode::hasZone)
+        || entries.stream().anyMatch(entry -> !entry.splits().equals(Splits.NONE))) {
+      return WITH_SPLITS;
     }
     boolean moves =
         entries.stream()
@@ -202,7 +210,8 @@ record CatalogContent(
           entry.uuid("uuid"),
           spec,
           entry.node().has(ORIGIN) ? Optional.of(entry.text(ORIGIN)) : Optional.empty(),
-          ReplicasJson.read(entry.node(), spec.shards()));
+          ReplicasJson.read(entry.node(), spec.shards()),
+          Splits.read(entry));
     } catch (IllegalArgumentException | VicinalException e) {
       throw new DamagedFileException(
           location, 0, "the specification of a collection", "" + e.getMessage());

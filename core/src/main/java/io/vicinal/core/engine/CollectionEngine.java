@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongToIntFunction;
 import java.util.function.Supplier;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -214,9 +215,7 @@ public final class CollectionEngine implements AutoCloseable {
     return outcome;
   }
 
-  /**
-   * As {@link #apply(LogPosition, List)}, for the entries of a log without terms and transactions.
-   */
+  /** As {@link #apply(LogPosition, List)}, for a log without terms and transactions. */
   public List<BatchOutcome> apply(long sequenceNumber, List<VectorSchemaRoot> batches) {
     return apply(LogPosition.of(sequenceNumber), batches.stream().map(EntryBatch::of).toList());
   }
@@ -329,11 +328,7 @@ public final class CollectionEngine implements AutoCloseable {
     return snapshots.list();
   }
 
-  /**
-   * Refuses to go on where there are snapshots that cannot be read.
-   *
-   * @throws VicinalException naming one
-   */
+  /** Throws a {@link VicinalException} naming a snapshot that cannot be read, if there is one. */
   public void requireAllSnapshots() {
     snapshots.requireAll();
   }
@@ -402,6 +397,17 @@ public final class CollectionEngine implements AutoCloseable {
     checkpoints.copyTo(target);
   }
 
+  /** Divides the records and every snapshot by key among empty directories, for new shards. */
+  public void divideState(List<StorageDirectory> targets, LongToIntFunction partOfKey) {
+    snapshots.requireAll();
+    checkpoints.divide(schema, targets, partOfKey);
+  }
+
+  /** Adds what logs before this one have used up to the sequence numbers of new snapshots. */
+  public void numberSnapshotsFrom(long base) {
+    checkpoints.numberSnapshotsFrom(base);
+  }
+
   /** Memory that the records take, for metrics: it waits for nobody. */
   public MemoryUse memoryUse() {
     return new MemoryUse(
@@ -456,7 +462,8 @@ public final class CollectionEngine implements AutoCloseable {
         || state.growingBytes() / factor >= options.storage().maxGrowingBytes();
   }
 
-  private void compactLater() {
+  /** Merges segments in the background, as far as it pays. */
+  public void compactLater() {
     if (compacting.compareAndSet(false, true)) {
       inBackground(options.mergeExecutor(), "merging segments", compactor::run, compacting);
     }

@@ -53,6 +53,12 @@ record GuardedBatches(BatchCollection inner, Caller caller) implements BatchColl
   }
 
   @Override
+  public BatchSource scanSplit(
+      int shard, int before, ScanRequest request, BufferAllocator allocator) {
+    return inner.scanSplit(shard, before, request, allocator);
+  }
+
+  @Override
   public BatchSource scanAll(ScanRequest request, BufferAllocator allocator) {
     return inner.scanAll(request, allocator);
   }

@@ -223,6 +223,10 @@ final class VicinalFlightProducer implements FlightProducer {
       return () -> collection.scanAll(scan.toRequest(), limits.allocator());
     }
     int one = shard == null ? 0 : shard;
+    int planned = scan.shardsOr(collection.shards());
+    if (planned < collection.shards()) {
+      return () -> collection.scanSplit(one, planned, scan.toRequest(), limits.allocator());
+    }
     return () -> collection.scan(one, scan.toRequest(), limits.allocator());
   }
 
@@ -260,14 +264,26 @@ final class VicinalFlightProducer implements FlightProducer {
 
   private static void checkShard(ScanDocument scan, BatchCollection collection) {
     Integer shard = scan.shard();
-    if (shard != null && shard >= collection.shards()) {
+    int planned = scan.shardsOr(collection.shards());
+    if (collection.shards() % planned != 0) {
+      throw new VicinalException(
+          ErrorCode.UNAVAILABLE,
+          "a scan of "
+              + planned
+              + " shards of collection '"
+              + scan.collection()
+              + "', which has "
+              + collection.shards()
+              + " on this node; plan it again");
+    }
+    if (shard != null && shard >= planned) {
       throw invalid(
           "shard "
               + shard
               + " of collection '"
               + scan.collection()
               + "'; expected 0.."
-              + (collection.shards() - 1));
+              + (planned - 1));
     }
   }
 
@@ -291,11 +307,12 @@ final class VicinalFlightProducer implements FlightProducer {
     scan.toRequest().filter().ifPresent(filter -> FilterBinding.bind(filter, fields));
     Integer shard = scan.shard();
     String name = collection.collection().name();
-    IntStream shards =
-        shard == null ? IntStream.range(0, collection.shards()) : IntStream.of(shard);
+    int count = scan.shardsOr(collection.shards());
+    IntStream shards = shard == null ? IntStream.range(0, count) : IntStream.of(shard);
     List<FlightEndpoint> endpoints =
         shards
-            .mapToObj(each -> new Ticket(Json.write(TicketDocument.of(scan.ofShard(name, each)))))
+            .mapToObj(
+                each -> new Ticket(Json.write(TicketDocument.of(scan.ofShard(name, each, count)))))
             .map(ticket -> new FlightEndpoint(ticket, location.get()))
             .toList();
     CollectionStatistics statistics = collection.collection().statistics();

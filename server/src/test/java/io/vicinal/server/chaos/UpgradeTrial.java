@@ -60,9 +60,10 @@ final class UpgradeTrial {
   }
 
   private void run(Path folder) throws IOException, InterruptedException {
-    try (Cluster cluster =
-            Cluster.start(NODES.size(), folder, member -> member.install(olderBuild));
-        Clients clients = new Clients(cluster.members(), seed, progress, problems)) {
+    TrialPlan plan = TrialPlan.chaos(NODES.size(), List.of(), Duration.ZERO);
+    // Transactions of one shard: format version 8 has no others.
+    try (Cluster cluster = Cluster.start(plan, folder, member -> member.install(olderBuild));
+        Clients clients = new Clients(cluster.members(), plan, 1, seed, progress, problems)) {
       List<Member> members = cluster.members();
       Member first = members.get(0);
       awaitWrites();
