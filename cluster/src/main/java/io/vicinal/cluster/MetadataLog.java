@@ -140,7 +140,7 @@ final class MetadataLog {
   /** Does what only the leader of the log can, if this node is that. */
   CompletableFuture<Applied> answer(PeerRequest request) {
     return request.kind() == Kind.READ
-        ? log.confirm().thenApply(Shard::read)
+        ? log.confirm().thenApply(last -> new Applied(last, ByteBuffer.allocate(0)))
         : log.submit(request.body());
   }
 

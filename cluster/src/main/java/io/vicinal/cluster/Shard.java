@@ -33,7 +33,6 @@ import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.ledger.CommitRange;
 import io.vicinal.core.ledger.Step;
 import io.vicinal.core.ledger.StepOutcome;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -432,11 +431,6 @@ final class Shard implements ShardAccess {
     return new ShardLeader(name, engine, log, writes, frozen(), cuts).answer(request);
   }
 
-  /** Up to where a reader has to wait. */
-  static Applied read(long last) {
-    return new Applied(last, ByteBuffer.allocate(0));
-  }
-
   @Override
   public OptionalLong freeze(UUID split) {
     return changes.freeze(split);
@@ -453,16 +447,8 @@ final class Shard implements ShardAccess {
    * all of them do so. What fails is logged, and tried again.
    */
   void forgetExpiredSnapshots() {
-    try {
-      engine.forgetExpiredSnapshots();
-      if (!membership.isAlone() && isLeader() && frozen().split().isEmpty()) {
-        engine.expiredSnapshots().forEach(changes::deleteSnapshot);
-      }
-    } catch (RuntimeException e) {
-      if (!engine.hasEnded()) {
-        logger.error("expired snapshots of {} stay, and will be tried again", name, e);
-      }
-    }
+    changes.forgetExpired(
+        engine, () -> !membership.isAlone() && isLeader() && frozen().split().isEmpty());
   }
 
   /** What keeps the log short, to be called from time to time. */

@@ -15,6 +15,7 @@ import io.vicinal.cluster.peer.CutStep;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.split.Freeze;
+import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.Ending;
 import io.vicinal.core.engine.EntryBatch;
 import io.vicinal.core.engine.EntryBatchFormat;
@@ -25,6 +26,9 @@ import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Changes of a shard, which the node makes that leads its log.
@@ -34,6 +38,8 @@ import java.util.concurrent.CompletableFuture;
  * @param budget of writes that wait for that node
  */
 record ShardChanges(String name, UUID group, LeaderCalls leader, WriteBudget budget) {
+  private static final Logger logger = LoggerFactory.getLogger(ShardChanges.class);
+
   /** Writes a batch that fits the schema; it is copied at once. */
   CompletableFuture<WriteResult> write(EntryBatch batch) {
     Kind kind = kind(batch);
@@ -110,5 +116,19 @@ record ShardChanges(String name, UUID group, LeaderCalls leader, WriteBudget bud
   private ByteBuffer submit(LogEntry entry) {
     return FutureValue.of(leader.call(new PeerRequest(Kind.SUBMIT, group, entry.encode())))
         .result();
+  }
+
+  /** Lets go of expired snapshots here, and on all members if this one is in charge of that. */
+  void forgetExpired(CollectionEngine engine, BooleanSupplier isInCharge) {
+    try {
+      engine.forgetExpiredSnapshots();
+      if (isInCharge.getAsBoolean()) {
+        engine.expiredSnapshots().forEach(this::deleteSnapshot);
+      }
+    } catch (RuntimeException e) {
+      if (!engine.hasEnded()) {
+        logger.error("expired snapshots of {} stay, and will be tried again", name, e);
+      }
+    }
   }
 }

@@ -3,7 +3,6 @@ package io.vicinal.core.engine;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
-import io.vicinal.core.hnsw.HnswIndex;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.ledger.Ledger;
 import io.vicinal.core.ledger.Step;
@@ -424,13 +423,7 @@ public final class CollectionEngine implements AutoCloseable {
 
   private void trySearches(String field) {
     try (EngineView view = state.acquire()) {
-      for (SegmentView segment : view.segments()) {
-        HnswIndex index = segment.segment().index(field);
-        int rows = segment.rows().count();
-        if (index.isTrialDue(rows) && !lifetime.hasEnded()) {
-          index.trySearches(rows, lifetime::requireOpen);
-        }
-      }
+      view.trySearches(field, lifetime);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.vicinal.core.engine;
 
 import io.vicinal.api.RecordId;
+import io.vicinal.core.hnsw.HnswIndex;
 import io.vicinal.core.ledger.Ledger;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.segment.ReferenceCount;
@@ -85,5 +86,16 @@ final class EngineView implements AutoCloseable {
 
   long deletedRows() {
     return segments.stream().mapToLong(segment -> segment.deleted().getCardinality()).sum();
+  }
+
+  /** Makes trial searches in the segments where some are due, until the engine ends. */
+  void trySearches(String field, Lifetime lifetime) {
+    for (SegmentView segment : segments()) {
+      HnswIndex index = segment.segment().index(field);
+      int rows = segment.rows().count();
+      if (index.isTrialDue(rows) && !lifetime.hasEnded()) {
+        index.trySearches(rows, lifetime::requireOpen);
+      }
+    }
   }
 }
