@@ -15,6 +15,7 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.ShardOutcome;
 import io.vicinal.api.ShardReport;
+import io.vicinal.api.StagedPart;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
@@ -22,6 +23,12 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.cluster.log.SimulatedReplicatedLogs;
 import io.vicinal.cluster.read.Coordinator;
+import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.core.engine.Ending;
+import io.vicinal.core.ledger.CommitRange;
+import io.vicinal.core.ledger.Decision;
+import io.vicinal.core.ledger.Step;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -173,6 +180,51 @@ class CoordinatedSearchTest {
     assertThat(records(points.search(NEAR)))
         .map(VectorRecord::attributes)
         .containsOnly(Map.of("n", -31L));
+  }
+
+  @Test
+  void aPartialSearchDoesNotLeaveOutAShardThatIsStillApplyingACommit() {
+    List<Neighbor> before = points.search(NEAR).neighbors();
+    StagedPart part = points.staging().stage(Points.upserts(0, 6, -1), Duration.ofHours(1));
+    Decision decision = new Decision(1, Decision.Action.APPEND, List.of(part.id()));
+    points.parts().get(0).step(new Step.Apply(List.of(decision))).join();
+
+    SearchResult result = points.reading(ReadOptions.DEFAULT.allowingPartial()).search(NEAR);
+
+    assertThat(outcomes(result)).doesNotContain(ShardOutcome.MISSING);
+    assertThat(result.neighbors()).isEqualTo(before);
+  }
+
+  @Test
+  void whatWasLastHeardOfAMissingShardHidesNoCommitOfTheOthers() {
+    commit(1);
+    Coordinator coordinator =
+        new Coordinator(
+            points.spec(),
+            List.of(points.parts().get(0), lostBeforeAnyCommit()),
+            id -> 0,
+            Optional.empty(),
+            Optional.of(ReadOptions.DEFAULT.allowingPartial()),
+            Runnable::run);
+
+    SearchResult result = coordinator.search(NEAR);
+
+    assertThat(outcomes(result)).endsWith(ShardOutcome.MISSING);
+    assertThat(records(result).get(0).attributes()).containsEntry("n", -1L);
+  }
+
+  /** A shard elsewhere, of which every call fails that needs a message. */
+  private static ShardAccess lostBeforeAnyCommit() {
+    return (ShardAccess)
+        Proxy.newProxyInstance(
+            ShardAccess.class.getClassLoader(),
+            new Class<?>[] {ShardAccess.class},
+            (shard, method, arguments) ->
+                switch (method.getName()) {
+                  case "reach" -> CompletableFuture.completedFuture(null);
+                  case "commits" -> new CommitRange(0, 0, 0);
+                  default -> throw Ending.CLOSED.error("shard 1");
+                });
   }
 
   private void commit(long n) {

@@ -25,6 +25,7 @@ import io.vicinal.core.engine.NearestSearch;
 import io.vicinal.core.engine.ShardReader;
 import io.vicinal.core.engine.ShardSearch;
 import io.vicinal.core.ledger.CommitRange;
+import io.vicinal.core.ledger.ReadOvertakenException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -166,19 +167,33 @@ public record Coordinator(
       needed.forEach(read -> read.open(snapshot.orElse(ShardAccess::reader)));
       return search.get();
     }
-    // What was last heard of a shard that turns out missing must not hold the others back.
     AtomicRead how =
-        options.partial() || options.level() == ReadLevel.LINEARIZABLE
-            ? AtomicRead.LATEST
-            : AtomicRead.WITHOUT_WAITING;
+        options.level() == ReadLevel.LINEARIZABLE ? AtomicRead.LATEST : AtomicRead.WITHOUT_WAITING;
     return how.at(
         () -> needed.stream().flatMap(read -> read.commits().stream()).toList(),
         () -> askCommits(needed.stream(), 0),
         point -> {
           askCommits(needed.stream().filter(read -> isBehind(read, point)), point.commit());
           needed.forEach(read -> read.open(shard -> shard.reader(point)));
-          return search.get();
+          T result = search.get();
+          if (point.isGuess() && needed.stream().anyMatch(read -> read.failure().isPresent())) {
+            requireNotHeldBack(needed, point);
+          }
+          return result;
         });
+  }
+
+  /** What was last heard of a shard that turned out missing must hide no commit of the others. */
+  private static void requireNotHeldBack(List<ShardRead> reads, ReadPoint point) {
+    long everywhere =
+        reads.stream()
+            .flatMap(read -> read.commits().stream())
+            .mapToLong(CommitRange::newest)
+            .min()
+            .orElse(point.commit());
+    if (everywhere > point.commit()) {
+      throw new ReadOvertakenException(point.commit(), everywhere);
+    }
   }
 
   private static boolean isBehind(ShardRead read, ReadPoint point) {
