@@ -7,10 +7,12 @@ import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.shard.RemoteShardReads.Place;
+import io.vicinal.cluster.split.Freeze;
 import io.vicinal.core.engine.FutureValue;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +75,9 @@ final class ReplicaCalls {
     private int asked;
     private int failed;
 
+    /** What a node said that has split the shard: it has the call repeated on the new ones. */
+    private volatile @Nullable Throwable split;
+
     Attempts(ByteBuffer request, ShardCall.Operation operation) {
       this.request = request;
       this.isHedged = operation.isSmall();
@@ -133,25 +138,31 @@ final class ReplicaCalls {
         result.completeExceptionally(cause);
         return;
       }
+      if (Freeze.isCauseOf(cause)) {
+        split = cause;
+      }
       boolean isLast;
       synchronized (this) {
         isLast = ++failed == order.size();
       }
       if (isLast) {
-        result.completeExceptionally(
-            new VicinalException(
-                ErrorCode.UNAVAILABLE,
-                "none of the nodes "
-                    + place.nodes()
-                    + " answers for "
-                    + place.name()
-                    + ": "
-                    + cause.getMessage(),
-                cause));
+        result.completeExceptionally(unanswered(Objects.requireNonNullElse(split, cause)));
       } else {
         askNext();
       }
     }
+  }
+
+  private VicinalException unanswered(Throwable cause) {
+    return new VicinalException(
+        ErrorCode.UNAVAILABLE,
+        "none of the nodes "
+            + place.nodes()
+            + " answers for "
+            + place.name()
+            + ": "
+            + cause.getMessage(),
+        cause);
   }
 
   /** Whether another node may well answer. */

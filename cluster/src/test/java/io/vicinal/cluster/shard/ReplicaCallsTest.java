@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.split.Freeze;
+import io.vicinal.core.engine.Ending;
+import io.vicinal.core.engine.FutureValue;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -106,5 +109,16 @@ class ReplicaCallsTest {
     assertThat(answeredAfter(1)).isEqualTo("b");
     questions.remove().answer();
     assertThat(List.of(answeredAfter(1), answeredAfter(1))).containsExactlyInAnyOrder("a", "b");
+  }
+
+  @Test
+  void aNodeThatIsDownDoesNotHideThatTheShardWasSplit() {
+    CompletableFuture<Boolean> isRepeated =
+        ask().handle((node, failure) -> Freeze.isCauseOf(FutureValue.cause(failure)));
+
+    questions.remove().reply().completeExceptionally(Ending.SPLIT.error("shard"));
+    questions.remove().reply().completeExceptionally(Ending.CLOSED.error("shard"));
+
+    assertThat(isRepeated).isCompletedWithValue(true);
   }
 }
