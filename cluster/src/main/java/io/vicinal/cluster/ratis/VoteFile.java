@@ -62,18 +62,12 @@ final class VoteFile implements RaftStorageMetadataFile {
     }
     // Names of nodes have no character that a properties file escapes.
     String content = "term=" + next.getTerm() + "\nvotedFor=" + next.getVotedFor() + "\n";
-    // Ratis interrupts its threads when roles change, which is no failure of the disk.
-    boolean interrupted = Thread.interrupted();
     try {
       directory.writeAtomically(LogDamage.METADATA, StandardCharsets.UTF_8.encode(content));
       written = next;
     } catch (VicinalException e) {
       failed.accept(e);
       throw new IOException(e.getMessage(), e);
-    } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
     }
   }
 
