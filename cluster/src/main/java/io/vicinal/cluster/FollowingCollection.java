@@ -82,11 +82,6 @@ final class FollowingCollection extends ShardedCollection {
   }
 
   @Override
-  public List<BatchScan> scanBatches(ScanRequest request, BufferAllocator target) {
-    return call(layout -> layout.scanBatches(request, target));
-  }
-
-  @Override
   public WriteResult write(List<Mutation> mutations) {
     return call(layout -> layout.write(mutations));
   }

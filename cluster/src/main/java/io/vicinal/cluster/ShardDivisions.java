@@ -133,7 +133,7 @@ final class ShardDivisions implements AutoCloseable {
         writeChildren(home, shard, target, files.directory(draft));
       }
       changes.betweenChanges(() -> publish(draft, target.uuid()));
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       // The disk may be full because of it.
       Teardown teardown = new Teardown();
       teardown.add(() -> files.delete(draft));

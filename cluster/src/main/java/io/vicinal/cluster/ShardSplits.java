@@ -123,6 +123,11 @@ final class ShardSplits implements AutoCloseable {
     } catch (VicinalException e) {
       failure = e;
       cancel(entry, target, e);
+    } catch (RuntimeException | OutOfMemoryError e) {
+      // Left pending, it would fail in the same way again and again while writes are held.
+      logger.error("the split of collection '{}' failed", name, e);
+      failure = new VicinalException(ErrorCode.INTERNAL, e.toString(), e);
+      cancel(entry, target, failure);
     }
     if (metadata
         .find(name)

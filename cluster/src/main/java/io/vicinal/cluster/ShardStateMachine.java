@@ -61,7 +61,7 @@ final class ShardStateMachine implements ReplicatedStateMachine {
     this.allocator = allocator;
     this.witness = witness;
     this.lacking = lacking;
-    this.freeze = new Freeze(name, () -> engine.ledger().isIdle());
+    this.freeze = new Freeze(name, () -> engine.ledger().isSettled());
   }
 
   @Override

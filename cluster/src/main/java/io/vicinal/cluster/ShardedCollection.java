@@ -360,27 +360,26 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
     return reader(shard).scanBatches(request, target);
   }
 
-  /** As above, of what was one of so many shards before splits: a divisor of {@link #shards}. */
-  public BatchScan scanBatches(int shard, int before, ScanRequest request, BufferAllocator target) {
-    return before == shards()
-        ? scanBatches(shard, request, target)
-        : ChainedScan.open(
-            Placement.children(shard, before, shards()),
-            request,
-            (child, rest) -> new FollowingCollection(this).scanBatches(child, rest, target),
-            target);
-  }
-
   /**
-   * As above, of every shard, between the same transactions. A limit holds for each; the caller
-   * closes all.
+   * As above, of what was one of so many shards before splits, between the same transactions. Shard
+   * 0 of 1 is the whole collection.
+   *
+   * @param before a divisor of {@link #shards}
    */
-  public List<BatchScan> scanBatches(ScanRequest request, BufferAllocator target) {
-    coordinator().awaitLevel(shard -> true);
-    return read(
-        readers ->
-            ShardedScan.openAll(
-                readers, reader -> reader.scanBatches(request, target), BatchScan::close));
+  public BatchScan scanBatches(int shard, int before, ScanRequest request, BufferAllocator target) {
+    if (before == shards()) {
+      return scanBatches(shard, request, target);
+    }
+    List<Integer> children = Placement.children(shard, before, shards());
+    coordinator().awaitLevel(children::contains);
+    List<BatchScan> scans =
+        read(
+            AtomicRead.WITHOUT_WAITING,
+            children.stream().map(shards::get).toList(),
+            readers ->
+                ShardedScan.openAll(
+                    readers, reader -> reader.scanBatches(request, target), BatchScan::close));
+    return new ChainedScan(scans, request.limit().orElse(Long.MAX_VALUE), target);
   }
 
   @Override
@@ -411,6 +410,7 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
   @Override
   public Snapshot createSnapshot(String name, Optional<Duration> keepFor) {
     requireChangeable();
+    succession.requireNonePending(spec.name());
     return snapshots.create(name, keepFor);
   }
 
@@ -428,6 +428,7 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
   @Override
   public void deleteSnapshot(String name) {
     requireChangeable();
+    succession.requireNonePending(spec.name());
     if (!snapshots.delete(name)) {
       throw new SnapshotAddress(spec.name(), name).unknown(snapshots());
     }

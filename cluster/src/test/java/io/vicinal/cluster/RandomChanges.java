@@ -113,14 +113,20 @@ final class RandomChanges {
               .filter(each -> !each.isConditional())
               .findFirst()
               .orElseThrow();
+      UUID part = part(random);
       return new Step.Stage(
-          new PartHeader(part(random), Duration.ofHours(1), 0, false),
+          new PartHeader(part, Duration.ofHours(1), 0, isRegistered(part)),
           Optional.empty(),
           plain.message());
     }
     List<Decision.Action> actions = List.of(Decision.Action.values());
     Decision.Action action = actions.get(random.nextInt(actions.size()));
     return new Step.Apply(List.of(new Decision(lastCommit + 1, action, List.of(part(random)))));
+  }
+
+  /** Whether a part is staged as on the first shard, so that it keeps the shard from freezing. */
+  static boolean isRegistered(UUID part) {
+    return part.getLeastSignificantBits() == 0;
   }
 
   private static UUID part(SplittableRandom random) {

@@ -113,7 +113,7 @@ final class RecordHistory {
     String location = "" + from.position();
     LogEntry entry = LogEntry.decode(bytes, location);
     if (entry.type() == EntryType.FREEZE) {
-      if (frozenFor.isEmpty() && staged.isEmpty()) {
+      if (frozenFor.isEmpty() && staged.keySet().stream().noneMatch(RandomChanges::isRegistered)) {
         frozenFor = Optional.of(FreezeEntries.split(entry, location));
       }
       return Optional.empty();

@@ -26,14 +26,19 @@ import io.vicinal.cluster.log.SimulatedReplicatedLogs;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.io.FaultyDirectory;
+import io.vicinal.core.io.FaultyDirectory.Operation;
 import io.vicinal.core.io.FaultyDirectory.Unsynced;
+import io.vicinal.core.ledger.PartHeader;
+import io.vicinal.core.ledger.Step;
 import io.vicinal.core.segment.Keys;
 import java.lang.reflect.Method;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.apache.arrow.memory.RootAllocator;
 import org.junit.jupiter.api.AfterEach;
@@ -158,9 +163,26 @@ class ShardSplitTest {
     assertThat(ids(1, ScanRequest.ALL.limit(25))).hasSize(25);
   }
 
+  @Test
+  void aScanPlannedBeforeASplitSeesNoPartOfALaterTransaction() {
+    points.upsert(Points.points(0, 100));
+    List<RecordId> before = ids(0, ScanRequest.ALL);
+    split(4);
+
+    BatchScan scan = points.scanBatches(0, ScanRequest.ALL, database.allocator());
+    points.commit(new TransactionId("loader", 1), Points.upserts(100, 200, 1));
+    split(8);
+
+    assertThat(drain(scan)).containsExactlyInAnyOrderElementsOf(before);
+  }
+
   private List<RecordId> ids(int shard, ScanRequest request) {
+    return drain(points.scanBatches(shard, request, database.allocator()));
+  }
+
+  private static List<RecordId> drain(BatchScan scan) {
     List<RecordId> ids = new ArrayList<>();
-    try (BatchScan scan = points.scanBatches(shard, request, database.allocator())) {
+    try (scan) {
       while (scan.loadNext()) {
         for (int row = 0; row < scan.root().getRowCount(); row++) {
           ids.add(Keys.id(scan.root().getVector(CollectionSchema.ID), row));
@@ -216,6 +238,53 @@ class ShardSplitTest {
     assertThat(new PreparedFiles(disk).names()).isEmpty();
     split(4);
     assertHas(points, Points.points(0, 60));
+  }
+
+  @Test
+  void isCancelledWhenMemoryRunsOutAndWritesGoOn() {
+    points.upsert(Points.points(0, 50));
+    disk.before(
+        Operation.CREATE,
+        () -> {
+          if (!new PreparedFiles(disk).names().isEmpty()) {
+            throw new OutOfMemoryError("simulated");
+          }
+        });
+
+    assertRefused(ErrorCode.INTERNAL, () -> split(4), "was not split");
+
+    assertThat(database.clusterChanges().pendingSplits()).isEmpty();
+    points.upsert(Points.points(50, 60));
+    assertHas(points, Points.points(0, 60));
+  }
+
+  @Test
+  void doesNotWaitForAPieceThatCameAfterItsPartWasDiscarded() {
+    PartHeader late = new PartHeader(new UUID(0, 1), Duration.ofDays(7), 1, false);
+    oldShard(1).step(new Step.Stage(late, Optional.empty(), ByteBuffer.allocate(1))).join();
+
+    split(4);
+
+    assertThat(Points.ledgers(points.newest())).hasSize(4).allMatch(each -> each.parts().isEmpty());
+  }
+
+  /** A freeze between two shards would leave parts that can be neither completed nor deleted. */
+  @Test
+  void holdsChangesOfSnapshotsBackBeforeTheFirstShardIsFrozen() {
+    Snapshot kept = points.createSnapshot("kept", Optional.empty());
+    ShardedCollection layout = new ShardedCollection(points);
+    SimulatedReplicatedLog held = logs.of(oldShard(0).group());
+    held.hold();
+    CompletableFuture<Void> done = CompletableFuture.runAsync(() -> split(4), TestCluster.THREADS);
+    try {
+      await().atMost(TestCluster.PATIENCE).until(() -> held.waiting() == 1);
+      assertRefused(ErrorCode.SHARD_FROZEN, () -> layout.createSnapshot("new", Optional.empty()));
+      assertRefused(ErrorCode.SHARD_FROZEN, () -> layout.deleteSnapshot("kept"));
+    } finally {
+      held.release();
+      done.join();
+    }
+    assertThat(points.snapshots()).containsExactly(kept);
   }
 
   @Test

@@ -78,10 +78,7 @@ final class ShardedBatches implements BatchDatabase {
 
     @Override
     public BatchSource scanAll(ScanRequest request, BufferAllocator allocator) {
-      return new AllShardsScan(
-          sharded.scanBatches(request, allocator),
-          request.limit().orElse(Long.MAX_VALUE),
-          allocator);
+      return scanSplit(0, 1, request, allocator);
     }
 
     @Override

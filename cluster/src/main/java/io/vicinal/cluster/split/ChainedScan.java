@@ -1,58 +1,26 @@
 package io.vicinal.cluster.split;
 
-import io.vicinal.api.ScanRequest;
 import io.vicinal.core.engine.BatchScan;
-import java.util.Iterator;
+import java.util.ArrayDeque;
 import java.util.List;
-import java.util.OptionalLong;
-import java.util.function.BiFunction;
+import java.util.Queue;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorLoader;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.VectorUnloader;
 import org.apache.arrow.vector.ipc.message.ArrowRecordBatch;
 
-/** The scans of the shards that one was split into, one after the other. For one thread. */
+/** The scans of several shards, one after the other, with one limit. For one thread. */
 public final class ChainedScan implements BatchScan {
-  private final Iterator<Integer> shards;
-  private final ScanRequest request;
-  private final BiFunction<Integer, ScanRequest, BatchScan> opening;
+  private final Queue<BatchScan> shards;
   private final VectorSchemaRoot root;
-  private BatchScan current;
-  private long rows;
+  private long rest;
 
-  private ChainedScan(
-      Iterator<Integer> shards,
-      ScanRequest request,
-      BiFunction<Integer, ScanRequest, BatchScan> opening,
-      BatchScan first,
-      VectorSchemaRoot root) {
-    this.shards = shards;
-    this.request = request;
-    this.opening = opening;
-    this.current = first;
-    this.root = root;
-  }
-
-  /**
-   * Opens the scan of the first shard; each other one is opened when its turn comes.
-   *
-   * @param shards their numbers, at least one
-   * @param request whose limit holds for all of them together
-   */
-  public static BatchScan open(
-      List<Integer> shards,
-      ScanRequest request,
-      BiFunction<Integer, ScanRequest, BatchScan> opening,
-      BufferAllocator allocator) {
-    Iterator<Integer> numbers = shards.iterator();
-    BatchScan first = opening.apply(numbers.next(), request);
-    return new ChainedScan(
-        numbers,
-        request,
-        opening,
-        first,
-        VectorSchemaRoot.create(first.root().getSchema(), allocator));
+  /** Takes over scans, of which there is at least one. */
+  public ChainedScan(List<BatchScan> shards, long limit, BufferAllocator allocator) {
+    this.shards = new ArrayDeque<>(shards);
+    this.root = VectorSchemaRoot.create(shards.get(0).root().getSchema(), allocator);
+    this.rest = limit;
   }
 
   @Override
@@ -62,30 +30,38 @@ public final class ChainedScan implements BatchScan {
 
   @Override
   public boolean loadNext() {
-    while (!current.loadNext()) {
-      if (!shards.hasNext()) {
-        root.clear();
-        return false;
+    root.clear();
+    while (rest > 0 && !shards.isEmpty()) {
+      if (shards.element().loadNext()) {
+        take(shards.element().root());
+        return true;
       }
-      current.close();
-      current = opening.apply(shards.next(), rest());
+      shards.remove().close();
     }
-    // Shares the memory of the shard's batch.
-    try (ArrowRecordBatch batch = new VectorUnloader(current.root()).getRecordBatch()) {
-      new VectorLoader(root).load(batch);
-    }
-    rows += root.getRowCount();
-    return true;
+    return false;
   }
 
-  private ScanRequest rest() {
-    OptionalLong limit = request.limit();
-    return limit.isPresent() ? request.limit(limit.getAsLong() - rows) : request;
+  private void take(VectorSchemaRoot batch) {
+    if (batch.getRowCount() <= rest) {
+      share(batch);
+    } else {
+      try (VectorSchemaRoot first = batch.slice(0, (int) rest)) {
+        share(first);
+      }
+    }
+    rest -= root.getRowCount();
+  }
+
+  private void share(VectorSchemaRoot batch) {
+    try (ArrowRecordBatch columns = new VectorUnloader(batch).getRecordBatch()) {
+      new VectorLoader(root).load(columns);
+    }
   }
 
   @Override
   public void close() {
     root.close();
-    current.close();
+    shards.forEach(BatchScan::close);
+    shards.clear();
   }
 }

@@ -58,7 +58,8 @@ public final class Succession<T> {
   }
 
   /**
-   * Holds back what would keep a pending split from freezing the shards.
+   * Holds back what would keep a pending split from freezing the shards, or what a freeze would
+   * leave half done.
    *
    * @throws VicinalException {@link ErrorCode#SHARD_FROZEN}
    */

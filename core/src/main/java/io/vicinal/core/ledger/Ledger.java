@@ -61,7 +61,16 @@ public record Ledger(
         .orElse(visible);
   }
 
-  /** Of the first shard: whether nothing can be committed, and every shard has every commit. */
+  /**
+   * Whether nothing can be committed, and every shard has every commit. Only the first shard ever
+   * denies it: pieces of a part that is not registered there are of no use.
+   */
+  public boolean isSettled() {
+    return unfinished.isEmpty()
+        && parts.values().stream().noneMatch(part -> part.header().isRegistration());
+  }
+
+  /** Whether it holds neither parts nor decisions. */
   public boolean isIdle() {
     return parts.isEmpty() && unfinished.isEmpty();
   }
