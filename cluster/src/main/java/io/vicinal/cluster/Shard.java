@@ -22,6 +22,7 @@ import io.vicinal.cluster.shard.ReadPoint;
 import io.vicinal.cluster.shard.SearchTrace;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.cluster.split.Freeze;
+import io.vicinal.cluster.transaction.SegmentRoom;
 import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.CollectionReader;
 import io.vicinal.core.engine.Ending;
@@ -66,7 +67,7 @@ final class Shard implements ShardAccess {
   private final ReadBarrier barrier;
   private final Freshness freshness;
   private final ReplicaSearches searches;
-  private final CutAnswers cuts;
+  private final ShardLeader asLeader;
   private final long state;
   private final CompletableFuture<Void> complete;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -97,9 +98,10 @@ final class Shard implements ShardAccess {
     this.barrier = new ReadBarrier(() -> leader.latest(group));
     this.freshness = leader.freshness(group, barrier);
     this.searches = home.context().searches(log);
-    this.cuts =
+    CutAnswers cuts =
         membership.isAlone() ? CutAnswers.alone(log, engine) : CutAnswers.replicated(log, engine);
-
+    SegmentRoom room = home.context().room().counting(engine);
+    this.asLeader = new ShardLeader(name, engine, log, writes, frozen(), cuts, room);
     this.state = membership.isAlone() || witness.hasBegun() ? 0 : engine.durableSequence();
     this.complete = log.ready();
   }
@@ -428,7 +430,7 @@ final class Shard implements ShardAccess {
 
   /** Does what only the leader of the log can, if this node is that. */
   CompletableFuture<Applied> answer(PeerRequest request) {
-    return new ShardLeader(name, engine, log, writes, frozen(), cuts).answer(request);
+    return asLeader.answer(request);
   }
 
   @Override

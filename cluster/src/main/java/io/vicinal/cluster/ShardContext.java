@@ -4,6 +4,7 @@ import io.vicinal.cluster.log.ReplicatedLog;
 import io.vicinal.cluster.read.ReplicaSearches;
 import io.vicinal.cluster.read.SearchCache;
 import io.vicinal.cluster.shard.PeerLoads;
+import io.vicinal.cluster.transaction.SegmentRoom;
 import io.vicinal.core.engine.DatabaseMemory;
 import io.vicinal.core.engine.EngineOptions;
 import io.vicinal.core.io.StorageDirectory;
@@ -24,6 +25,7 @@ import java.util.concurrent.Executor;
  * @param begun which of them have been complete
  * @param loads of other nodes
  * @param cache of repeated searches
+ * @param room for segments from outside
  */
 record ShardContext(
     EngineOptions engineOptions,
@@ -36,7 +38,8 @@ record ShardContext(
     ClusterNodes nodes,
     BegunShards begun,
     PeerLoads loads,
-    SearchCache cache) {
+    SearchCache cache,
+    SegmentRoom room) {
   /**
    * What the shards of a node share.
    *
@@ -60,7 +63,8 @@ record ShardContext(
         new ClusterNodes(membership),
         new BegunShards(node),
         new PeerLoads(),
-        new SearchCache(options.searchCacheBytes()));
+        new SearchCache(options.searchCacheBytes()),
+        new SegmentRoom(node::freeBytes, Runtime.getRuntime().maxMemory()));
   }
 
   /** The searches of a replica that has just opened its log. */

@@ -6,6 +6,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.log.ReplicatedLogs;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
+import io.vicinal.cluster.transaction.SegmentRoom;
 import io.vicinal.core.catalog.ShardLayout;
 import io.vicinal.core.io.StorageDirectory;
 import java.nio.ByteBuffer;
@@ -22,8 +23,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * of {@link CollectionChanges}.
  */
 final class ShardDivisions implements AutoCloseable {
-  /** The part of the heap that sealed segments may take while old and new shards are open. */
-  private static final double HEAP_SHARE = 0.8;
 
   private final CollectionChanges changes;
   private final OpenCollections collections;
@@ -99,7 +98,7 @@ final class ShardDivisions implements AutoCloseable {
       added += factor * shard.engine().memoryUse().sealed().total();
     }
     long room =
-        (long) (HEAP_SHARE * Runtime.getRuntime().maxMemory())
+        (long) (SegmentRoom.HEAP_SHARE * Runtime.getRuntime().maxMemory())
             - collections.memoryUse().sealed().total();
     if (added > room) {
       throw new VicinalException(

@@ -2,6 +2,8 @@ package io.vicinal.cluster;
 
 import io.vicinal.api.WriteResult;
 import io.vicinal.cluster.cut.CutAnswers;
+import io.vicinal.cluster.entry.LogEntry;
+import io.vicinal.cluster.entry.StepEntries;
 import io.vicinal.cluster.entry.WriteOutcomes;
 import io.vicinal.cluster.log.Applied;
 import io.vicinal.cluster.log.ReplicatedLog;
@@ -9,6 +11,7 @@ import io.vicinal.cluster.peer.CutStep;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.split.Freeze;
+import io.vicinal.cluster.transaction.SegmentRoom;
 import io.vicinal.core.engine.BatchOutcome;
 import io.vicinal.core.engine.CollectionEngine;
 import java.util.List;
@@ -25,7 +28,8 @@ record ShardLeader(
     ReplicatedLog log,
     WriteGathering writes,
     Freeze freeze,
-    CutAnswers cuts) {
+    CutAnswers cuts,
+    SegmentRoom room) {
   CompletableFuture<Applied> answer(PeerRequest request) {
     return switch (request.kind()) {
       case WRITE, WRITE_CONDITIONALLY, COMMIT -> cuts.admit(() -> answerNow(request));
@@ -62,7 +66,10 @@ record ShardLeader(
           writes
               .write(request.body(), request.kind() == Kind.WRITE_CONDITIONALLY)
               .thenApply(ShardLeader::applied);
-      case STEP -> writes.step(request.body());
+      case STEP -> {
+        room.admit(StepEntries.decode(LogEntry.decode(request.body(), name), name));
+        yield writes.step(request.body());
+      }
       case READ ->
           (request.body().hasRemaining() ? log.committedAsLeader() : log.confirm())
               .thenApply(freeze::latest);

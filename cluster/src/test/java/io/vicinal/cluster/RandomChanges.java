@@ -114,7 +114,7 @@ final class RandomChanges {
               .findFirst()
               .orElseThrow();
       return new Step.Stage(
-          new PartHeader(part(random), Duration.ofHours(1), 0, false),
+          new PartHeader(part(random), Duration.ofHours(1), 0, 0, false),
           Optional.empty(),
           plain.message());
     }

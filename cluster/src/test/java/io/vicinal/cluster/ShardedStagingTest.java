@@ -25,13 +25,17 @@ import io.vicinal.api.WriterClaim;
 import io.vicinal.cluster.log.SimulatedReplicatedLog;
 import io.vicinal.cluster.log.SimulatedReplicatedLog.Outcome;
 import io.vicinal.cluster.log.SimulatedReplicatedLogs;
+import io.vicinal.cluster.transaction.SegmentRoom;
 import io.vicinal.cluster.transaction.TransactionUpkeep;
 import io.vicinal.cluster.transaction.TwoPhaseCommit;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.ledger.Ledger;
+import io.vicinal.core.ledger.PartHeader;
+import io.vicinal.core.ledger.Step;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,6 +43,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -310,6 +315,21 @@ class ShardedStagingTest {
       Files.write(file, bytes);
     }
     assertThat(commit(1, staging.stageSegment(segment, HOUR)).upserted()).isPositive();
+  }
+
+  @Test
+  void admitsASegmentOnlyIfItFitsBesideThoseThatAreStaged(@TempDir Path folder) {
+    PartHeader header = new PartHeader(new UUID(0, 1), HOUR, 0, 80, false);
+    Step piece = new Step.Stage(header, Optional.of("keys.idx"), ByteBuffer.allocate(10));
+    SegmentRoom littleHeap = new SegmentRoom(() -> Long.MAX_VALUE, 100).counting(shard(1).engine());
+    SegmentRoom littleDisk = new SegmentRoom(() -> 30, Long.MAX_VALUE).counting(shard(1).engine());
+    littleHeap.admit(piece);
+    littleDisk.admit(piece);
+
+    upload(points, 0, 30, 1, folder);
+
+    assertRefused(ErrorCode.TOO_LARGE, () -> littleHeap.admit(piece), "heap", "at most 80");
+    assertRefused(ErrorCode.TOO_LARGE, () -> littleDisk.admit(piece), "disk", "at most 30");
   }
 
   private void assertNotTaken(Path segment, String reason) {

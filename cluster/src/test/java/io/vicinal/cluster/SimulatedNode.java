@@ -8,6 +8,7 @@ import io.vicinal.cluster.peer.OfferedState.Part;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.read.SearchCache;
 import io.vicinal.cluster.shard.PeerLoads;
+import io.vicinal.cluster.transaction.SegmentRoom;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.UnopenedCollection;
 import io.vicinal.core.engine.DatabaseMemory;
@@ -71,7 +72,8 @@ final class SimulatedNode {
                 new ClusterNodes(membership),
                 new BegunShards(home),
                 new PeerLoads(),
-                new SearchCache(0));
+                new SearchCache(0),
+                new SegmentRoom(() -> 0, 0));
   }
 
   /** Whether an error comes from a fault of a disk that was asked for. */

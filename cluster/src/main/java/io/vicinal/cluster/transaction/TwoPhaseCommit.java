@@ -54,7 +54,7 @@ public final class TwoPhaseCommit {
   public StagedPart stage(Map<Integer, ByteBuffer> batches, Duration keepFor) {
     long bytes = batches.values().stream().mapToLong(ByteBuffer::remaining).sum();
     PartHeader header =
-        new PartHeader(UUID.randomUUID(), keepFor.plus(allowance(bytes)), bytes, true);
+        new PartHeader(UUID.randomUUID(), keepFor.plus(allowance(bytes)), bytes, 0, true);
     return stage(
         header,
         batches.getOrDefault(0, NOTHING),
@@ -77,7 +77,9 @@ public final class TwoPhaseCommit {
   /** Stages the files of a segment on its shard. */
   public StagedPart stageSegment(SegmentUpload.Verified segment, Duration keepFor) {
     long bytes = segment.directory().list().stream().mapToLong(segment.directory()::length).sum();
-    PartHeader header = new PartHeader(UUID.randomUUID(), keepFor.plus(allowance(bytes)), 0, true);
+    PartHeader header =
+        new PartHeader(
+            UUID.randomUUID(), keepFor.plus(allowance(bytes)), 0, segment.heapBytes(), true);
     return stage(
         header,
         NOTHING,

@@ -38,9 +38,10 @@ public final class SegmentUpload implements AutoCloseable {
    * A segment that a collection can take.
    *
    * @param shard of its records
+   * @param heapBytes that it takes when it is open
    * @param directory which has its files and no others
    */
-  public record Verified(int shard, StorageDirectory directory) {}
+  public record Verified(int shard, long heapBytes, StorageDirectory directory) {}
 
   private SegmentUpload(StorageDirectory parent, String name, SegmentAssembly assembly) {
     this.parent = parent;
@@ -96,8 +97,7 @@ public final class SegmentUpload implements AutoCloseable {
   public Verified verify(CollectionSpec spec, BufferAllocator allocator) {
     StorageDirectory home = parent.subdirectory(name);
     try {
-      int shard = SegmentVerification.shardOf(home, ID, assembly.finish(), spec, allocator);
-      return new Verified(shard, home.subdirectory(SegmentDescriptor.directory(ID)));
+      return SegmentVerification.verify(home, ID, assembly.finish(), spec, allocator);
     } catch (VicinalException e) {
       throw e.category() == ErrorCategory.UNAVAILABLE ? e : refusal(spec, home, e);
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {

@@ -37,8 +37,8 @@ final class SegmentVerification {
 
   private SegmentVerification() {}
 
-  /** Reads all of a segment, and says which shard its records are of. */
-  static int shardOf(
+  /** Reads all of a segment. */
+  static SegmentUpload.Verified verify(
       StorageDirectory home,
       long id,
       FileChecksum descriptor,
@@ -57,7 +57,7 @@ final class SegmentVerification {
     try {
       requireKeys(files.keys(), segment, records);
       requireIndexes(files, segment, spec.schema());
-      return shard;
+      return new SegmentUpload.Verified(shard, segment.memory().total(), files.directory());
     } finally {
       segment.release();
     }

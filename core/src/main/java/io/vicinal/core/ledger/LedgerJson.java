@@ -97,7 +97,8 @@ public final class LedgerJson {
   /** Writes the header of a part. */
   public static void writeHeader(PartHeader header, ObjectNode json) {
     json.put("id", header.id().toString()).put("keepForMillis", header.keepFor().toMillis());
-    json.put("changeBytes", header.changeBytes()).put("registration", header.isRegistration());
+    json.put("changeBytes", header.changeBytes()).put("heapBytes", header.heapBytes());
+    json.put("registration", header.isRegistration());
   }
 
   /** The inverse of {@link #writeHeader}. */
@@ -106,6 +107,7 @@ public final class LedgerJson {
         json.uuid("id"),
         Duration.ofMillis(json.number("keepForMillis")),
         json.number("changeBytes"),
+        json.number("heapBytes"),
         json.flag("registration"));
   }
 

@@ -9,13 +9,15 @@ import java.util.UUID;
  * @param id of the part
  * @param keepFor after so long it counts as abandoned
  * @param changeBytes of its changes on all shards together; 0 of a segment
+ * @param heapBytes that a segment takes when it is open; 0 of changes
  * @param isRegistration whether this is the part's very first step, which goes to the first shard.
  *     Only a part that began so can be committed: one that was discarded while it was staged does
  *     not come back with a late piece
  */
-public record PartHeader(UUID id, Duration keepFor, long changeBytes, boolean isRegistration) {
+public record PartHeader(
+    UUID id, Duration keepFor, long changeBytes, long heapBytes, boolean isRegistration) {
   /** The header of the steps after the first. */
   public PartHeader continued() {
-    return new PartHeader(id, keepFor, changeBytes, false);
+    return new PartHeader(id, keepFor, changeBytes, heapBytes, false);
   }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class LedgerTest {
   private static final TransactionId FIRST = new TransactionId("w", 1);
   private static final PartHeader PART =
-      new PartHeader(new UUID(0, 1), Duration.ofHours(1), 1, true);
+      new PartHeader(new UUID(0, 1), Duration.ofHours(1), 1, 0, true);
   private static final List<UUID> IDS = List.of(PART.id());
 
   @Test
@@ -39,7 +39,7 @@ class LedgerTest {
   @Test
   void refusesACommitOfTooManyBytes() {
     PartHeader large =
-        new PartHeader(PART.id(), PART.keepFor(), Staging.MAX_CHANGE_BYTES + 1, true);
+        new PartHeader(PART.id(), PART.keepFor(), Staging.MAX_CHANGE_BYTES + 1, 0, true);
 
     assertThat(refusal(holding(Ledger.NONE, large))).isEqualTo(ErrorCode.TOO_LARGE);
   }

@@ -102,7 +102,7 @@ class ManifestFormatTest {
 
   @Test
   void writesAndReadsStagedPartsAsTheyWereReleased() {
-    PartHeader header = new PartHeader(OWNER, Duration.ofHours(1), 0, true);
+    PartHeader header = new PartHeader(OWNER, Duration.ofHours(1), 0, 0, true);
     ByteBuffer bytes = ByteBuffer.wrap(new byte[] {1, 2, 3});
     Piece piece = Piece.write(directory, 7, new Step.Stage(header, Optional.of("keys.idx"), bytes));
     Ledger claimed =
