@@ -179,7 +179,9 @@ final class Checkpoints {
   /** As above, if the state is still at the sequence number of the wanted one. */
   synchronized Optional<Snapshot> createSnapshotAt(Snapshot wanted) {
     checkpoint();
+    // A commit shows in the ledger before its entry ends, and no checkpoint is due until then.
     return saved.position().sequenceNumber() == wanted.sequenceNumber()
+            && saved.ledger().applied() == state.ledger().applied()
         ? Optional.of(keep(wanted.name(), wanted.createdAt(), wanted.expiresAt()))
         : Optional.empty();
   }
