@@ -43,10 +43,18 @@ public final class Caller {
    * @throws VicinalException {@link ErrorCode#FORBIDDEN}, naming the key
    */
   public void require(Role role, String collection) {
+    require(role, collection, collection);
+  }
+
+  /**
+   * As {@link #require}, where a name that was given may be an alias, whose collection is not told.
+   */
+  void require(Role role, String collection, String given) {
     Optional<ApiKey> known = key.get();
-    String name = collectionOf(collection);
-    if (!may(known, role, name)) {
-      throw forbidden(known.orElseThrow(), role.text() + " for collection '" + name + "'");
+    if (!may(known, role, collectionOf(collection))) {
+      String kind = given.equals(collection) ? "collection" : "the collection of alias";
+      throw forbidden(
+          known.orElseThrow(), role.text() + " for " + kind + " '" + collectionOf(given) + "'");
     }
   }
 

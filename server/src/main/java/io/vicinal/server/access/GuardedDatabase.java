@@ -37,7 +37,7 @@ public final class GuardedDatabase implements BatchDatabase {
   @Override
   public BatchCollection collection(String given) {
     String name = inner.resolve(given);
-    caller.require(Role.READ, name);
+    caller.require(Role.READ, name, given);
     return new GuardedBatches(find(name, () -> inner.collection(name)), caller);
   }
 
@@ -73,7 +73,7 @@ public final class GuardedDatabase implements BatchDatabase {
     @Override
     public VectorCollection collection(String given) {
       String name = inner.resolve(given);
-      caller.require(Role.READ, name);
+      caller.require(Role.READ, name, given);
       return guarded(find(name, () -> inner.database().collection(name)));
     }
 
@@ -98,7 +98,7 @@ public final class GuardedDatabase implements BatchDatabase {
     @Override
     public VectorCollection restoreCollection(String given, String name, Existing existing) {
       String snapshot = inner.resolve(given);
-      caller.require(Role.ADMIN, snapshot);
+      caller.require(Role.ADMIN, snapshot, given);
       caller.require(Role.ADMIN, name);
       return guarded(
           find(snapshot, () -> inner.database().restoreCollection(snapshot, name, existing)));

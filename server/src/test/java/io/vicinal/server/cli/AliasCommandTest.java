@@ -48,7 +48,8 @@ class AliasCommandTest {
       String app = " --api-key=" + run("keys create app --role=admin --collection=*o*" + admin);
 
       assertThat(outcome("snapshot list books" + app).err())
-          .contains("read for collection 'secret'");
+          .contains("read for the collection of alias 'books'")
+          .doesNotContain("secret");
       assertThat(run("alias list" + app)).isEmpty();
       assertThat(outcome("alias set books open" + app).err()).contains("admin for all");
       run("alias set latest open" + admin);
