@@ -1,5 +1,6 @@
 package io.vicinal.cluster;
 
+import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.MovePlan.Move;
@@ -8,6 +9,7 @@ import io.vicinal.cluster.upgrade.ClusterVersions;
 import io.vicinal.cluster.upgrade.VersionAgreement;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.ClusterNode;
+import io.vicinal.core.catalog.ShardLayout;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -160,6 +162,15 @@ public final class ClusterChanges {
   /** Takes away another node that has no shards, which can be stopped then. */
   public void removeNode(String node) {
     nodes.remove(node);
+  }
+
+  /** The number of shards that a collection was created with. */
+  public int shardsBeforeSplits(CollectionSpec collection) {
+    return metadata
+        .find(collection.name())
+        .flatMap(entry -> entry.splits().former().stream().findFirst())
+        .map(ShardLayout::shards)
+        .orElse(collection.shards());
   }
 
   ClusterVersions versions() {

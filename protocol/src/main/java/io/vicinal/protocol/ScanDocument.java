@@ -6,6 +6,7 @@ import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.api.filter.FilterText;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param collection the collection read
  * @param shard which of its shards, from 0; all of them, one after the other, if absent
  * @param shards how many the collection had when {@code shard} was chosen, so that the scan has the
- *     same records after a split; as many as it has now if absent
+ *     same records after a split; as many as it was created with if absent
  * @param fields what is returned beside the id; everything if absent
  * @param filter a condition in SQL; none if absent
  * @param limit at most so many records, of all shards together if none is named; all if absent. A
@@ -67,14 +68,20 @@ public record ScanDocument(
    *
    * @param name that of the collection, or of the snapshot that was meant at this moment
    * @param count of its shards at this moment
+   * @param first that it was created with. This count is left out, since older clients and nodes
+   *     refuse the key
    */
-  public ScanDocument ofShard(String name, int number, int count) {
-    return new ScanDocument(name, number, count, fields, filter, limit, read);
+  public ScanDocument ofShard(String name, int number, int count, int first) {
+    return new ScanDocument(
+        name, number, count == first ? null : count, fields, filter, limit, read);
   }
 
-  /** The number of shards that {@link #shard} is one of, where the collection has so many now. */
-  public int shardsOr(int present) {
-    return shards == null ? present : shards;
+  /**
+   * The number of shards that it is planned for, of a collection that had so many at first, and
+   * now.
+   */
+  public int shardsOr(int first, int present) {
+    return Objects.requireNonNullElse(shards, shard == null ? present : first);
   }
 
   /** This scan with read options, or without any. */

@@ -6,6 +6,7 @@ import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.WriteResult;
+import io.vicinal.cluster.ClusterChanges;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.ShardedStaging;
@@ -36,10 +37,11 @@ final class ShardedBatches implements BatchDatabase {
 
   @Override
   public BatchCollection collection(String name) {
-    return new Batches(database.collection(name));
+    return new Batches(database.collection(name), database.clusterChanges());
   }
 
-  private record Batches(ShardedCollection sharded) implements BatchCollection {
+  private record Batches(ShardedCollection sharded, ClusterChanges cluster)
+      implements BatchCollection {
     @Override
     public VectorCollection collection() {
       return sharded;
@@ -47,12 +49,17 @@ final class ShardedBatches implements BatchDatabase {
 
     @Override
     public BatchCollection reading(ReadOptions options) {
-      return new Batches(sharded.reading(options));
+      return new Batches(sharded.reading(options), cluster);
     }
 
     @Override
     public int shards() {
       return sharded.shards();
+    }
+
+    @Override
+    public int firstShards() {
+      return cluster.shardsBeforeSplits(sharded.spec());
     }
 
     @Override

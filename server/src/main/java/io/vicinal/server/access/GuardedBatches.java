@@ -31,6 +31,11 @@ record GuardedBatches(BatchCollection inner, Caller caller) implements BatchColl
   }
 
   @Override
+  public int firstShards() {
+    return inner.firstShards();
+  }
+
+  @Override
   public void requireWritable() {
     caller.require(Role.WRITE, inner.collection().name());
   }

@@ -26,6 +26,11 @@ public interface BatchCollection {
   /** The number of parts that can be scanned independently, at least 1. */
   int shards();
 
+  /** What {@link #shards} was before the first split. */
+  default int firstShards() {
+    return shards();
+  }
+
   /** Any collection, its batches taken apart into records and put together again. */
   static BatchCollection ofRecords(VectorCollection collection) {
     return new RecordBatchCollection(collection);

@@ -223,7 +223,7 @@ final class VicinalFlightProducer implements FlightProducer {
       return () -> collection.scanAll(scan.toRequest(), limits.allocator());
     }
     int one = shard == null ? 0 : shard;
-    int planned = scan.shardsOr(collection.shards());
+    int planned = scan.shardsOr(collection.firstShards(), collection.shards());
     if (planned < collection.shards()) {
       return () -> collection.scanSplit(one, planned, scan.toRequest(), limits.allocator());
     }
@@ -264,7 +264,7 @@ final class VicinalFlightProducer implements FlightProducer {
 
   private static void checkShard(ScanDocument scan, BatchCollection collection) {
     Integer shard = scan.shard();
-    int planned = scan.shardsOr(collection.shards());
+    int planned = scan.shardsOr(collection.firstShards(), collection.shards());
     if (collection.shards() % planned != 0) {
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,
@@ -283,7 +283,8 @@ final class VicinalFlightProducer implements FlightProducer {
               + " of collection '"
               + scan.collection()
               + "'; expected 0.."
-              + (planned - 1));
+              + (planned - 1)
+              + (planned < collection.shards() ? ", or 'shards': " + collection.shards() : ""));
     }
   }
 
@@ -307,12 +308,12 @@ final class VicinalFlightProducer implements FlightProducer {
     scan.toRequest().filter().ifPresent(filter -> FilterBinding.bind(filter, fields));
     Integer shard = scan.shard();
     String name = collection.collection().name();
-    int count = scan.shardsOr(collection.shards());
+    int count = scan.shardsOr(collection.firstShards(), collection.shards());
     IntStream shards = shard == null ? IntStream.range(0, count) : IntStream.of(shard);
     List<FlightEndpoint> endpoints =
         shards
-            .mapToObj(
-                each -> new Ticket(Json.write(TicketDocument.of(scan.ofShard(name, each, count)))))
+            .mapToObj(each -> scan.ofShard(name, each, count, collection.firstShards()))
+            .map(part -> new Ticket(Json.write(TicketDocument.of(part))))
             .map(ticket -> new FlightEndpoint(ticket, location.get()))
             .toList();
     CollectionStatistics statistics = collection.collection().statistics();

@@ -39,6 +39,11 @@ final class MeasuredBatches implements BatchCollection {
   }
 
   @Override
+  public int firstShards() {
+    return inner.firstShards();
+  }
+
+  @Override
   public WriteResult write(VectorSchemaRoot batch) {
     return written(() -> inner.write(batch));
   }

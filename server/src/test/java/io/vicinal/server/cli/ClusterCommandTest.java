@@ -62,7 +62,11 @@ class ClusterCommandTest {
       }
 
       assertThat(planned.stream().mapToInt(endpoint -> rows(books, endpoint)).sum()).isEqualTo(60);
-      assertThat(books.planScan(ScanRequest.ALL)).hasSize(4);
+      // Clients and nodes of releases without splits refuse the key.
+      assertThat(planned).noneMatch(endpoint -> endpoint.ticket().contains("shards"));
+      List<ScanEndpoint> later = books.planScan(ScanRequest.ALL);
+      assertThat(later).hasSize(4);
+      assertThat(later.stream().mapToInt(endpoint -> rows(books, endpoint)).sum()).isEqualTo(60);
       assertThat(Outcome.of("cluster", "split", "books", "4", "--json", at).out())
           .contains("\"shards\" : 4");
       assertThat(Outcome.of("cluster", "split", "books", "6", at).err())
