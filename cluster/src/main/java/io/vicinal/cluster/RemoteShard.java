@@ -182,9 +182,8 @@ final class RemoteShard implements ShardAccess {
   }
 
   @Override
-  public CompletableFuture<CommitRange> askCommits(
-      long atLeast) { // An older node does not know the question, and beside one no commit was ever
-    // decided.
+  public CompletableFuture<CommitRange> askCommits(long atLeast) {
+    // An older node does not know the question, and beside one no commit was ever decided.
     return atLeast == 0 && !peers.allKnow(StepEntries.VERSION)
         ? CompletableFuture.completedFuture(reads.commits())
         : reads.askCommits(atLeast);

@@ -230,7 +230,7 @@ public final class ShardedDatabase implements VectorDatabase {
 
   /** A node whose new release cannot open a collection stays able to go back to the former one. */
   private static void agree(VersionAgreement versions, OpenCollections collections) {
-    if (collections.unopened().isEmpty()) {
+    if (versions.takesPart() || collections.unopened().isEmpty()) {
       versions.advance();
     }
   }

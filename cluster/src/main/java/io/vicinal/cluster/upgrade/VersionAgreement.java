@@ -60,7 +60,12 @@ public final class VersionAgreement {
     this.self = self;
     this.members = members;
     this.peers = peers;
-    this.takesPart = file.directoryOf(self).isEmpty();
+    this.takesPart = file.directoryOf(self).isEmpty() || file.promised() == file.supported();
+  }
+
+  /** Whether this node has opened its data, or has no former release to go back to. */
+  public boolean takesPart() {
+    return takesPart;
   }
 
   /**

@@ -61,6 +61,17 @@ class VersionAgreementTest {
   }
 
   @Test
+  void aNodeThatHasPromisedHearsOfTheAgreementThoughItCannotOpenItsData() {
+    file("c", NEW).promiseIf(NEW, () -> true);
+    VersionAgreement damaged = open("c", NEW);
+
+    start("a", NEW);
+    start("b", NEW);
+
+    assertThat(damaged.allows(NEW)).isTrue();
+  }
+
+  @Test
   void refusesAnOlderReleaseAfterwards() {
     ALL.forEach(node -> start(node, NEW));
 
