@@ -70,6 +70,7 @@ public final class ClusterBackups {
   public ClusterBackup create(String name) {
     Snapshot wanted =
         new Snapshot(name, clock.instant().truncatedTo(ChronoUnit.MILLIS), Optional.empty(), 0, 0);
+    restoration.requireClusterBackups(name);
     store.clusters().requireFree(name);
     Contents contents = contents();
     List<ShardedCollection> all =
@@ -126,7 +127,7 @@ public final class ClusterBackups {
 
   private static void deleteSnapshot(ShardedCollection collection, String name) {
     try {
-      collection.deleteSnapshot(name);
+      new FollowingCollection(collection).deleteSnapshot(name);
     } catch (VicinalException e) {
       logger.warn("snapshot '{}@{}' stays until it expires", collection.name(), name, e);
     }
@@ -143,6 +144,7 @@ public final class ClusterBackups {
    *     before anything has changed; {@link ErrorCode#UNKNOWN_OUTCOME} when only a part is restored
    */
   public List<String> restore(ClusterBackup backup, Existing existing, Optional<ApiKeys> keys) {
+    restoration.requireClusterBackups(backup.name());
     changes.catchUp();
     Federations federations = new Federations(changes.metadata());
     requireFreeNames(backup, federations);

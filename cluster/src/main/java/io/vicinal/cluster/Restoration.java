@@ -7,10 +7,12 @@ import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.SnapshotCopy.Preparation;
+import io.vicinal.cluster.entry.SnapshotEntries;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.cluster.split.Succession;
 import io.vicinal.cluster.upgrade.RestoredFormats;
 import io.vicinal.core.backup.Backup;
 import io.vicinal.core.backup.BackupStore;
@@ -158,6 +160,11 @@ final class Restoration {
         "backup '" + backup.address() + "'");
   }
 
+  /** Refuses a backup of a cluster while some node is of a release that has none. */
+  void requireClusterBackups(String name) {
+    peers.requireAllKnow(SnapshotEntries.CUT_VERSION, "cluster backup '" + name + "'");
+  }
+
   /**
    * Makes collections of backups, under their former names. Nothing changes before all files are
    * copied and verified.
@@ -210,8 +217,18 @@ final class Restoration {
     return backUp(source, source.choose(address), backups);
   }
 
-  /** Copies that snapshot of that collection, and no other that has their names by now. */
+  /**
+   * Copies that snapshot of that collection, and no other that has their names by now. After a
+   * split it is taken from the new shards.
+   */
   Backup backUp(ShardedCollection source, Snapshot chosen, BackupStore backups) {
+    return Succession.follow(
+        source::newest,
+        ShardedCollection::succession,
+        layout -> backUpLayout(layout, chosen, backups));
+  }
+
+  private Backup backUpLayout(ShardedCollection source, Snapshot chosen, BackupStore backups) {
     UUID links = UUID.randomUUID();
     try {
       return backups.create(

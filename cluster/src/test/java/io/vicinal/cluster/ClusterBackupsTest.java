@@ -88,6 +88,20 @@ class ClusterBackupsTest {
   }
 
   @Test
+  void followsACollectionThatIsSplitDuringTheCopy() {
+    odd.upsert(Points.points(0, 30));
+    source.clusterChanges().aliases().set("current", "odd");
+    disk.before(FaultyDirectory.Operation.RENAME, () -> source.clusterChanges().split("odd", 2));
+
+    backUp(store);
+    restore(Existing.KEPT);
+
+    CountingWriter.assertWithoutGap(30, target.collection("odd"));
+    assertThat(odd.snapshots()).isEmpty();
+    assertThat(source.clusterChanges().aliases().resolve("current")).isEqualTo("odd");
+  }
+
+  @Test
   void doesNotPassForWholeWithoutAPart() {
     backUp(store);
     assertRefused(
