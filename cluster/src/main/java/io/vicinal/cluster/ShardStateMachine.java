@@ -149,7 +149,9 @@ final class ShardStateMachine implements ReplicatedStateMachine {
         engine.keptSnapshots().stream().filter(each -> each.name().equals(wanted.name())).findAny();
     boolean isTaken = present.isPresent() || engine.unreadableSnapshots().contains(wanted.name());
     if (position.isPresent() && (isTaken || position.getAsLong() != engine.appliedSequence())) {
-      return SnapshotEntries.result(Optional.empty());
+      return present.filter(each -> !each.createdAt().equals(wanted.createdAt())).isPresent()
+          ? SnapshotEntries.nameTaken()
+          : SnapshotEntries.result(Optional.empty());
     }
     return SnapshotEntries.result(
         isTaken

@@ -89,7 +89,7 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
     this.snapshot = Optional.empty();
     this.shards = shards;
     this.view = ShardAccess::reader;
-    this.snapshots = new ShardedSnapshots(this.shards, context);
+    this.snapshots = new ShardedSnapshots(this.shards, context, succession);
     this.staging = staging;
     this.batches = WriteBatches.of(spec.schema());
     this.validator = new BatchValidator(spec.schema());

@@ -6,6 +6,7 @@ import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.cut.Cut;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.cluster.split.Succession;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -38,9 +39,12 @@ final class ShardedSnapshots {
   private final InstantSource clock;
   private final InstantSource expiryClock;
   private final boolean isAlone;
+  private final Succession<ShardedCollection> succession;
   private final ReentrantLock changing = new ReentrantLock();
 
-  ShardedSnapshots(List<ShardAccess> shards, ShardContext context) {
+  ShardedSnapshots(
+      List<ShardAccess> shards, ShardContext context, Succession<ShardedCollection> succession) {
+    this.succession = succession;
     this.shards = shards;
     this.clock = context.engineOptions().storage().clock();
     this.expiryClock = context.engineOptions().expiryClock();
@@ -66,12 +70,41 @@ final class ShardedSnapshots {
   static List<Snapshot> createTogether(
       List<ShardedSnapshots> collections, String name, Optional<Duration> keepFor) {
     List<Cut.Subject> subjects =
-        collections.stream()
-            .map(each -> new Cut.Subject(each.shards, () -> each.prepare(name, keepFor)))
-            .toList();
+        collections.stream().map(each -> each.subject(name, keepFor)).toList();
     return locking(collections, () -> Cut.take(subjects)).stream()
         .map(ShardedSnapshots::sum)
         .toList();
+  }
+
+  /** What a cut needs of this collection. */
+  Cut.Subject subject(String name, Optional<Duration> keepFor) {
+    return new Cut.Subject(shards, () -> prepare(name, keepFor), this::abandon);
+  }
+
+  /**
+   * Deletes a part of a snapshot that failed. If a split has frozen the shard, this waits for the
+   * new shards, which inherit the part: it would keep their segments, and the name, from being
+   * freed.
+   */
+  private void abandon(ShardAccess shard, Snapshot part) {
+    boolean unused =
+        Succession.follow(
+            this::newest,
+            layout -> layout.succession,
+            layout -> layout == this ? shard.deleteSnapshot(part) : layout.deleteInherited(part));
+  }
+
+  private ShardedSnapshots newest() {
+    return succession.next().map(next -> next.newest().snapshotParts()).orElse(this);
+  }
+
+  private boolean deleteInherited(Snapshot part) {
+    ShardAccess.awaitLatest(shards);
+    boolean deleted = false;
+    for (ShardAccess shard : shards) {
+      deleted |= same(shard.snapshots(), part).isPresent() && shard.deleteSnapshot(part);
+    }
+    return deleted;
   }
 
   private static <T> T locking(List<ShardedSnapshots> collections, Supplier<T> work) {

@@ -1,13 +1,18 @@
 package io.vicinal.cluster;
 
+import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.Snapshot;
+import io.vicinal.cluster.cut.Cut;
 import io.vicinal.cluster.entry.SnapshotEntries;
 import io.vicinal.cluster.log.Applied;
 import io.vicinal.cluster.peer.CutStep;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.cluster.split.Freeze;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.backup.ClusterBackup;
 import io.vicinal.core.backup.Compression;
@@ -75,6 +80,47 @@ class ConsistentSnapshotIT {
 
     assertThat(SnapshotEntries.isDone(kept.result())).isFalse();
     assertThat(late.snapshots()).isEmpty();
+  }
+
+  @Test
+  void aPartThatWasRefusedForItsNameDoesNotAppearWhenTheLogIsReplayed() {
+    ShardedCollection raced = cluster.node("a").createCollection(Points.spec(1).named("raced"));
+    raced.createSnapshot("s", Optional.empty());
+    raced.upsert(Points.points(0, 1));
+    Snapshot loser = new Snapshot("s", Instant.ofEpochSecond(1), Optional.empty(), 0, 0);
+    Cut.Subject subject = new Cut.Subject(raced.parts(), () -> loser, ShardAccess::deleteSnapshot);
+    assertRefused(ErrorCode.UNAVAILABLE, () -> Cut.take(List.of(subject)), "attempts");
+    String replica =
+        cluster.node("a").shardNodes().getOrDefault("raced", List.of()).get(0).replicas().get(0);
+    cluster.node(replica).collection("raced").deleteSnapshot("s");
+    cluster.node(replica).collection("raced").flush();
+
+    cluster.stop(replica);
+    cluster.start(replica);
+
+    assertThat(cluster.node(replica).collection("raced").latestSnapshots()).isEmpty();
+  }
+
+  @Test
+  void aSplitBetweenItsPartsLeavesNoneBehindThatWouldBlockTheName() {
+    ShardedDatabase database = cluster.node("a");
+    ShardedCollection split = database.createCollection(Points.spec(2).named("split"));
+    split.upsert(Points.points(0, 20));
+    Cut.Subject subject = split.snapshotParts().subject("s", Optional.empty());
+    List<ShardAccess> shards =
+        WatchedCuts.beforeLast(
+            subject.shards(),
+            step -> {
+              if (step.action() == CutStep.Action.KEEP) {
+                database.clusterChanges().split("split", 4);
+              }
+            });
+
+    assertThatThrownBy(
+            () -> Cut.take(List.of(new Cut.Subject(shards, subject.wanted(), subject.deletion()))))
+        .matches(Freeze::isCauseOf);
+
+    assertThat(split.createSnapshot("s", Optional.empty()).records()).isEqualTo(20);
   }
 
   @Test

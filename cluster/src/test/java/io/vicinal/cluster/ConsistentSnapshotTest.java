@@ -15,13 +15,13 @@ import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.ledger.Step;
 import io.vicinal.core.ledger.StepOutcome;
 import io.vicinal.core.ledger.Writers;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -53,22 +53,25 @@ class ConsistentSnapshotTest {
 
   @Test
   void waitsForACommitThatItsCommitterLeftOnSomeShards() {
-    List<Mutation> changes =
-        Points.points(0, 20).stream().<Mutation>map(Mutation.Upsert::new).toList();
-    UUID part = points.staging().stage(changes, Duration.ofHours(1)).id();
-    ShardAccess first = points.parts().get(0);
-    StepOutcome decided =
-        first
-            .step(
-                new Step.Commit(
-                    new TransactionId("writer", 1),
-                    Writers.UNCLAIMED,
-                    CommitMode.APPEND,
-                    List.of(part)))
-            .join();
-    first.step(new Step.Apply(decided.unfinished())).join();
+    commitOnFirstShard();
 
     assertThat(points.createSnapshot("s", Optional.empty()).records()).isEqualTo(20);
+  }
+
+  @Test
+  void holdsNoWriteWhileItWaitsForAnEarlierCommit() {
+    commitOnFirstShard();
+    Shard last = (Shard) points.parts().get(2);
+    List<Long> appliedWhenHeld = new ArrayList<>();
+
+    take(
+        step -> {
+          if (step.action() == CutStep.Action.HOLD) {
+            appliedWhenHeld.add(last.engine().ledger().applied());
+          }
+        });
+
+    assertThat(appliedWhenHeld).containsExactly(1L);
   }
 
   @Test
@@ -88,23 +91,36 @@ class ConsistentSnapshotTest {
 
   /** The hold of the last shard ends early so many times, and 20 points are written each time. */
   private void takeWithLapses(int times) {
-    List<ShardAccess> shards = new ArrayList<>(points.parts());
-    ShardAccess last = shards.get(2);
-    Object lapsing =
-        Proxy.newProxyInstance(
-            ShardAccess.class.getClassLoader(),
-            new Class<?>[] {ShardAccess.class},
-            (proxy, method, arguments) -> {
-              if (arguments[0] instanceof CutStep step
-                  && step.action() == CutStep.Action.KEEP
-                  && lapses < times) {
-                last.cut(new CutStep(CutStep.Action.RELEASE, step.cut(), 0, null)).join();
-                lapses++;
-                points.upsert(Points.points(20L * (lapses - 1), 20L * lapses));
-              }
-              return method.invoke(last, arguments);
-            });
-    shards.set(2, (ShardAccess) lapsing);
-    Cut.take(List.of(new Cut.Subject(shards, () -> WANTED)));
+    ShardAccess last = points.parts().get(2);
+    take(
+        step -> {
+          if (step.action() == CutStep.Action.KEEP && lapses < times) {
+            last.cut(new CutStep(CutStep.Action.RELEASE, step.cut(), 0, null)).join();
+            lapses++;
+            points.upsert(Points.points(20L * (lapses - 1), 20L * lapses));
+          }
+        });
+  }
+
+  private void take(Consumer<CutStep> beforeLastShard) {
+    List<ShardAccess> shards = WatchedCuts.beforeLast(points.parts(), beforeLastShard);
+    Cut.take(List.of(new Cut.Subject(shards, () -> WANTED, ShardAccess::deleteSnapshot)));
+  }
+
+  private void commitOnFirstShard() {
+    List<Mutation> changes =
+        Points.points(0, 20).stream().<Mutation>map(Mutation.Upsert::new).toList();
+    UUID part = points.staging().stage(changes, Duration.ofHours(1)).id();
+    ShardAccess first = points.parts().get(0);
+    StepOutcome decided =
+        first
+            .step(
+                new Step.Commit(
+                    new TransactionId("writer", 1),
+                    Writers.UNCLAIMED,
+                    CommitMode.APPEND,
+                    List.of(part)))
+            .join();
+    first.step(new Step.Apply(decided.unfinished())).join();
   }
 }

@@ -12,6 +12,7 @@ import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.protocol.SnapshotDocument;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,18 +59,27 @@ public final class Cut {
    *
    * @param shards all of them, in their order
    * @param wanted describes the snapshot before each attempt, or throws why there cannot be one
+   * @param deletion deletes what an attempt that failed has left on a shard
    */
-  public record Subject(List<ShardAccess> shards, Supplier<Snapshot> wanted) {}
+  public record Subject(
+      List<ShardAccess> shards,
+      Supplier<Snapshot> wanted,
+      BiConsumer<ShardAccess, Snapshot> deletion) {}
 
   /** What is known of a shard. */
   private static final class Part {
+    final Subject subject;
     final ShardAccess shard;
     final Snapshot wanted;
     Position position = new Position(0, 0, 0);
     Optional<Snapshot> kept = Optional.empty();
     boolean mayExist;
 
-    Part(ShardAccess shard, Snapshot wanted) {
+    /** The last commit that was decided when the attempt began. */
+    long due;
+
+    Part(Subject subject, ShardAccess shard, Snapshot wanted) {
+      this.subject = subject;
       this.shard = shard;
       this.wanted = wanted;
     }
@@ -106,10 +117,13 @@ public final class Cut {
 
   private static List<Part> partsOf(Subject subject) {
     Snapshot wanted = subject.wanted().get();
-    return subject.shards().stream().map(shard -> new Part(shard, wanted)).toList();
+    return subject.shards().stream().map(shard -> new Part(subject, shard, wanted)).toList();
   }
 
   private boolean attempt() {
+    if (!awaitDecided()) {
+      return false;
+    }
     ask(parts, Action.SEAL, (part, result) -> {});
     try {
       if (holdAndKeep()) {
@@ -129,7 +143,6 @@ public final class Cut {
 
   private boolean holdAndKeep() {
     try {
-
       // The first shard decides between nodes that want the same name: their parts never mix.
       return hold()
           && keep(collections.stream().map(each -> each.get(0)).toList())
@@ -139,17 +152,34 @@ public final class Cut {
     }
   }
 
-  /** Collects positions until no commit is on some shards only; says whether that came in time. */
+  /**
+   * Waits for the commits that are decided by now; says whether they came in time. No write is held
+   * yet, since a commit can take minutes.
+   */
+  private boolean awaitDecided() {
+    collect(Action.LOOK);
+    collections.forEach(each -> each.forEach(part -> part.due = each.get(0).position.decided()));
+    return collectUntil(
+        Action.LOOK, () -> parts.stream().allMatch(part -> part.position.applied() >= part.due));
+  }
+
+  /** Holds writes until no commit is on some shards only; says whether that came in time. */
   private boolean hold() {
+    collect(Action.HOLD);
+    return collectUntil(Action.HOLD, () -> collections.stream().allMatch(Cut::hasEveryCommit));
+  }
+
+  private boolean collectUntil(Action action, BooleanSupplier isReached) {
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(leaseMillis);
-    do {
-      ask(parts, Action.HOLD, (part, result) -> part.position = Position.decode(result));
-      if (collections.stream().allMatch(Cut::hasEveryCommit)) {
-        return true;
-      }
+    while (!isReached.getAsBoolean() && System.nanoTime() - end < 0) {
       CompletableFuture.runAsync(() -> {}, SOON).join();
-    } while (System.nanoTime() - end < 0);
-    return false;
+      collect(action);
+    }
+    return isReached.getAsBoolean();
+  }
+
+  private void collect(Action action) {
+    ask(parts, action, (part, result) -> part.position = Position.decode(result));
   }
 
   private static boolean hasEveryCommit(List<Part> collection) {
@@ -163,8 +193,8 @@ public final class Cut {
         some,
         Action.KEEP,
         (part, result) -> {
-          part.mayExist = SnapshotEntries.isDone(result);
-          if (part.mayExist) {
+          part.mayExist = SnapshotEntries.isDone(result) || SnapshotEntries.isNameTaken(result);
+          if (SnapshotEntries.isDone(result)) {
             part.kept = Optional.of(SnapshotEntries.counted(part.wanted, result));
           }
         });
@@ -182,10 +212,19 @@ public final class Cut {
                 });
   }
 
+  /** Deletes every part that can be deleted, and then throws the first failure. */
   private void deleteParts() {
-    parts.stream()
-        .filter(part -> part.mayExist)
-        .forEach(part -> part.shard.deleteSnapshot(part.wanted));
+    List<VicinalException> failures = new ArrayList<>();
+    for (Part part : parts.stream().filter(each -> each.mayExist).toList()) {
+      try {
+        part.subject.deletion().accept(part.shard, part.wanted);
+      } catch (VicinalException e) {
+        failures.add(e);
+      }
+    }
+    if (!failures.isEmpty()) {
+      throw failures.get(0);
+    }
   }
 
   /** Asks shards at once; throws a failure only when all have answered. */

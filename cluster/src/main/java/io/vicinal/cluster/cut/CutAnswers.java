@@ -62,14 +62,12 @@ public final class CutAnswers {
    */
   public CompletableFuture<Applied> answer(CutStep step) {
     return switch (step.action()) {
+      case LOOK -> leading().thenApply(nothing -> position());
       case SEAL -> {
         engine.checkpoint();
         yield leading().thenApply(nothing -> DONE);
       }
-      case HOLD ->
-          leading()
-              .thenCompose(nothing -> hold(step))
-              .thenApply(nothing -> new Applied(0, position().encode()));
+      case HOLD -> leading().thenCompose(nothing -> hold(step)).thenApply(nothing -> position());
       case KEEP ->
           keep(Objects.requireNonNull(step.snapshot()).toSnapshot())
               .whenComplete((applied, failure) -> writes.release(step.cut()));
@@ -96,11 +94,11 @@ public final class CutAnswers {
     return quiet;
   }
 
-  private CutStep.Position position() {
+  private Applied position() {
     // The entry first: if the ledger is of a later one, the shard has moved and keeps nothing.
     long entry = engine.appliedSequence();
     Ledger ledger = engine.ledger();
-    return new CutStep.Position(entry, ledger.applied(), ledger.decided());
+    return new Applied(0, new CutStep.Position(entry, ledger.applied(), ledger.decided()).encode());
   }
 
   private CompletableFuture<Applied> keep(Snapshot wanted) {

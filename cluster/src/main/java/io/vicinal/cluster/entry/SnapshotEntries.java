@@ -106,7 +106,21 @@ public final class SnapshotEntries {
 
   /** Whether an entry did what it says, by its result. */
   public static boolean isDone(ByteBuffer result) {
-    return result.hasRemaining();
+    return result.hasRemaining() && !isNameTaken(result);
+  }
+
+  /**
+   * The result of {@link #keepAt} where a snapshot of another moment has the name: one byte. The
+   * entry must be followed by {@link #forget}, since a replica that applies it again after the
+   * other snapshot was deleted keeps this one.
+   */
+  public static ByteBuffer nameTaken() {
+    return ByteBuffer.allocate(1);
+  }
+
+  /** Whether a result is that of {@link #nameTaken}. */
+  public static boolean isNameTaken(ByteBuffer result) {
+    return result.equals(nameTaken());
   }
 
   /** A snapshot with the counts of a result. */

@@ -18,6 +18,8 @@ public record CutStep(
     Action action, UUID cut, long leaseMillis, @Nullable SnapshotDocument snapshot) {
   /** The steps, in their order. */
   public enum Action {
+    /** To answer with the {@link Position}, while writes go on. */
+    LOOK,
     /** To seal what is in memory, so that little is left for when writes wait. */
     SEAL,
     /** To hold new writes back, and answer with the {@link Position} after those under way. */
@@ -36,7 +38,7 @@ public record CutStep(
    * @param decided of the first shard: the number of the last commit of its collection
    */
   public record Position(long entry, long applied, long decided) {
-    /** The result of {@link Action#HOLD}. */
+    /** The result of {@link Action#LOOK} and {@link Action#HOLD}. */
     public ByteBuffer encode() {
       return PeerJson.encode(this);
     }
