@@ -115,7 +115,7 @@ final class RandomChanges {
               .orElseThrow();
       UUID part = part(random);
       return new Step.Stage(
-          new PartHeader(part, Duration.ofHours(1), 0, isRegistered(part)),
+          new PartHeader(part, Duration.ofHours(1), 0, 0, isRegistered(part)),
           Optional.empty(),
           plain.message());
     }

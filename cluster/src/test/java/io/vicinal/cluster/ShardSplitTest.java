@@ -260,7 +260,7 @@ class ShardSplitTest {
 
   @Test
   void doesNotWaitForAPieceThatCameAfterItsPartWasDiscarded() {
-    PartHeader late = new PartHeader(new UUID(0, 1), Duration.ofDays(7), 1, false);
+    PartHeader late = new PartHeader(new UUID(0, 1), Duration.ofDays(7), 1, 0, false);
     oldShard(1).step(new Step.Stage(late, Optional.empty(), ByteBuffer.allocate(1))).join();
 
     split(4);
@@ -268,7 +268,7 @@ class ShardSplitTest {
     assertThat(Points.ledgers(points.newest())).hasSize(4).allMatch(each -> each.parts().isEmpty());
   }
 
-  /** A freeze between two shards would leave parts that can be neither completed nor deleted. */
+  /** A freeze between two shards would leave the change half done. */
   @Test
   void holdsChangesOfSnapshotsBackBeforeTheFirstShardIsFrozen() {
     Snapshot kept = points.createSnapshot("kept", Optional.empty());
