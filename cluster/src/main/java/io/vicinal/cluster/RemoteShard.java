@@ -233,7 +233,10 @@ final class RemoteShard implements ShardAccess {
     return changes.write(batch);
   }
 
-  @Override
+  /** Entries behind a freeze have numbers that writes to the shards after the split have, too. */
+@Override public boolean hasWrite(long sequenceNumber) { return false; }
+
+@Override
   public long appliedSequence() {
     return log.seen.dueElsewhere();
   }

@@ -147,6 +147,8 @@ class ConsistentSnapshotIT {
       database.clusterBackups(store).restore(backup, Existing.KEPT, Optional.empty());
     }
 
-    CountingWriter.assertWithoutGap(40, cluster.node(down).collection("kept"));
+    // It may not have heard of the drop yet; a name that it does not know has it catch up.
+assertRefused(ErrorCode.UNKNOWN_COLLECTION, () -> cluster.node(down).collection("other"));
+CountingWriter.assertWithoutGap(40, cluster.node(down).collection("kept"));
   }
 }

@@ -60,15 +60,7 @@ class StagingCrashTest {
             segments.stream().map(each -> points.staging().stageSegment(each, HOUR)).toList());
         acknowledged = commitLast(points);
         points.flush();
-      } catch (VicinalException e) {
-        // What happens while an entry is applied comes back as the failure of a write.
-        for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-          if (cause instanceof PowerFailure failure) {
-            throw failure;
-          }
-        }
-        throw e;
-      }
+      } 
     }
 
     private long commitLast(ShardedCollection points) {

@@ -123,7 +123,7 @@ public record Coordinator(
     ReadOptions options = asked.orElse(ReadOptions.DEFAULT);
     boolean hasWrite =
         options.after() == 0
-            || (shards.size() == 1 && shards.get(0).appliedSequence() >= options.after());
+            || (shards.size() == 1 && shards.get(0).hasWrite(options.after()));
     return hasWrite
         ? options
         : new ReadOptions(

@@ -1,5 +1,6 @@
 package io.vicinal.core.io;
 
+import io.vicinal.api.VicinalException;
 import io.vicinal.core.io.FaultyDirectory.Unsynced;
 import java.util.function.Supplier;
 
@@ -39,6 +40,10 @@ public final class CrashSweep {
       return true;
     } catch (PowerFailure e) {
       return false;
-    }
+    } catch (VicinalException e) {
+// What happens while a log applies an entry comes back as the failure of that entry.
+for (Throwable cause = e; cause != null; cause = cause.getCause()) { if (cause instanceof PowerFailure) { return false; } }
+throw e;
+}
   }
 }
