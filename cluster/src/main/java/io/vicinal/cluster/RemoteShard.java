@@ -234,9 +234,12 @@ final class RemoteShard implements ShardAccess {
   }
 
   /** Entries behind a freeze have numbers that writes to the shards after the split have, too. */
-@Override public boolean hasWrite(long sequenceNumber) { return false; }
+  @Override
+  public boolean hasWrite(long sequenceNumber) {
+    return false;
+  }
 
-@Override
+  @Override
   public long appliedSequence() {
     return log.seen.dueElsewhere();
   }

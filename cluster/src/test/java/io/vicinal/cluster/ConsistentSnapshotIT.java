@@ -148,7 +148,7 @@ class ConsistentSnapshotIT {
     }
 
     // It may not have heard of the drop yet; a name that it does not know has it catch up.
-assertRefused(ErrorCode.UNKNOWN_COLLECTION, () -> cluster.node(down).collection("other"));
-CountingWriter.assertWithoutGap(40, cluster.node(down).collection("kept"));
+    assertRefused(ErrorCode.UNKNOWN_COLLECTION, () -> cluster.node(down).collection("other"));
+    CountingWriter.assertWithoutGap(40, cluster.node(down).collection("kept"));
   }
 }

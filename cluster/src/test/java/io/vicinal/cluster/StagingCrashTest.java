@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
-import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.log.SimulatedReplicatedLogs;
 import io.vicinal.core.io.CrashSweep;
 import io.vicinal.core.io.CrashTrial;
 import io.vicinal.core.io.FaultyDirectory;
-import io.vicinal.core.io.PowerFailure;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,7 +58,7 @@ class StagingCrashTest {
             segments.stream().map(each -> points.staging().stageSegment(each, HOUR)).toList());
         acknowledged = commitLast(points);
         points.flush();
-      } 
+      }
     }
 
     private long commitLast(ShardedCollection points) {

@@ -122,8 +122,7 @@ public record Coordinator(
   private ReadOptions options() {
     ReadOptions options = asked.orElse(ReadOptions.DEFAULT);
     boolean hasWrite =
-        options.after() == 0
-            || (shards.size() == 1 && shards.get(0).hasWrite(options.after()));
+        options.after() == 0 || (shards.size() == 1 && shards.get(0).hasWrite(options.after()));
     return hasWrite
         ? options
         : new ReadOptions(

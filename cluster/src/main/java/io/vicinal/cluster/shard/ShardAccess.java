@@ -85,8 +85,10 @@ public interface ShardAccess {
   /** The last entry of its log that reads see, as far as this node knows. */
   long appliedSequence();
 
-/** Whether reads are sure to see the write of that number, if this is the only shard. */
-default boolean hasWrite(long sequenceNumber) { return appliedSequence() >= sequenceNumber; }
+  /** Whether reads are sure to see the write of that number, if this is the only shard. */
+  default boolean hasWrite(long sequenceNumber) {
+    return appliedSequence() >= sequenceNumber;
+  }
 
   /**
    * Stops all changes for a split, on every member; it may be called again.

@@ -41,9 +41,13 @@ public final class CrashSweep {
     } catch (PowerFailure e) {
       return false;
     } catch (VicinalException e) {
-// What happens while a log applies an entry comes back as the failure of that entry.
-for (Throwable cause = e; cause != null; cause = cause.getCause()) { if (cause instanceof PowerFailure) { return false; } }
-throw e;
-}
+      // What happens while a log applies an entry comes back as the failure of that entry.
+      for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+        if (cause instanceof PowerFailure) {
+          return false;
+        }
+      }
+      throw e;
+    }
   }
 }
