@@ -2,6 +2,7 @@ package io.vicinal.api;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -34,5 +35,18 @@ public record CollectionStatistics(
     Map<String, FieldStatistics> sums = new LinkedHashMap<>(some);
     others.forEach((field, statistics) -> sums.merge(field, statistics, FieldStatistics::plus));
     return sums;
+  }
+
+  /** The counts of some shards or collections together, with the sequence number of the whole. */
+  public static CollectionStatistics total(List<CollectionStatistics> parts, long sequenceNumber) {
+    return new CollectionStatistics(
+        parts.stream().mapToLong(CollectionStatistics::records).sum(),
+        parts.stream().mapToLong(CollectionStatistics::deletedRows).sum(),
+        parts.stream().mapToInt(CollectionStatistics::segments).sum(),
+        parts.stream().mapToLong(CollectionStatistics::bytes).sum(),
+        sequenceNumber,
+        parts.stream()
+            .map(CollectionStatistics::fields)
+            .reduce(Map.of(), CollectionStatistics::sum));
   }
 }

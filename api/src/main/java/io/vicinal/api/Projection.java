@@ -1,6 +1,8 @@
 package io.vicinal.api;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -91,5 +93,13 @@ public record Projection(Kind kind, List<String> names) {
             ErrorCode.UNKNOWN_FIELD, "no field '%s'; the fields are %s".formatted(name, fields));
       }
     }
+  }
+
+  /** The names of the chosen fields of every kind, in a set that is the caller's. */
+  public Set<String> allFields(CollectionSchema schema) {
+    Set<String> all = new HashSet<>(attributes(schema));
+    all.addAll(vectorFields(schema));
+    all.addAll(sparseFields(schema));
+    return all;
   }
 }

@@ -33,7 +33,7 @@ record ShardLeader(
   CompletableFuture<Applied> answer(PeerRequest request) {
     return switch (request.kind()) {
       case WRITE, WRITE_CONDITIONALLY, COMMIT -> cuts.admit(() -> answerNow(request));
-      case STEP -> cuts.admitStep(request.body(), entry -> answerNow(request));
+      case STEP -> cuts.admitStep(request.body(), () -> answerNow(request));
       case CUT -> cut(CutStep.decode(request.body()));
       default -> answerNow(request);
     };

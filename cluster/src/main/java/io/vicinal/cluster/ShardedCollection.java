@@ -61,9 +61,7 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  */
 public sealed class ShardedCollection implements VectorCollection permits FollowingCollection {
   private final CollectionSpec spec;
-  private final Optional<SnapshotAddress> snapshot;
   private final List<ShardAccess> shards;
-  private final Function<ShardAccess, ShardReader> view;
   private final ShardedSnapshots snapshots;
   private final ShardedStaging staging;
   private final WriteBatches batches;
@@ -86,9 +84,7 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
       ShardContext context,
       Succession<ShardedCollection> succession) {
     this.spec = spec;
-    this.snapshot = Optional.empty();
     this.shards = shards;
-    this.view = ShardAccess::reader;
     this.snapshots = new ShardedSnapshots(this.shards, context, succession);
     this.staging = staging;
     this.batches = WriteBatches.of(spec.schema());
@@ -102,19 +98,14 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
 
   /** Another handle of the same. */
   ShardedCollection(ShardedCollection same) {
-    this(same, same.shown, same.view, same.options);
+    this(same, same.shown, same.options);
   }
 
   /** Another way to read a collection. */
   private ShardedCollection(
-      ShardedCollection present,
-      Optional<Snapshot> shown,
-      Function<ShardAccess, ShardReader> view,
-      Optional<ReadOptions> options) {
+      ShardedCollection present, Optional<Snapshot> shown, Optional<ReadOptions> options) {
     this.spec = present.spec;
-    this.snapshot = shown.map(each -> new SnapshotAddress(spec.name(), each.name()));
     this.shards = present.shards;
-    this.view = view;
     this.snapshots = present.snapshots;
     this.staging = present.staging;
     this.batches = present.batches;
@@ -132,7 +123,7 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
   }
 
   private ShardedCollection at(Snapshot chosen) {
-    return new ShardedCollection(this, Optional.of(chosen), shard -> shard.reader(chosen), options);
+    return new ShardedCollection(this, Optional.of(chosen), options);
   }
 
   Succession<ShardedCollection> succession() {
@@ -145,12 +136,12 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
   }
 
   private ShardedCollection sameIn(ShardedCollection layout) {
-    return new ShardedCollection(layout, shown, view, options);
+    return new ShardedCollection(layout, shown, options);
   }
 
   @Override
   public ShardedCollection reading(ReadOptions others) {
-    return new ShardedCollection(this, shown, view, Optional.of(others));
+    return new ShardedCollection(this, shown, Optional.of(others));
   }
 
   /** The snapshot that an address means. */
@@ -160,7 +151,9 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
 
   @Override
   public String name() {
-    return snapshot.map(SnapshotAddress::toString).orElse(spec.name());
+    return shown
+        .map(each -> new SnapshotAddress(spec.name(), each.name()).toString())
+        .orElse(spec.name());
   }
 
   @Override
@@ -188,7 +181,7 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
     TransactionId.checkWriter(writer);
     awaitLatest(shards);
     long number = reader(0).lastCommitted(writer);
-    if (number > 0 && snapshot.isEmpty()) {
+    if (number > 0 && shown.isEmpty()) {
       AtomicRead.awaitDecided(shards);
     }
     return number;
@@ -300,7 +293,7 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
 
   /** A snapshot does not change. */
   private void awaitLatest(List<ShardAccess> some) {
-    if (snapshot.isEmpty()) {
+    if (shown.isEmpty()) {
       ShardAccess.awaitLatest(some);
     } else {
       some.forEach(ShardAccess::awaitReady);
@@ -328,7 +321,7 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
         spec,
         shards,
         id -> Placement.shard(id, shards.size()),
-        snapshot.map(address -> view),
+        shown.map(snapshot -> this::view),
         options,
         searchers);
   }
@@ -386,19 +379,9 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
   public CollectionStatistics statistics() {
     List<CollectionStatistics> each =
         read(readers -> readers.stream().map(ShardReader::statistics).toList());
-    return new CollectionStatistics(
-        each.stream().mapToLong(CollectionStatistics::records).sum(),
-        each.stream().mapToLong(CollectionStatistics::deletedRows).sum(),
-        each.stream().mapToInt(CollectionStatistics::segments).sum(),
-        each.stream().mapToLong(CollectionStatistics::bytes).sum(),
-        shown
-            .map(Snapshot::sequenceNumber)
-            .orElse(
-                succession.sequenceBase()
-                    + each.stream().mapToLong(CollectionStatistics::sequenceNumber).sum()),
-        each.stream()
-            .map(CollectionStatistics::fields)
-            .reduce(Map.of(), CollectionStatistics::sum));
+    long applied = each.stream().mapToLong(CollectionStatistics::sequenceNumber).sum();
+    return CollectionStatistics.total(
+        each, shown.map(Snapshot::sequenceNumber).orElse(succession.sequenceBase() + applied));
   }
 
   @Override
@@ -416,7 +399,7 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
 
   @Override
   public List<Snapshot> snapshots() {
-    return snapshot.isPresent() ? List.of() : snapshots.list();
+    return shown.isPresent() ? List.of() : snapshots.list();
   }
 
   @Override
@@ -470,11 +453,17 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
   }
 
   private <T> T read(AtomicRead how, List<ShardAccess> some, Function<List<ShardReader>, T> read) {
-    return snapshot.isPresent() ? read.apply(some.stream().map(view).toList()) : how.of(some, read);
+    return shown.isPresent()
+        ? read.apply(some.stream().map(this::view).toList())
+        : how.of(some, read);
+  }
+
+  private ShardReader view(ShardAccess shard) {
+    return shown.isPresent() ? shard.reader(shown.get()) : shard.reader();
   }
 
   private ShardReader reader(int shard) {
-    return view.apply(shards.get(shard));
+    return view(shards.get(shard));
   }
 
   List<ShardAccess> parts() {

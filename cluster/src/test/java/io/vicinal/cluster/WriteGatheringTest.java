@@ -12,8 +12,7 @@ import io.vicinal.cluster.entry.EntryType;
 import io.vicinal.cluster.entry.LogEntry;
 import io.vicinal.cluster.entry.WriteOutcomes;
 import io.vicinal.cluster.log.Applied;
-import io.vicinal.cluster.log.LogStatus;
-import io.vicinal.cluster.log.LogStorage;
+import io.vicinal.cluster.log.ForwardingLog;
 import io.vicinal.cluster.log.ReplicatedLog;
 import io.vicinal.cluster.log.ReplicatedStateMachine;
 import io.vicinal.cluster.log.SimulatedReplicatedLog;
@@ -240,14 +239,13 @@ class WriteGatheringTest {
   }
 
   /** Holds the first entry back until it may go, at the latest until the first slice has gone. */
-  private static final class LateLog implements ReplicatedLog {
-    private final ReplicatedLog log;
+  private static final class LateLog extends ForwardingLog {
     private final CountDownLatch entryTaken = new CountDownLatch(1);
     private final CountDownLatch entryMayGo = new CountDownLatch(1);
     private final CountDownLatch entryGone = new CountDownLatch(1);
 
     LateLog(ReplicatedLog log) {
-      this.log = log;
+      super(log);
     }
 
     @Override
@@ -257,7 +255,7 @@ class WriteGatheringTest {
         entryTaken.countDown();
         WriteGatheringTest.await(entryMayGo);
       }
-      CompletableFuture<Applied> applied = log.submit(entry);
+      CompletableFuture<Applied> applied = super.submit(entry);
       if (isSlice) {
         entryMayGo.countDown();
         WriteGatheringTest.await(entryGone);
@@ -265,46 +263,6 @@ class WriteGatheringTest {
         entryGone.countDown();
       }
       return applied;
-    }
-
-    @Override
-    public int maxEntryBytes() {
-      return log.maxEntryBytes();
-    }
-
-    @Override
-    public CompletableFuture<Void> ready() {
-      return log.ready();
-    }
-
-    @Override
-    public LogStorage storage() {
-      return log.storage();
-    }
-
-    @Override
-    public CompletableFuture<Long> confirm() {
-      return log.confirm();
-    }
-
-    @Override
-    public CompletableFuture<Void> applied(long sequenceNumber) {
-      return ready();
-    }
-
-    @Override
-    public LogStatus status() {
-      return log.status();
-    }
-
-    @Override
-    public boolean trim() {
-      return log.trim();
-    }
-
-    @Override
-    public void close() {
-      log.close();
     }
   }
 

@@ -38,28 +38,19 @@ final class ValueTypesModule extends SimpleModule {
 
   ValueTypesModule() {
     super("vicinal");
-    named(Metric.class, TypeNames::ofConstant, name -> TypeNames.parse(Metric.class, name));
-    named(Scheme.class, TypeNames::ofConstant, name -> TypeNames.parse(Scheme.class, name));
-    named(Storage.class, TypeNames::ofConstant, name -> TypeNames.parse(Storage.class, name));
-    named(IdType.class, TypeNames::ofConstant, name -> TypeNames.parse(IdType.class, name));
-    named(SearchMode.class, TypeNames::ofConstant, name -> TypeNames.parse(SearchMode.class, name));
-    named(ReadLevel.class, TypeNames::ofConstant, name -> TypeNames.parse(ReadLevel.class, name));
-    named(
-        ShardOutcome.class,
-        TypeNames::ofConstant,
-        name -> TypeNames.parse(ShardOutcome.class, name));
-    named(Way.class, TypeNames::ofConstant, name -> TypeNames.parse(Way.class, name));
-    named(Source.class, TypeNames::ofConstant, name -> TypeNames.parse(Source.class, name));
-    named(
-        ExampleStrategy.class,
-        TypeNames::ofConstant,
-        name -> TypeNames.parse(ExampleStrategy.class, name));
-    named(FusionName.class, TypeNames::ofConstant, name -> TypeNames.parse(FusionName.class, name));
-    named(CommitMode.class, TypeNames::ofConstant, name -> TypeNames.parse(CommitMode.class, name));
-    named(
-        StageCommand.Content.class,
-        TypeNames::ofConstant,
-        name -> TypeNames.parse(StageCommand.Content.class, name));
+    constants(Metric.class);
+    constants(Scheme.class);
+    constants(Storage.class);
+    constants(IdType.class);
+    constants(SearchMode.class);
+    constants(ReadLevel.class);
+    constants(ShardOutcome.class);
+    constants(Way.class);
+    constants(Source.class);
+    constants(ExampleStrategy.class);
+    constants(FusionName.class);
+    constants(CommitMode.class);
+    constants(StageCommand.Content.class);
     named(AttributeType.class, TypeNames::of, TypeNames::attributeType);
     addSerializer(ScalarType.class, new NameSerializer<>(TypeNames::of));
     addSerializer(ListType.class, new NameSerializer<>(TypeNames::of));
@@ -67,6 +58,10 @@ final class ValueTypesModule extends SimpleModule {
     addDeserializer(RecordId.class, new IdDeserializer());
     addSerializer(Projection.class, new ProjectionSerializer());
     addDeserializer(Projection.class, new ProjectionDeserializer());
+  }
+
+  private <E extends Enum<E>> void constants(Class<E> type) {
+    named(type, TypeNames::ofConstant, name -> TypeNames.parse(type, name));
   }
 
   private <T> void named(Class<T> type, Function<T, String> name, Function<String, T> parse) {

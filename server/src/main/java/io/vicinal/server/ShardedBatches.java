@@ -84,11 +84,6 @@ final class ShardedBatches implements BatchDatabase {
     }
 
     @Override
-    public BatchSource scanAll(ScanRequest request, BufferAllocator allocator) {
-      return scanSplit(0, 1, request, allocator);
-    }
-
-    @Override
     public ShardedStaging staging() {
       return sharded.staging();
     }

@@ -14,7 +14,6 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Takes the steps of a {@link Cut} on the node that leads a shard. Thread safe. */
@@ -51,10 +50,8 @@ public final class CutAnswers {
    * The same of a step of a transaction. Commits that are decided are applied in spite of a hold.
    */
   public CompletableFuture<Applied> admitStep(
-      ByteBuffer entry, Function<ByteBuffer, CompletableFuture<Applied>> submission) {
-    return EntryHeader.of(entry).type() == EntryType.APPLY
-        ? submission.apply(entry)
-        : admit(() -> submission.apply(entry));
+      ByteBuffer entry, Supplier<CompletableFuture<Applied>> submission) {
+    return EntryHeader.of(entry).type() == EntryType.APPLY ? submission.get() : admit(submission);
   }
 
   /**

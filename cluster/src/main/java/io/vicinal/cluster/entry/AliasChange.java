@@ -26,7 +26,6 @@ public record AliasChange(String alias, Optional<String> collection) {
   /** The inverse of {@link #entry}. */
   public static AliasChange of(LogEntry entry, String location) {
     StoredJson json = JsonPart.decode(entry, location);
-    return new AliasChange(
-        json.text(ALIAS), Optional.of(COLLECTION).filter(json.node()::has).map(json::text));
+    return new AliasChange(json.text(ALIAS), json.findText(COLLECTION));
   }
 }

@@ -74,7 +74,7 @@ public record SplitStep(
         json.number(COLLECTION),
         ShardLayout.read(json),
         json.number(ENTRIES),
-        json.node().has(ORIGIN) ? Optional.of(json.text(ORIGIN)) : Optional.empty());
+        json.findText(ORIGIN));
   }
 
   /** Changes a catalog, if the step is possible, in one step with the position of its entry. */

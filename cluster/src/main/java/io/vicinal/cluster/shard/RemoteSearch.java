@@ -22,7 +22,6 @@ import io.vicinal.protocol.SearchOptions;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -56,16 +55,9 @@ final class RemoteSearch implements ShardSearch {
     this.shard = shard;
     this.request = request;
     this.schema = schema;
-    this.wantedFields = names(request.projection(), schema);
+    this.wantedFields = request.projection().allFields(schema);
     this.fields = needed();
     this.messages = new RowMessages(schema, fields, memory);
-  }
-
-  private static Set<String> names(Projection projection, CollectionSchema schema) {
-    Set<String> names = new HashSet<>(projection.attributes(schema));
-    names.addAll(projection.vectorFields(schema));
-    names.addAll(projection.sparseFields(schema));
-    return names;
   }
 
   /** What is returned, and what neighbours are chosen by. */

@@ -18,6 +18,7 @@ import io.vicinal.core.ledger.Step;
 import io.vicinal.core.ledger.StepOutcome;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,22 +57,18 @@ public final class TwoPhaseCommit {
     PartHeader header =
         new PartHeader(UUID.randomUUID(), keepFor.plus(allowance(bytes)), bytes, 0, true);
     return stage(
-        header,
-        batches.getOrDefault(0, NOTHING),
-        () ->
-            FutureValue.of(
-                all(
-                    batches.keySet().stream()
-                        .filter(shard -> shard > 0)
-                        .map(
-                            shard ->
-                                submit(
-                                    shard,
-                                    new Step.Stage(
-                                        header.continued(),
-                                        Optional.empty(),
-                                        batches.getOrDefault(shard, NOTHING))))
-                        .toList())));
+        header, batches.getOrDefault(0, NOTHING), () -> stageOnOthers(header.continued(), batches));
+  }
+
+  private void stageOnOthers(PartHeader header, Map<Integer, ByteBuffer> batches) {
+    List<CompletableFuture<StepOutcome>> staged = new ArrayList<>();
+    batches.forEach(
+        (shard, batch) -> {
+          if (shard > 0) {
+            staged.add(submit(shard, new Step.Stage(header, Optional.empty(), batch)));
+          }
+        });
+    FutureValue.of(all(staged));
   }
 
   /** Stages the files of a segment on its shard. */

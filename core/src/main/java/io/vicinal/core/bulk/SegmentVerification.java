@@ -12,7 +12,6 @@ import io.vicinal.core.hnsw.HnswIndex;
 import io.vicinal.core.hnsw.IndexFaults;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.StorageDirectory;
-import io.vicinal.core.segment.KeyIndex;
 import io.vicinal.core.segment.RowChunk;
 import io.vicinal.core.segment.Rows;
 import io.vicinal.core.segment.SealedSegment;
@@ -55,7 +54,7 @@ final class SegmentVerification {
     int shard = records.shard();
     SealedSegment segment = SealedSegment.open(home, id, descriptor, spec.schema(), allocator);
     try {
-      requireKeys(files.keys(), segment, records);
+      requireKeys(segment, records);
       requireIndexes(files, segment, spec.schema());
       return new SegmentUpload.Verified(shard, segment.memory().total(), files.directory());
     } finally {
@@ -90,9 +89,11 @@ final class SegmentVerification {
     }
   }
 
-  private static void requireKeys(KeyIndex keys, SealedSegment segment, SegmentRecords records) {
+  private static void requireKeys(SealedSegment segment, SegmentRecords records) {
     Rows rows = segment.rows();
-    require(keys.size() == rows.count(), keys.size() + " keys for " + rows.count() + " rows");
+    // Opening the segment has compared this with the file of keys.
+    int keys = segment.descriptor().keys();
+    require(keys == rows.count(), keys + " keys for " + rows.count() + " rows");
     for (RecordId id : records.ids()) {
       int row = segment.find(id, rows);
       if (row < 0 || !segment.holds(row, id)) {

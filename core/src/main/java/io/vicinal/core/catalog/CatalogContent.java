@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -209,7 +208,7 @@ record CatalogContent(
           entry.number("id"),
           entry.uuid("uuid"),
           spec,
-          entry.node().has(ORIGIN) ? Optional.of(entry.text(ORIGIN)) : Optional.empty(),
+          entry.findText(ORIGIN),
           ReplicasJson.read(entry.node(), spec.shards()),
           Splits.read(entry));
     } catch (IllegalArgumentException | VicinalException e) {

@@ -113,6 +113,10 @@ final class StepApplication {
   /** Segments are put together first, so that no checkpoint waits for that. */
   private WriteResult commit(LogPosition position, Decision decision) {
     List<HeldPart> parts = decision.changesRecords() ? held(decision) : List.of();
+    if (parts.stream().anyMatch(HeldPart::isSegment)) {
+      // The copies from before a crash, beside which there may be no room for the new ones.
+      checkpoints.deleteOrphans();
+    }
     Queue<SealedSegment> segments = new ArrayDeque<>();
     try {
       parts.stream().filter(HeldPart::isSegment).forEach(part -> segments.add(assemble(part)));
@@ -151,8 +155,6 @@ final class StepApplication {
 
   /** Until a manifest names the segment the pieces stay, and a replay makes it again. */
   private SealedSegment assemble(HeldPart part) {
-    // The copy from before a crash, without which there may be no room for this one.
-    checkpoints.deleteOrphans();
     long id = state.takeSegmentId();
     try (SegmentAssembly assembly = SegmentAssembly.begin(directory, id)) {
       part.pieces()

@@ -1,7 +1,6 @@
 package io.vicinal.core.segment;
 
 import io.vicinal.core.io.DamagedFileException;
-import io.vicinal.core.io.ReadableFile;
 import io.vicinal.core.io.StorageDirectory;
 import java.nio.ByteBuffer;
 import org.slf4j.Logger;
@@ -30,7 +29,8 @@ public final class SegmentCopies {
   /** Whether a directory holds the segment with that descriptor, complete and undamaged. */
   public static boolean holds(StorageDirectory segment, ByteBuffer descriptor) {
     try {
-      if (!segment.exists(SegmentDescriptor.FILE) || !descriptor.equals(descriptorOf(segment))) {
+      if (!segment.exists(SegmentDescriptor.FILE)
+          || !descriptor.equals(SegmentDescriptor.content(segment))) {
         return false;
       }
       verify(segment);
@@ -38,14 +38,6 @@ public final class SegmentCopies {
     } catch (DamagedFileException e) {
       logger.info("{} is incomplete or damaged: {}", segment.location(), e.getMessage());
       return false;
-    }
-  }
-
-  private static ByteBuffer descriptorOf(StorageDirectory segment) {
-    try (ReadableFile file = segment.open(SegmentDescriptor.FILE)) {
-      ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.length()));
-      file.read(0, bytes);
-      return bytes.flip();
     }
   }
 }

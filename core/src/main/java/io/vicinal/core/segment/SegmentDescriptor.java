@@ -95,14 +95,8 @@ public record SegmentDescriptor(
    * @throws DamagedFileException when it is not a descriptor
    */
   static SegmentDescriptor read(StorageDirectory directory) {
-    StoredJson json;
-    try (ReadableFile file = directory.open(FILE)) {
-      ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.length()));
-      file.read(0, bytes);
-      json =
-          StoredJson.parse(
-              new String(bytes.array(), StandardCharsets.UTF_8), directory.location() + "/" + FILE);
-    }
+    String text = new String(content(directory).array(), StandardCharsets.UTF_8);
+    StoredJson json = StoredJson.parse(text, directory.location() + "/" + FILE);
     json.requireVersion(VERSIONS);
     Map<String, FileChecksum> files = new LinkedHashMap<>();
     json.objects("files").forEach((name, file) -> files.put(name, file.checksum()));
@@ -131,6 +125,15 @@ public record SegmentDescriptor(
       checksum(file).verify(directory, file);
     } else {
       checksum(file).verifyFramed(directory, file);
+    }
+  }
+
+  /** The bytes of the file. */
+  static ByteBuffer content(StorageDirectory directory) {
+    try (ReadableFile file = directory.open(FILE)) {
+      ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.length()));
+      file.read(0, bytes);
+      return bytes.flip();
     }
   }
 }

@@ -64,11 +64,6 @@ record GuardedBatches(BatchCollection inner, Caller caller) implements BatchColl
   }
 
   @Override
-  public BatchSource scanAll(ScanRequest request, BufferAllocator allocator) {
-    return inner.scanAll(request, allocator);
-  }
-
-  @Override
   public ShardedStaging staging() {
     requireWritable();
     return inner.staging();

@@ -4,10 +4,7 @@ import io.vicinal.protocol.AliasDocument;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Gives the collections of a running node other names. */
 @Command(
@@ -19,19 +16,8 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExample:%n",
     footer = "  vicinal alias set books books-v2",
     subcommands = {AliasCommand.ListAll.class, AliasCommand.Assign.class, AliasCommand.Drop.class})
-final class AliasCommand implements Runnable {
+final class AliasCommand extends CommandGroup {
   private static final String ALIASES = "/v1/aliases";
-
-  @Spec
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-  private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(),
-        "no command; expected one of " + String.join(", ", spec.subcommands().keySet()));
-  }
 
   private static String line(AliasDocument alias) {
     return alias.alias() + " -> " + alias.collection();

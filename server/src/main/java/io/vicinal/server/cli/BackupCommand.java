@@ -6,17 +6,15 @@ import io.vicinal.protocol.BackupList;
 import io.vicinal.protocol.BackupReference;
 import io.vicinal.protocol.CollectionDescription;
 import io.vicinal.protocol.RestoreTarget;
+import io.vicinal.protocol.UnreadableBackup;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Copies snapshots of a running node to its directory of backups, and back. */
 @Command(
@@ -44,20 +42,9 @@ import picocli.CommandLine.Spec;
       BackupCommand.Prune.class,
       ClusterBackupCommand.class
     })
-final class BackupCommand implements Runnable {
+final class BackupCommand extends CommandGroup {
   private static final String ADDRESS = "COLLECTION@SNAPSHOT";
   private static final String BACKUPS = "/v1/backups";
-
-  @Spec
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-  private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(),
-        "no command; expected one of " + String.join(", ", spec.subcommands().keySet()));
-  }
 
   private static String path(NodeTarget target, String address) {
     SnapshotAddress wanted = target.usage(() -> SnapshotAddress.of(address));
@@ -75,6 +62,10 @@ final class BackupCommand implements Runnable {
         + ", of which "
         + megabytes(backup.addedBytes())
         + " no earlier backup had";
+  }
+
+  static String problem(UnreadableBackup backup) {
+    return backup.snapshot() + "  cannot be read: " + backup.problem();
   }
 
   private static String megabytes(long bytes) {
@@ -125,10 +116,7 @@ final class BackupCommand implements Runnable {
     public void run() {
       BackupList answer = target.client().get(BACKUPS, BackupList.class);
       target.print(answer.backups().stream().map(BackupCommand::line).toList());
-      target.print(
-          answer.unreadable().stream()
-              .map(each -> each.snapshot() + "  cannot be read: " + each.problem())
-              .toList());
+      target.print(answer.unreadable().stream().map(BackupCommand::problem).toList());
     }
   }
 

@@ -10,11 +10,8 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Copies everything that a cluster has to the directory of backups of a node, and back. */
 @Command(
@@ -33,19 +30,8 @@ import picocli.CommandLine.Spec;
       ClusterBackupCommand.Delete.class,
       ClusterBackupCommand.Prune.class
     })
-final class ClusterBackupCommand implements Runnable {
+final class ClusterBackupCommand extends CommandGroup {
   private static final String BACKUPS = "/v1/cluster/backups";
-
-  @Spec
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-  private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(),
-        "no command; expected one of " + String.join(", ", spec.subcommands().keySet()));
-  }
 
   private static String path(String name) {
     return BACKUPS + "/" + NodeTarget.encode(name);
@@ -107,10 +93,7 @@ final class ClusterBackupCommand implements Runnable {
     public void run() {
       Listing all = target.client().get(BACKUPS, Listing.class);
       target.print(all.backups().stream().map(ClusterBackupCommand::line).toList());
-      target.print(
-          all.unreadable().stream()
-              .map(each -> each.snapshot() + "  cannot be read: " + each.problem())
-              .toList());
+      target.print(all.unreadable().stream().map(BackupCommand::problem).toList());
     }
   }
 

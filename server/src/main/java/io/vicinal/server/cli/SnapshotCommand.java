@@ -16,11 +16,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Keeps collections of a running node as they are, and brings them back. */
 @Command(
@@ -49,19 +46,8 @@ import picocli.CommandLine.Spec;
       SnapshotExport.class,
       SnapshotImport.class
     })
-final class SnapshotCommand implements Runnable {
+final class SnapshotCommand extends CommandGroup {
   private static final String ADDRESS = "COLLECTION@SNAPSHOT";
-
-  @Spec
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-  private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(),
-        "no command; expected one of " + String.join(", ", spec.subcommands().keySet()));
-  }
 
   private static String path(NodeTarget target, String collection) {
     return target.path(collection) + "/snapshots";

@@ -136,15 +136,7 @@ record FederatedCollection(
   @Override
   public CollectionStatistics statistics() {
     List<CollectionStatistics> each = calls().askAll(members(), VectorCollection::statistics);
-    return new CollectionStatistics(
-        each.stream().mapToLong(CollectionStatistics::records).sum(),
-        each.stream().mapToLong(CollectionStatistics::deletedRows).sum(),
-        each.stream().mapToInt(CollectionStatistics::segments).sum(),
-        each.stream().mapToLong(CollectionStatistics::bytes).sum(),
-        0,
-        each.stream()
-            .map(CollectionStatistics::fields)
-            .reduce(Map.of(), CollectionStatistics::sum));
+    return CollectionStatistics.total(each, 0);
   }
 
   @Override

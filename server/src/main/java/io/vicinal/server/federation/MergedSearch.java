@@ -17,7 +17,6 @@ import io.vicinal.core.engine.OpenGroups;
 import io.vicinal.core.engine.ShardSearch;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,7 +38,7 @@ record MergedSearch(
   /** The request for all that a member could contribute. */
   static SearchRequest forMembers(SearchRequest request, CollectionSchema schema) {
     Selection wanted = request.selection();
-    Set<String> fields = fields(request.projection(), schema);
+    Set<String> fields = request.projection().allFields(schema);
     boolean needsVector = wanted.mmr().isPresent() && fields.add(request.vectorField());
     return new SearchRequest(
         request.vectorField(),
@@ -55,13 +54,6 @@ record MergedSearch(
         request.mode(),
         needsVector ? Projection.of(fields.toArray(String[]::new)) : request.projection(),
         request.explained());
-  }
-
-  private static Set<String> fields(Projection projection, CollectionSchema schema) {
-    Set<String> names = new HashSet<>(projection.attributes(schema));
-    names.addAll(projection.vectorFields(schema));
-    names.addAll(projection.sparseFields(schema));
-    return names;
   }
 
   @Override
@@ -140,7 +132,7 @@ record MergedSearch(
     public VectorRecord read() {
       return search.request().selection().mmr().isEmpty()
           ? record
-          : record.only(fields(search.request().projection(), search.schema()));
+          : record.only(search.request().projection().allFields(search.schema()));
     }
   }
 }

@@ -75,14 +75,6 @@ public interface BatchCollection {
   BatchSource scan(int shard, ScanRequest request, BufferAllocator allocator);
 
   /**
-   * A scan of all shards, which sees transactions whole; the limit holds for all together. Who has
-   * several overrides this.
-   */
-  default BatchSource scanAll(ScanRequest request, BufferAllocator allocator) {
-    return scan(0, request, allocator);
-  }
-
-  /**
    * Transactions in two phases, for whoever may write now.
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} of a collection without shards of

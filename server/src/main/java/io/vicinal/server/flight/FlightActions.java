@@ -3,7 +3,6 @@ package io.vicinal.server.flight;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.StagedPart;
-import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriterClaim;
@@ -67,7 +66,7 @@ final class FlightActions {
     return switch (type) {
       case Actions.CREATE_COLLECTION -> {
         CollectionSpec spec = Json.read(body, CollectionDocument.class, "collection").toSpec();
-        yield describe(database.createCollection(spec));
+        yield CollectionDescription.of(database.createCollection(spec));
       }
       case Actions.CREATE_FEDERATION ->
           Json.read(body, FederationDocument.class, "federation").createIn(database);
@@ -78,7 +77,7 @@ final class FlightActions {
       }
       case Actions.LIST_COLLECTIONS -> new CollectionList(database.collectionNames());
       case Actions.DESCRIBE_COLLECTION ->
-          describe(database.collection(reference(body).collection()));
+          CollectionDescription.of(database.collection(reference(body).collection()));
       case Actions.COLLECTION_DEFINITION ->
           CollectionDefinition.of(database.collection(reference(body).collection()));
       case Actions.AWAIT_LATEST -> {
@@ -116,7 +115,7 @@ final class FlightActions {
       }
       case Actions.RESTORE_COLLECTION -> {
         RestoreDocument wanted = Json.read(body, RestoreDocument.class, "body");
-        yield describe(
+        yield CollectionDescription.of(
             database.restoreCollection(wanted.snapshot(), wanted.collection(), wanted.existing()));
       }
       default ->
@@ -148,10 +147,6 @@ final class FlightActions {
         .staging()
         .discard(wanted.parts().stream().map(StagedPart::new).toList());
     return wanted;
-  }
-
-  private static CollectionDescription describe(VectorCollection collection) {
-    return CollectionDescription.of(collection);
   }
 
   private static CollectionReference reference(byte[] body) {

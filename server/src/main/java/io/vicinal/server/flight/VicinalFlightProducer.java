@@ -220,7 +220,8 @@ final class VicinalFlightProducer implements FlightProducer {
     Integer shard = scan.shard();
     checkShard(scan, collection);
     if (shard == null && collection.shards() > 1) {
-      return () -> collection.scanAll(scan.toRequest(), limits.allocator());
+      // The one shard of one has every record.
+      return () -> collection.scanSplit(0, 1, scan.toRequest(), limits.allocator());
     }
     int one = shard == null ? 0 : shard;
     int planned = scan.shardsOr(collection.firstShards(), collection.shards());

@@ -80,11 +80,6 @@ final class MeasuredBatches implements BatchCollection {
     return scanned(() -> inner.scanSplit(shard, before, request, allocator));
   }
 
-  @Override
-  public BatchSource scanAll(ScanRequest request, BufferAllocator allocator) {
-    return scanned(() -> inner.scanAll(request, allocator));
-  }
-
   private BatchSource scanned(Supplier<BatchSource> open) {
     OngoingOperation scan = metrics.begin(Operation.SCAN);
     try {
