@@ -1,5 +1,7 @@
 package io.vicinal.cluster;
 
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
@@ -219,15 +221,22 @@ final class OpenCollections {
   }
 
   /**
-   * Opens the files of a collection that there may be, and closes them.
+   * Opens prepared shards and closes them again. They are open at the same time, beside all
+   * collections, since there has to be memory for that when they replace one.
    *
-   * @throws VicinalException what would keep it closed
+   * @throws VicinalException what would keep them closed
    */
-  void requireReadable(CollectionSpec spec, StorageDirectory files) {
-    CatalogEntry entry = new CatalogEntry(0, UUID.randomUUID(), spec);
-    for (int shard = 0; shard < spec.shards(); shard++) {
-      new ShardHome(entry, shard, files, context).openEngine().close();
+  void requireReadable(CollectionSchema schema, List<StorageDirectory> shards) {
+    Teardown teardown = new Teardown();
+    try {
+      for (StorageDirectory shard : shards) {
+        teardown.add(CollectionEngine.open(shard, schema, context.engineOptions(), context.memory())::close);
+      }
+    } catch (RuntimeException | Error e) {
+      teardown.runAfter(e);
+      throw e;
     }
+    teardown.run();
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.vicinal.cluster;
 
+import java.util.List;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.SnapshotCopy.Preparation;
@@ -31,6 +32,7 @@ final class PeerAnswers implements PeerHandler {
 
   private record Opened(
       CollectionChanges changes,
+      OpenCollections collections,
       StateOffers offers,
       ShardAnswers answers,
       PreparedFiles prepared,
@@ -65,12 +67,10 @@ final class PeerAnswers implements PeerHandler {
 
     private void prepare(PeerRequest request) {
       Preparation wanted = SnapshotCopy.decode(request.body(), Preparation.class);
-      prepared.prepare(
-          UUID.fromString(wanted.files()),
-          wanted.shard(),
-          shard(request.group()),
-          wanted.copy().snapshot().toSnapshot(),
-          wanted.copy().toInherited());
+      UUID files = UUID.fromString(wanted.files());
+      Shard source = shard(request.group());
+      prepared.prepare(files, wanted.shard(), source, wanted.copy().snapshot().toSnapshot(), wanted.copy().toInherited());
+      collections.requireReadable(source.schema(), List.of(prepared.shard(files, wanted.shard())));
     }
   }
 
@@ -83,11 +83,12 @@ final class PeerAnswers implements PeerHandler {
   /** The database is open. */
   void begin(
       CollectionChanges changes,
+      OpenCollections collections,
       StateOffers offers,
       ShardAnswers answers,
       PreparedFiles prepared,
       ShardDivisions divisions) {
-    opened = new Opened(changes, offers, answers, prepared, divisions);
+    opened = new Opened(changes, collections, offers, answers, prepared, divisions);
     introductions.begin(changes);
   }
 

@@ -26,8 +26,12 @@ record PreparedFiles(StorageDirectory directory) {
    */
   void prepare(
       UUID collection, int shard, ShardAccess source, Snapshot snapshot, List<Snapshot> inherited) {
-    source.copySnapshot(
-        snapshot, directory(collection).subdirectory(ShardHome.PREFIX + shard), inherited);
+    source.copySnapshot(snapshot, shard(collection, shard), inherited);
+  }
+
+  /** The directory for the files of one shard. */
+  StorageDirectory shard(UUID collection, int shard) {
+    return directory(collection).subdirectory(ShardHome.PREFIX + shard);
   }
 
   /** The directory for the files of a collection that there may be: one of each shard. */

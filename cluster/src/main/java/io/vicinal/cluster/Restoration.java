@@ -1,5 +1,7 @@
 package io.vicinal.cluster;
 
+import java.util.stream.IntStream;
+import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
@@ -113,10 +115,12 @@ final class Restoration {
       Snapshot snapshot,
       List<Snapshot> inherited) {
     UUID collection = entry(source).uuid();
+    List<StorageDirectory> here = new ArrayList<>();
     for (int shard = 0; shard < source.shards(); shard++) {
       String node = replicas.isEmpty() ? self : replicas.get(shard).get(0);
       if (node.equals(self)) {
         preparedFiles.prepare(files, shard, source.parts().get(shard), snapshot, inherited);
+        here.add(preparedFiles.shard(files, shard));
       } else {
         Preparation wanted =
             new Preparation(files.toString(), shard, SnapshotCopy.of(snapshot, inherited));
@@ -126,6 +130,7 @@ final class Restoration {
         FutureValue.of(peers.ask(node, request.encode()));
       }
     }
+    collections.requireReadable(source.schema(), here);
   }
 
   /** A node whose own files others are to get has every shard first. */
@@ -154,7 +159,7 @@ final class Restoration {
   private void copy(BackupStore backups, Backup backup, UUID files) {
     backups.restore(backup, preparedFiles.directory(files));
     // Before anything makes room for it.
-    collections.requireReadable(backup.spec(), preparedFiles.directory(files));
+    collections.requireReadable(backup.spec().schema(), IntStream.range(0, backup.spec().shards()).mapToObj(shard -> preparedFiles.shard(files, shard)).toList());
     peers.requireAllKnow(
         RestoredFormats.versionOf(preparedFiles.directory(files)),
         "backup '" + backup.address() + "'");
@@ -310,10 +315,20 @@ final class Restoration {
       }
       throw e;
     }
-    ShardedCollection created = changes.find(spec.name());
+    ShardedCollection created = entered(spec.name());
     // Where there are other nodes, more than half must have the records before this is a fact.
     created.parts().forEach(ShardAccess::awaitServed);
     return created;
+  }
+
+  /** The catalog has changed, so no error may pass for a refusal. */
+  private ShardedCollection entered(String name) {
+    try {
+      return changes.find(name);
+    } catch (VicinalException e) {
+      throw new VicinalException(ErrorCode.UNKNOWN_OUTCOME,
+          "collection '" + name + "' was restored, in place of any of that name, but is not open on this node: " + e.getMessage(), e);
+    }
   }
 
   /** What fails may come after the change of the catalog: the files are the collection then. */

@@ -220,7 +220,7 @@ public final class ShardedDatabase implements VectorDatabase {
     ShardAnswers shardAnswers = new ShardAnswers(memory);
     teardown.add(shardAnswers::close);
     threads.repeat(shardAnswers::endAbandoned);
-    answers.begin(changes, offers, shardAnswers, preparedFiles, splits.divisions());
+    answers.begin(changes, collections, offers, shardAnswers, preparedFiles, splits.divisions());
     agree(versions, collections);
     threads.repeat(() -> agree(versions, collections));
     nodes.announceZone();

@@ -18,8 +18,8 @@ import org.apache.arrow.memory.RootAllocator;
 import org.junit.jupiter.api.Test;
 
 /**
- * A restoration in place that fails when the catalog has changed. The replaced collection went on
- * acknowledging writes, which the next start deleted with it.
+ * A restoration in place that fails. Before the catalog has changed the collection has to stay;
+ * afterwards it must not acknowledge writes, which the next start would delete with it.
  */
 class FailedRestorationTest {
   /** Those of the metadata, of the replaced collection and of the restored one. */
@@ -50,6 +50,39 @@ class FailedRestorationTest {
             })) {
       ShardedCollection replaced = fill(database);
       assertRefused(ErrorCode.UNKNOWN_OUTCOME, () -> restore(database), "simulated");
+      assertReplaced(replaced);
+    }
+  }
+
+  @Test
+  void theCollectionStaysWhenThereIsNoMemoryToOpenAllRestoredShards() {
+    try (ShardedDatabase database = open(disk, logs)) {
+      ShardedCollection points = database.createCollection(Points.spec(4));
+      points.upsert(Points.points(0, 2000));
+      points.createSnapshot("one", Optional.empty());
+      long sealed = database.allocator().getAllocatedMemory();
+      points.upsert(Points.points(2000, 2001));
+      database.allocator().setLimit(database.allocator().getAllocatedMemory() + sealed / 2);
+
+      assertThatThrownBy(() -> restore(database)).hasStackTraceContaining("OutOfMemoryException");
+
+      database.allocator().setLimit(Long.MAX_VALUE);
+      points.upsert(Points.points(2001, 2002));
+      assertThat(Points.all(database.collection("points"))).hasSize(2002);
+      assertThat(new PreparedFiles(disk).names()).isEmpty();
+      restore(database);
+      assertThat(Points.all(database.collection("points"))).hasSize(2000);
+    }
+  }
+
+  @Test
+  void aLogThatCannotBeginDoesNotPassForARefusal() {
+    try (ShardedDatabase database = open(disk, logs)) {
+      ShardedCollection replaced = fill(database);
+      logs.fillTheDisk();
+
+      assertRefused(ErrorCode.UNKNOWN_OUTCOME, () -> restore(database), "was restored");
+
       assertReplaced(replaced);
     }
   }
