@@ -245,6 +245,7 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
       ShardedWrite write =
           ShardedWrite.submit(spec.name(), shards, batch.changes(), memory.allocator());
       return write
+          .admitted(shards, batch.changes(), memory.allocator())
           .resent(this, batch.changes(), memory.allocator())
           .outcome(() -> newest().sequenceNumber());
     } finally {

@@ -1,5 +1,7 @@
 package io.vicinal.cluster;
 
+import java.util.function.IntFunction;
+import io.vicinal.cluster.shard.OverloadRetry;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
@@ -65,6 +67,18 @@ record ShardedWrite(String collection, Map<Integer, CompletableFuture<WriteResul
       return shard.write(EntryBatch.of(part));
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /** Waits for all parts, and sends those again for which the write budget had no room. */
+  ShardedWrite admitted(List<ShardAccess> shards, VectorSchemaRoot batch, BufferAllocator allocator) {
+    if (!OverloadRetry.isNeeded(parts)) {
+      return this;
+    }
+    try (BatchSplit split = BatchSplit.of(batch, shards.size(), allocator)) {
+      IntFunction<CompletableFuture<WriteResult>> send =
+          shard -> write(shards.get(shard), Objects.requireNonNull(split.parts().get(shard)).columns());
+      return new ShardedWrite(collection, OverloadRetry.BLOCKING.complete(parts, send));
     }
   }
 

@@ -1,5 +1,8 @@
 package io.vicinal.cluster.transaction;
 
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import io.vicinal.cluster.shard.OverloadRetry;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
@@ -61,14 +64,15 @@ public final class TwoPhaseCommit {
   }
 
   private void stageOnOthers(PartHeader header, Map<Integer, ByteBuffer> batches) {
-    List<CompletableFuture<StepOutcome>> staged = new ArrayList<>();
-    batches.forEach(
-        (shard, batch) -> {
-          if (shard > 0) {
-            staged.add(submit(shard, new Step.Stage(header, Optional.empty(), batch)));
-          }
-        });
-    FutureValue.of(all(staged));
+    IntFunction<CompletableFuture<StepOutcome>> send =
+        shard -> submit(shard, new Step.Stage(header, Optional.empty(), Objects.requireNonNull(batches.get(shard))));
+    Map<Integer, CompletableFuture<StepOutcome>> staged = new TreeMap<>();
+    for (int shard : batches.keySet()) {
+      if (shard > 0) {
+        staged.put(shard, send.apply(shard));
+      }
+    }
+    OverloadRetry.BLOCKING.complete(staged, send).values().forEach(FutureValue::of);
   }
 
   /** Stages the files of a segment on its shard. */
