@@ -1,5 +1,6 @@
 package io.vicinal.cluster;
 
+import io.vicinal.core.ledger.Step;
 import io.vicinal.api.WriteResult;
 import io.vicinal.cluster.cut.CutAnswers;
 import io.vicinal.cluster.entry.LogEntry;
@@ -62,12 +63,9 @@ record ShardLeader(
         engine.checkpoint();
         yield log.submit(request.body()).thenApply(done -> Freeze.requireAccepted(done, name));
       }
-      case WRITE, WRITE_CONDITIONALLY, COMMIT ->
-          writes
-              .write(request.body(), request.kind() == Kind.WRITE_CONDITIONALLY)
-              .thenApply(ShardLeader::applied);
+      case WRITE, WRITE_CONDITIONALLY, COMMIT -> write(request);
       case STEP -> {
-        room.admit(StepEntries.decode(LogEntry.decode(request.body(), name), name));
+        admit(StepEntries.decode(LogEntry.decode(request.body(), name), name));
         yield writes.step(request.body());
       }
       case READ ->
@@ -89,6 +87,20 @@ record ShardLeader(
           HAS_LOG ->
           throw new IllegalArgumentException(request.kind() + " is not for a log");
     };
+  }
+
+  private CompletableFuture<Applied> write(PeerRequest request) {
+    if (request.kind() != Kind.WRITE) {
+      engine.admission().checkPatches(request.body());
+    }
+    return writes.write(request.body(), request.kind() == Kind.WRITE_CONDITIONALLY).thenApply(ShardLeader::applied);
+  }
+
+  private void admit(Step step) {
+    room.admit(step);
+    if (step instanceof Step.Stage stage && stage.segmentFile().isEmpty() && stage.content().hasRemaining()) {
+      engine.admission().checkPatches(stage.content());
+    }
   }
 
   private static Applied applied(WriteResult result) {

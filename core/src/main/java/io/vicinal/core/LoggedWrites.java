@@ -98,7 +98,7 @@ final class LoggedWrites {
 
   /** Writes a batch; when this returns it is durable and visible. */
   WriteResult write(EntryBatch batch) {
-    engine.validate(batch.changes());
+    engine.admission().check(batch);
     ByteBuffer payload = EntryBatchFormat.encode(batch);
     PendingWrite write = append(batch, payload);
     try {

@@ -65,7 +65,8 @@ record ChunkLimits(int rows, long bytes) {
     return bytes;
   }
 
-  private static long bytes(ValueVector column, int from, int to) {
+  /** The same of one column. */
+  static long bytes(ValueVector column, int from, int to) {
     if (from == to) {
       return 0;
     } else if (column instanceof FixedSizeListVector lists) {

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * <p>Whoever drives it
  *
  * <ol>
- *   <li>{@link #validate}s a batch before it is logged,
+ *   <li>has the {@link #admission} check a batch before it is logged,
  *   <li>{@link #apply}s the entries in the order of the log, each once, by one thread at a time,
  *   <li>after a restart applies again what is beyond {@link #durableSequence}, and then has it
  *       {@link #deleteOrphans}, and
@@ -52,7 +52,7 @@ public final class CollectionEngine implements AutoCloseable {
   private final CollectionSchema schema;
   private final EngineOptions options;
   private final String location;
-  private final BatchValidator validator;
+  private final WriteAdmission admission;
   private final EngineState state;
   private final Checkpoints checkpoints;
   private final Compactor compactor;
@@ -79,7 +79,7 @@ public final class CollectionEngine implements AutoCloseable {
     this.steps = steps;
     this.options = options;
     this.location = checkpoints.location();
-    this.validator = new BatchValidator(schema);
+    this.admission = new WriteAdmission(state);
     this.state = state;
     this.checkpoints = checkpoints;
     this.compactor = compactor;
@@ -167,19 +167,13 @@ public final class CollectionEngine implements AutoCloseable {
     return schema;
   }
 
-  /**
-   * Refuses a write batch that the collection cannot hold, with its columns, operations, ids and
-   * vectors; see the schema of write batches in {@code io.vicinal.arrow}.
-   *
-   * @throws VicinalException {@link io.vicinal.api.ErrorCode#UNKNOWN_FIELD}, {@link
-   *     io.vicinal.api.ErrorCode#INVALID_RECORD} or {@link io.vicinal.api.ErrorCode#INVALID_VECTOR}
-   */
-  public void validate(VectorSchemaRoot writeBatch) {
-    validator.validate(writeBatch);
+  /** Checks writes before they are logged. */
+  public WriteAdmission admission() {
+    return admission;
   }
 
   /**
-   * Applies one entry of the log: batches that {@link #validate} accepted, which are copied.
+   * Applies one entry of the log: batches that the {@link #admission} accepted, which are copied.
    * Readers see all of them or none. For one thread at a time.
    *
    * @param position after {@link #applied}

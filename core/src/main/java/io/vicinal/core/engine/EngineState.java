@@ -110,6 +110,11 @@ final class EngineState {
     return schema;
   }
 
+  /** Open for as long as the caller holds a view. */
+  BufferAllocator allocator() {
+    return allocator;
+  }
+
   LogPosition applied() {
     return view.position();
   }

@@ -141,7 +141,7 @@ public final class EngineFixture {
   static WriteResult apply(
       CollectionEngine engine, long sequence, List<Mutation> mutations, BufferAllocator allocator) {
     try (VectorSchemaRoot batch = WriteBatches.of(engine.schema()).encode(mutations, allocator)) {
-      engine.validate(batch);
+      engine.admission().check(EntryBatch.of(batch));
       return engine.apply(sequence, List.of(batch)).get(0).result();
     }
   }

@@ -115,12 +115,14 @@ final class SnapshotImport implements Runnable {
       List<Mutation> batch = new ArrayList<>();
       long bytes = 0;
       for (Optional<VectorRecord> next = records.next(); next.isPresent(); next = records.next()) {
-        batch.add(new Mutation.Upsert(next.get()));
-        bytes += RecordSize.of(next.get());
-        if (bytes >= BATCH_BYTES) {
+        long size = RecordSize.of(next.get());
+        // Before it is added: the largest record fits into a message only by itself.
+        if (bytes + size > BATCH_BYTES) {
           send(batch, writer);
           bytes = 0;
         }
+        batch.add(new Mutation.Upsert(next.get()));
+        bytes += size;
         progress.advance();
       }
       send(batch, writer);

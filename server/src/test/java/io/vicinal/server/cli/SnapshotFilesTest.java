@@ -113,6 +113,21 @@ class SnapshotFilesTest {
   }
 
   @Test
+  void theLargestRecordThatPatchesMakeComesBackBehindAnother() {
+    CollectionSchema schema = new CollectionSchema(IdType.INT64, List.of(VectorField.of("v", 2, Metric.EUCLIDEAN)),
+        List.of(new Attribute("a", ScalarType.BINARY)));
+    VectorCollection large = database.createCollection(new CollectionSpec("large", schema, 1));
+    for (int bytes : List.of(3 << 19, 63 << 20)) {
+      large.upsert(List.of(new VectorRecord(RecordId.of(bytes), Map.of("v", DenseVector.of(1, 0)), Map.of("a", ByteBuffer.allocate(bytes)))));
+    }
+    String file = folder.resolve("large.parquet").toString();
+
+    assertThat(Outcome.of("snapshot", "export", "large", file, at).err()).isEmpty();
+    assertThat(Outcome.of("snapshot", "import", file, "--as=copy", at).err()).isEmpty();
+    assertThat(database.collection("copy").statistics().records()).isEqualTo(2);
+  }
+
+  @Test
   void anEmptyCollectionHasAFile() {
     words("none");
     String file = folder.resolve("none.parquet").toString();

@@ -1,0 +1,70 @@
+package io.vicinal.core.engine;
+
+import java.util.List;
+import org.apache.arrow.vector.types.pojo.Schema;
+import java.nio.ByteBuffer;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.arrow.WriteBatches;
+import org.apache.arrow.vector.VectorSchemaRoot;
+
+/**
+ * Checks writes before they are logged. What it refuses reaches no replica, and what is in a log is
+ * applied without it. It sees the applied records, not writes that are under way. Thread safe.
+ */
+public final class WriteAdmission {
+
+  private final EngineState state;
+  private final BatchValidator validator;
+  private final List<Schema> layouts;
+  private final List<String> columns;
+
+  WriteAdmission(EngineState state) {
+    WriteBatches batches = WriteBatches.of(state.schema());
+    this.state = state;
+    this.validator = new BatchValidator(state.schema());
+    this.layouts = batches.schemas();
+    this.columns = batches.schema().getFields().stream().map(column -> column.getName())
+            .filter(name -> !name.equals(WriteBatches.OPERATION)).toList();
+  }
+
+  /**
+   * Refuses a batch that the collection cannot hold, with its columns, operations, ids and vectors;
+   * see {@link WriteBatches}.
+   *
+   * @throws VicinalException {@link ErrorCode#UNKNOWN_FIELD}, {@link ErrorCode#INVALID_RECORD},
+   *     {@link ErrorCode#INVALID_VECTOR}, or as {@link #checkPatches(ByteBuffer)} does
+   */
+  public void check(EntryBatch batch) {
+    validator.validate(batch.changes());
+    if (WriteBatches.isConditional(batch.changes())) {
+      try (EngineView view = state.acquire()) {
+        checkSizes(batch, view);
+      }
+    }
+  }
+
+  /**
+   * Checks what depends on the records, of a valid batch in its {@link EntryBatchFormat}.
+   *
+   * @throws VicinalException {@link ErrorCode#TOO_LARGE} if a patch grows a record beyond 63 MiB
+   */
+  public void checkPatches(ByteBuffer message) {
+    // The view also keeps the allocator open.
+    try (EngineView view = state.acquire()) {
+      EntryBatch batch = EntryBatchFormat.decode(message, layouts, state.allocator(), "a write");
+      try (VectorSchemaRoot changes = batch.changes()) {
+        if (WriteBatches.isConditional(changes)) {
+          checkSizes(batch, view);
+        }
+      }
+    }
+  }
+
+  private void checkSizes(EntryBatch batch, EngineView view) {
+    boolean isReplay = batch.transaction().filter(view.ledger().writers()::haveCommitted).isPresent();
+    if (!isReplay) {
+      new PatchLimit(columns, view.segments()).check(batch.changes());
+    }
+  }
+}
