@@ -1,5 +1,6 @@
 package io.vicinal.cluster.shard;
 
+import java.util.function.LongSupplier;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.BatchMessages;
@@ -11,19 +12,30 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** The scans that other nodes read here, batch by batch. Thread safe. */
 final class OpenScans {
-  /** A reader may take its time with a batch. */
-  private static final long PATIENCE_NANOS = Duration.ofMinutes(10).toNanos();
+  /** Without a read or a renewal for so long, the node that reads counts as gone. */
+  static final long PATIENCE_NANOS = Duration.ofMinutes(10).toNanos();
 
   private final Map<String, Open> scans = new ConcurrentHashMap<>();
+  private final LongSupplier clock;
+
+  /** With a monotonic clock, in nanoseconds. */
+  OpenScans(LongSupplier clock) {
+    this.clock = clock;
+  }
 
   /** A scan, whose monitor its callers hold. */
   private static final class Open {
     private final BatchScan scan;
-    private long asked = System.nanoTime();
+    private long asked;
     private boolean closed;
 
-    Open(BatchScan scan) {
+    Open(BatchScan scan, long now) {
       this.scan = scan;
+      this.asked = now;
+    }
+
+    synchronized void renew(long now) {
+      asked = now;
     }
 
     synchronized boolean isAbandoned(long now) {
@@ -39,7 +51,7 @@ final class OpenScans {
   /** Takes over a scan; the answer has its first batch. */
   ShardMessage begin(BatchScan scan) {
     String name = UUID.randomUUID().toString();
-    scans.put(name, new Open(scan));
+    scans.put(name, new Open(scan, clock.getAsLong()));
     return next(name);
   }
 
@@ -51,7 +63,7 @@ final class OpenScans {
     }
     try {
       synchronized (open) {
-        open.asked = System.nanoTime();
+        open.renew(clock.getAsLong());
         if (open.scan.loadNext()) {
           return ShardMessage.of(
               new ShardAnswer.Rows(open.scan.root().getRowCount(), name),
@@ -76,6 +88,15 @@ final class OpenScans {
         "scan " + name + " is not open any more: nobody read it for so long, or it ended");
   }
 
+  /** Keeps a scan open as if it had been read now; says whether it is open. */
+  boolean renew(String name) {
+    Open open = scans.get(name);
+    if (open != null) {
+      open.renew(clock.getAsLong());
+    }
+    return open != null;
+  }
+
   /** Closes a scan, if it is open. */
   void end(String name) {
     Open open = scans.remove(name);
@@ -86,7 +107,7 @@ final class OpenScans {
 
   /** Closes the scans that nobody has read in a while. */
   void endAbandoned() {
-    long now = System.nanoTime();
+    long now = clock.getAsLong();
     scans.forEach(
         (name, open) -> {
           if (open.isAbandoned(now)) {

@@ -15,13 +15,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A scan that another node has open. While a batch is used the next one is on its way. What is not
- * read to its end the other node closes when it is told so, or after a while.
+ * read to its end the other node closes when it is told so, or when its {@link ScanLease} runs out.
  */
 final class RemoteScan implements BatchScan {
   private final ReplicaCalls replicas;
   private final String node;
   private final VectorSchemaRoot root;
   private final BufferAllocator allocator;
+  private final Optional<ScanLease> lease;
   private @Nullable CompletableFuture<Answer> next;
   private @Nullable String open;
   private boolean closed;
@@ -40,6 +41,7 @@ final class RemoteScan implements BatchScan {
     this.open = first.message().as(ShardAnswer.Rows.class).scan();
     this.root = root;
     this.allocator = allocator;
+    this.lease = Optional.ofNullable(open).map(name -> ScanLease.begin(replicas, first.node(), name));
   }
 
   @Override
@@ -83,6 +85,7 @@ final class RemoteScan implements BatchScan {
       return;
     }
     closed = true;
+    lease.ifPresent(ScanLease::end);
     root.close();
     String left = open;
     if (left != null) {

@@ -50,6 +50,11 @@ final class ReplicaCalls {
     return ask(node, request(call, ShardMessage.NOTHING));
   }
 
+  /** See {@link PeerLoads#timer}. */
+  CompletableFuture<Boolean> timer(long nanos) {
+    return loads.timer(nanos);
+  }
+
   private ByteBuffer request(ShardCall call, ByteBuffer rest) {
     return new PeerRequest(Kind.READ_SHARD, place.group(), ShardMessage.of(call, rest).encode())
         .encode();

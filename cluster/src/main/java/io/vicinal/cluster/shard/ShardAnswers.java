@@ -26,7 +26,7 @@ import java.util.function.LongFunction;
 /** Answers other nodes what they ask about the shards of this one. Thread safe. */
 public final class ShardAnswers implements AutoCloseable {
   private final DatabaseMemory memory;
-  private final OpenScans scans = new OpenScans();
+  private final OpenScans scans;
 
   /**
    * Answers.
@@ -34,7 +34,12 @@ public final class ShardAnswers implements AutoCloseable {
    * @param memory of the database, for what is on its way
    */
   public ShardAnswers(DatabaseMemory memory) {
+    this(memory, new OpenScans(System::nanoTime));
+  }
+
+  ShardAnswers(DatabaseMemory memory, OpenScans scans) {
     this.memory = memory;
+    this.scans = scans;
   }
 
   /**
@@ -50,6 +55,7 @@ public final class ShardAnswers implements AutoCloseable {
         switch (call.operation()) {
           // Also when its collection was dropped meanwhile.
           case NEXT -> scans.next(call.arguments(ShardCall.Scan.class).name());
+          case RENEW -> count(scans.renew(call.arguments(ShardCall.Scan.class).name()) ? 1 : 0);
           case END -> {
             scans.end(call.arguments(ShardCall.Scan.class).name());
             yield count(0);
@@ -92,7 +98,7 @@ public final class ShardAnswers implements AutoCloseable {
         yield count(0);
       }
       case COMPACT -> count(shard.compact());
-      case NEXT, END -> throw new IllegalArgumentException("a scan is no question to a shard");
+      case NEXT, RENEW, END -> throw new IllegalArgumentException("a scan is no question to a shard");
     };
   }
 

@@ -42,6 +42,8 @@ record ShardCall(
     SCAN,
     /** For more records of a {@link Scan}. */
     NEXT,
+    /** To keep a {@link Scan} open; the answer counts 1 if it is. Older releases refuse it. */
+    RENEW,
     /** To end a {@link Scan} before its last record. */
     END,
     /** For its {@link CommitRange}. */

@@ -9,7 +9,7 @@ import org.apache.arrow.vector.VectorSchemaRoot;
 import org.junit.jupiter.api.Test;
 
 final class OpenScansTest {
-  private final OpenScans scans = new OpenScans();
+  private final OpenScans scans = new OpenScans(() -> 0);
 
   @Test
   void aScanWithoutRowsEndsWithItsFirstAnswer() {
