@@ -1,5 +1,6 @@
 package io.vicinal.cluster;
 
+import io.vicinal.cluster.transaction.StagedUse;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.cluster.split.Succession;
@@ -143,6 +144,11 @@ final class OpenCollection {
   /** Begins what committers have left undone. */
   void tendTransactions(long now) {
     here.values().forEach(each -> each.transactions().run(now));
+  }
+
+  /** The staged parts in the shards that are here. */
+  StagedUse stagedUse(long now) {
+    return StagedUse.of(here.values().stream().map(Replica::transactions).toList(), now);
   }
 
   /** The shards of which this node is to keep the log, and has not opened it. */

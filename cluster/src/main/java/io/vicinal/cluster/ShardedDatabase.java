@@ -1,5 +1,6 @@
 package io.vicinal.cluster;
 
+import io.vicinal.cluster.transaction.StagedUse;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
@@ -385,6 +386,14 @@ public final class ShardedDatabase implements VectorDatabase {
   /** Memory that the records of all collections take. */
   public MemoryUse memoryUse() {
     return collections.memoryUse();
+  }
+
+  /** The staged parts of transactions on this node, by the names of the open collections. */
+  public Map<String, StagedUse> stagedUse() {
+    long now = System.nanoTime();
+    Map<String, StagedUse> all = new TreeMap<>();
+    collections.all().forEach(each -> all.put(each.entry().spec().name(), each.stagedUse(now)));
+    return all;
   }
 
   /** How the cache of repeated searches is doing. */

@@ -1,5 +1,6 @@
 package io.vicinal.cluster;
 
+import io.vicinal.cluster.transaction.StagedUse;
 import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -226,6 +227,23 @@ class ShardedStagingTest {
     assertRefused(ErrorCode.CONDITION_FAILED, () -> commit(1, abandoned), "its time");
     assertThat(commit(1, recent).upserted()).isEqualTo(30);
     assertNothingIsLeft();
+  }
+
+  @Test
+  void countsEachStagedPartOnceAndKnowsTheAgeOfTheOldest() {
+    List<TransactionUpkeep> replicas = List.of(upkeep(0), upkeep(1), upkeep(2));
+    StagedPart first = stage(0, 30, 1);
+    replicas.forEach(each -> each.run(10));
+    long bytes = StagedUse.of(replicas, 10).bytes();
+    StagedPart second = stage(0, 30, 2);
+    replicas.forEach(each -> each.run(30));
+
+    assertThat(bytes).isPositive();
+    assertThat(StagedUse.of(replicas, 50)).isEqualTo(new StagedUse(2, 2 * bytes, Duration.ofNanos(40)));
+    commit(1, first);
+    assertThat(StagedUse.of(replicas, 50)).isEqualTo(new StagedUse(1, bytes, Duration.ofNanos(20)));
+    staging.discard(List.of(second));
+    assertThat(StagedUse.of(replicas, 50)).isEqualTo(new StagedUse(0, 0, Duration.ZERO));
   }
 
   @Test

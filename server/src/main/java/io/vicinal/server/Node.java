@@ -90,6 +90,8 @@ public final class Node implements AutoCloseable {
     this.metrics.observeCopies(this::openDatabase, this::newestBackups);
     this.metrics.observeCache(
         () -> Optional.ofNullable(database).map(ShardedDatabase::cacheUse).orElse(CacheUse.NONE));
+    this.metrics.observeStaging(
+        () -> Optional.ofNullable(database).map(ShardedDatabase::stagedUse).orElse(Map.of()));
     this.metrics.observeMemory(
         this::memoryUse,
         configuration.engine().snapshotBytes(),

@@ -1,5 +1,8 @@
 package io.vicinal.cluster.transaction;
 
+import io.vicinal.core.ledger.HeldPart;
+import java.util.Collection;
+import java.util.concurrent.ConcurrentHashMap;
 import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.ledger.Ledger;
@@ -35,7 +38,7 @@ public final class TransactionUpkeep {
   private final CollectionEngine engine;
   private final BooleanSupplier leads;
   private final TwoPhaseCommit commits;
-  private final Map<UUID, Long> firstSeen = new HashMap<>();
+  private final Map<UUID, Long> firstSeen = new ConcurrentHashMap<>();
   private CompletableFuture<?> underway = CompletableFuture.completedFuture(null);
   private long decidedBefore;
   private CompletableFuture<Long> everywhere = CompletableFuture.completedFuture(0L);
@@ -82,6 +85,16 @@ public final class TransactionUpkeep {
           "{} discards staged parts that nobody has committed in time: {}", shard, abandoned);
       watch(commits.discard(abandoned));
     }
+  }
+
+  /** The parts that the replica holds; for any thread. */
+  Collection<HeldPart> parts() {
+    return engine.ledger().parts().values();
+  }
+
+  /** The time since {@link #run} first saw a part; for any thread. */
+  long ageNanos(HeldPart part, long now) {
+    return now - firstSeen.getOrDefault(part.header().id(), now);
   }
 
   private void forgetOldStates(Ledger ledger, long now) {

@@ -1,5 +1,6 @@
 package io.vicinal.server.metrics;
 
+import io.vicinal.cluster.transaction.StagedUse;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.Histogram;
@@ -139,6 +140,11 @@ public final class NodeMetrics {
    */
   public void observeMemory(Supplier<MemoryUse> memory, long snapshotLimit, long filterLimit) {
     registry.register(new MemoryMetrics(memory, snapshotLimit, filterLimit));
+  }
+
+  /** Adds the staged parts of transactions, by the names of their collections. */
+  public void observeStaging(Supplier<Map<String, StagedUse>> staged) {
+    registry.register(new StagingMetrics(staged));
   }
 
   /** Reports how the cache of repeated searches is doing. */

@@ -1,5 +1,7 @@
 package io.vicinal.server.metrics;
 
+import java.time.Duration;
+import io.vicinal.api.Mutation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.DenseVector;
@@ -42,6 +44,7 @@ class MetricsTest {
     node.get("/v1/invented/" + "x".repeat(40));
     try (RemoteDatabase remote = node.connect()) {
       RemoteCollection points = remote.collection("points");
+      points.staging().stage(List.of(new Mutation.Delete(RecordId.of(2))), Duration.ofHours(1));
       points.search(SearchRequest.nearest("v", DenseVector.of(1, 1), 1));
       try (var cursor = points.scan(ScanRequest.ALL)) {
         cursor.forEachRemaining(record -> {});
@@ -138,6 +141,15 @@ class MetricsTest {
                 line.startsWith("vicinal_build_info{")
                     && line.contains("version=\"" + NodeVersion.current() + "\""));
     assertThat(lines).anyMatch(line -> line.startsWith("jvm_memory_used_bytes{"));
+  }
+
+  @Test
+  void showsStagedParts() {
+    String label = "{collection=\"points\"}";
+
+    assertThat(value("vicinal_collection_staged_parts" + label)).isOne();
+    assertThat(value("vicinal_collection_staged_bytes" + label)).isGreaterThan(100);
+    assertThat(value("vicinal_collection_staged_oldest_age_seconds" + label)).isNotNegative();
   }
 
   @Test
