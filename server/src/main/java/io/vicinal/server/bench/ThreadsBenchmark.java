@@ -10,8 +10,11 @@ import java.util.function.Consumer;
 /** Measures what more threads gain, round by round. For one thread. */
 final class ThreadsBenchmark {
   private static final int LEAST_ROWS = 10;
-  private static final int TURNS = 5;
-  private static final Duration TURN = Duration.ofMillis(500);
+
+  /** Many and short: the speed of a shared processor changes by a third within seconds. */
+  private static final int TURNS = 25;
+
+  private static final Duration TURN = Duration.ofMillis(100);
 
   private final IndexOptions options;
   private final int ef;
