@@ -64,6 +64,10 @@ class ReadLevelsIT {
     cluster.stop(replicas.get(2));
     answersWhatItCanProveWithoutAMajority(local, written, replicas.get(0));
     answersWhatItCanProveWithoutAMajority(remote, written, replicas.get(0));
+    // Only the position of a node's own replica proves that it has a write.
+    assertThat(report(local, ReadOptions.DEFAULT.after(written)).replica())
+        .contains(replicas.get(0));
+    assertUnmet(remote, ReadOptions.DEFAULT.after(written));
   }
 
   private void seesWritesOfOtherNodes(String name) {
@@ -92,25 +96,20 @@ class ReadLevelsIT {
 
   private static void answersWhatItCanProveWithoutAMajority(
       ShardedCollection one, long written, String survivor) {
-    for (ReadOptions met :
-        List.of(
-            ReadOptions.DEFAULT,
-            ReadOptions.DEFAULT.after(written),
-            ReadOptions.bounded(Duration.ofHours(1)))) {
+    for (ReadOptions met : List.of(ReadOptions.DEFAULT, ReadOptions.bounded(Duration.ofHours(1)))) {
       assertThat(report(one, met).replica()).contains(survivor);
       assertThat(report(one, met).lag()).isPresent();
     }
-    for (ReadOptions unmet :
-        List.of(
-            ReadOptions.of(ReadLevel.LINEARIZABLE).allowingPartial(),
-            ReadOptions.DEFAULT.after(written + 1000),
-            ReadOptions.bounded(Duration.ofNanos(1)))) {
-      ShardedCollection reading = one.reading(unmet.withShardTimeout(Duration.ofMillis(20)));
-      assertThatThrownBy(() -> reading.search(NEAR))
-          .hasMessageContaining("shard 0 did not catch up");
-      assertThatThrownBy(() -> reading.scan(ScanRequest.ALL))
-          .hasMessageContaining("shard 0 did not catch up");
-    }
+    assertUnmet(one, ReadOptions.of(ReadLevel.LINEARIZABLE).allowingPartial());
+    assertUnmet(one, ReadOptions.DEFAULT.after(written + 1000));
+    assertUnmet(one, ReadOptions.bounded(Duration.ofNanos(1)));
+  }
+
+  private static void assertUnmet(ShardedCollection one, ReadOptions options) {
+    ShardedCollection reading = one.reading(options.withShardTimeout(Duration.ofMillis(20)));
+    assertThatThrownBy(() -> reading.search(NEAR)).hasMessageContaining("shard 0 did not catch up");
+    assertThatThrownBy(() -> reading.scan(ScanRequest.ALL))
+        .hasMessageContaining("shard 0 did not catch up");
   }
 
   private static ShardReport report(ShardedCollection one, ReadOptions options) {
