@@ -298,7 +298,10 @@ final class RatisStateMachine extends BaseStateMachine {
   VicinalException stopped() {
     return new VicinalException(
         ErrorCode.READ_ONLY,
-        name + " takes no more writes: " + cause() + "; it does after a restart that succeeds",
+        name
+            + " takes no more writes: "
+            + cause()
+            + "; it does after a restart that succeeds, or in a cluster when a full disk has room",
         failure);
   }
 

@@ -47,7 +47,20 @@ final class ReplicaCalls {
 
   /** Asks one of them, which alone can tell. */
   CompletableFuture<Answer> ask(String node, ShardCall call) {
-    return ask(node, request(call, ShardMessage.NOTHING));
+    return ask(node, request(call, ShardMessage.NOTHING))
+        .exceptionallyCompose(
+            failure -> CompletableFuture.failedFuture(ofRead(FutureValue.cause(failure))));
+  }
+
+  /** A read whose answer was lost has changed nothing: its outcome is known. */
+  private Throwable ofRead(Throwable cause) {
+    return cause instanceof VicinalException known
+            && known.category() == ErrorCategory.UNKNOWN_OUTCOME
+        ? new VicinalException(
+            ErrorCode.UNAVAILABLE,
+            "a read of " + place.name() + " broke off: " + cause.getMessage(),
+            cause)
+        : cause;
   }
 
   private ByteBuffer request(ShardCall call, ByteBuffer rest) {

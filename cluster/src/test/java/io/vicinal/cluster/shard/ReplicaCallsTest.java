@@ -1,5 +1,6 @@
 package io.vicinal.cluster.shard;
 
+import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.ErrorCode;
@@ -120,5 +121,18 @@ class ReplicaCallsTest {
     questions.remove().reply().completeExceptionally(Ending.CLOSED.error("shard"));
 
     assertThat(isRepeated).isCompletedWithValue(true);
+  }
+
+  @Test
+  void aScanWhoseNodeGoesAwayIsUnavailableAndNotOfUnknownOutcome() {
+    CompletableFuture<?> next =
+        calls.ask("a", ShardCall.of(ShardCall.Operation.NEXT, 0, Optional.empty(), null));
+
+    questions
+        .remove()
+        .reply()
+        .completeExceptionally(new VicinalException(ErrorCode.UNKNOWN_OUTCOME, "closed"));
+
+    assertRefused(ErrorCode.UNAVAILABLE, () -> FutureValue.of(next));
   }
 }

@@ -36,9 +36,13 @@ final class MoveClient {
   /** A shard that is on its way is sent elsewhere with one call of so many. */
   private static final int REDIRECTED = 12;
 
-  /** Without a majority, or from what a node knew that was behind. */
+  /** Without a majority, on a full disk, or from what a node knew that was behind. */
   private static final Set<ErrorCode> EXPECTED =
-      Set.of(ErrorCode.UNAVAILABLE, ErrorCode.UNKNOWN_OUTCOME, ErrorCode.INVALID_ARGUMENT);
+      Set.of(
+          ErrorCode.UNAVAILABLE,
+          ErrorCode.READ_ONLY,
+          ErrorCode.UNKNOWN_OUTCOME,
+          ErrorCode.INVALID_ARGUMENT);
 
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
