@@ -1,9 +1,9 @@
 package io.vicinal.cluster;
 
-import io.vicinal.cluster.transaction.StagedUse;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.cluster.split.Succession;
+import io.vicinal.cluster.transaction.StagedUse;
 import io.vicinal.cluster.transaction.TransactionUpkeep;
 import io.vicinal.cluster.transaction.TwoPhaseCommit;
 import io.vicinal.core.catalog.CatalogEntry;

@@ -1,8 +1,6 @@
 package io.vicinal.cluster;
 
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.core.engine.CollectionEngine;
-import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.log.LogStatus;
@@ -14,6 +12,7 @@ import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.bulk.SegmentUpload;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.UnopenedCollection;
+import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.Ending;
 import io.vicinal.core.engine.MemoryUse;
 import io.vicinal.core.io.StorageDirectory;
@@ -230,7 +229,8 @@ final class OpenCollections {
     Teardown teardown = new Teardown();
     try {
       for (StorageDirectory shard : shards) {
-        teardown.add(CollectionEngine.open(shard, schema, context.engineOptions(), context.memory())::close);
+        teardown.add(
+            CollectionEngine.open(shard, schema, context.engineOptions(), context.memory())::close);
       }
     } catch (RuntimeException | Error e) {
       teardown.runAfter(e);

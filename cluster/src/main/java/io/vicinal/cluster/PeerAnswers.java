@@ -1,6 +1,5 @@
 package io.vicinal.cluster;
 
-import java.util.List;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.SnapshotCopy.Preparation;
@@ -14,6 +13,7 @@ import io.vicinal.cluster.upgrade.VersionAgreement;
 import io.vicinal.core.encryption.KeyRing;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +69,12 @@ final class PeerAnswers implements PeerHandler {
       Preparation wanted = SnapshotCopy.decode(request.body(), Preparation.class);
       UUID files = UUID.fromString(wanted.files());
       Shard source = shard(request.group());
-      prepared.prepare(files, wanted.shard(), source, wanted.copy().snapshot().toSnapshot(), wanted.copy().toInherited());
+      prepared.prepare(
+          files,
+          wanted.shard(),
+          source,
+          wanted.copy().snapshot().toSnapshot(),
+          wanted.copy().toInherited());
       collections.requireReadable(source.schema(), List.of(prepared.shard(files, wanted.shard())));
     }
   }

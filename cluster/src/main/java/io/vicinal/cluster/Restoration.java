@@ -1,7 +1,5 @@
 package io.vicinal.cluster;
 
-import java.util.stream.IntStream;
-import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
@@ -20,6 +18,7 @@ import io.vicinal.core.backup.Backup;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.engine.FutureValue;
+import io.vicinal.core.io.StorageDirectory;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,6 +31,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -159,7 +159,11 @@ final class Restoration {
   private void copy(BackupStore backups, Backup backup, UUID files) {
     backups.restore(backup, preparedFiles.directory(files));
     // Before anything makes room for it.
-    collections.requireReadable(backup.spec().schema(), IntStream.range(0, backup.spec().shards()).mapToObj(shard -> preparedFiles.shard(files, shard)).toList());
+    collections.requireReadable(
+        backup.spec().schema(),
+        IntStream.range(0, backup.spec().shards())
+            .mapToObj(shard -> preparedFiles.shard(files, shard))
+            .toList());
     peers.requireAllKnow(
         RestoredFormats.versionOf(preparedFiles.directory(files)),
         "backup '" + backup.address() + "'");
@@ -326,8 +330,13 @@ final class Restoration {
     try {
       return changes.find(name);
     } catch (VicinalException e) {
-      throw new VicinalException(ErrorCode.UNKNOWN_OUTCOME,
-          "collection '" + name + "' was restored, in place of any of that name, but is not open on this node: " + e.getMessage(), e);
+      throw new VicinalException(
+          ErrorCode.UNKNOWN_OUTCOME,
+          "collection '"
+              + name
+              + "' was restored, in place of any of that name, but is not open on this node: "
+              + e.getMessage(),
+          e);
     }
   }
 

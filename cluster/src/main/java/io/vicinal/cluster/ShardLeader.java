@@ -1,6 +1,5 @@
 package io.vicinal.cluster;
 
-import io.vicinal.core.ledger.Step;
 import io.vicinal.api.WriteResult;
 import io.vicinal.cluster.cut.CutAnswers;
 import io.vicinal.cluster.entry.LogEntry;
@@ -15,6 +14,7 @@ import io.vicinal.cluster.split.Freeze;
 import io.vicinal.cluster.transaction.SegmentRoom;
 import io.vicinal.core.engine.BatchOutcome;
 import io.vicinal.core.engine.CollectionEngine;
+import io.vicinal.core.ledger.Step;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -93,12 +93,16 @@ record ShardLeader(
     if (request.kind() != Kind.WRITE) {
       engine.admission().checkPatches(request.body());
     }
-    return writes.write(request.body(), request.kind() == Kind.WRITE_CONDITIONALLY).thenApply(ShardLeader::applied);
+    return writes
+        .write(request.body(), request.kind() == Kind.WRITE_CONDITIONALLY)
+        .thenApply(ShardLeader::applied);
   }
 
   private void admit(Step step) {
     room.admit(step);
-    if (step instanceof Step.Stage stage && stage.segmentFile().isEmpty() && stage.content().hasRemaining()) {
+    if (step instanceof Step.Stage stage
+        && stage.segmentFile().isEmpty()
+        && stage.content().hasRemaining()) {
       engine.admission().checkPatches(stage.content());
     }
   }

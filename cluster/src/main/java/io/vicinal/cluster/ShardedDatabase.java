@@ -1,6 +1,5 @@
 package io.vicinal.cluster;
 
-import io.vicinal.cluster.transaction.StagedUse;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
@@ -16,6 +15,7 @@ import io.vicinal.cluster.ratis.RatisOptions;
 import io.vicinal.cluster.ratis.RatisReplicatedLogs;
 import io.vicinal.cluster.read.CacheUse;
 import io.vicinal.cluster.shard.ShardAnswers;
+import io.vicinal.cluster.transaction.StagedUse;
 import io.vicinal.cluster.upgrade.ClusterVersions;
 import io.vicinal.cluster.upgrade.GatedLogs;
 import io.vicinal.cluster.upgrade.MembersFile;

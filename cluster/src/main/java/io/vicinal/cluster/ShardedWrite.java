@@ -1,11 +1,10 @@
 package io.vicinal.cluster;
 
-import java.util.function.IntFunction;
-import io.vicinal.cluster.shard.OverloadRetry;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.cluster.shard.OverloadRetry;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.cluster.split.Succession;
 import io.vicinal.core.engine.EntryBatch;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -71,13 +71,15 @@ record ShardedWrite(String collection, Map<Integer, CompletableFuture<WriteResul
   }
 
   /** Waits for all parts, and sends those again for which the write budget had no room. */
-  ShardedWrite admitted(List<ShardAccess> shards, VectorSchemaRoot batch, BufferAllocator allocator) {
+  ShardedWrite admitted(
+      List<ShardAccess> shards, VectorSchemaRoot batch, BufferAllocator allocator) {
     if (!OverloadRetry.isNeeded(parts)) {
       return this;
     }
     try (BatchSplit split = BatchSplit.of(batch, shards.size(), allocator)) {
       IntFunction<CompletableFuture<WriteResult>> send =
-          shard -> write(shards.get(shard), Objects.requireNonNull(split.parts().get(shard)).columns());
+          shard ->
+              write(shards.get(shard), Objects.requireNonNull(split.parts().get(shard)).columns());
       return new ShardedWrite(collection, OverloadRetry.BLOCKING.complete(parts, send));
     }
   }

@@ -1,42 +1,49 @@
 package io.vicinal.cluster;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import io.vicinal.api.Attribute;
-import io.vicinal.core.EmbeddedDatabase;
-import io.vicinal.api.TransactionId;
-import io.vicinal.api.Mutation;
-import io.vicinal.api.IdType;
 import static io.vicinal.testkit.Refusal.assertRefused;
-import io.vicinal.cluster.log.SimulatedReplicatedLogs;
-import org.junit.jupiter.api.Test;
-import io.vicinal.api.VectorRecord;
-import java.util.List;
-import io.vicinal.core.DatabaseOptions;
-import io.vicinal.api.VectorCollection;
-import io.vicinal.api.CollectionSpec;
-import java.util.Map;
-import io.vicinal.core.io.FaultyDirectory;
-import io.vicinal.api.ScalarType;
-import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
-import io.vicinal.api.RecordId;
-import io.vicinal.cluster.log.SimulatedReplicatedLog;
-import java.nio.ByteBuffer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.api.ErrorCode;
+import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.IdType;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.ScalarType;
+import io.vicinal.api.TransactionId;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.cluster.log.SimulatedReplicatedLog;
+import io.vicinal.cluster.log.SimulatedReplicatedLogs;
+import io.vicinal.core.DatabaseOptions;
+import io.vicinal.core.EmbeddedDatabase;
+import io.vicinal.core.io.FaultyDirectory;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 /** Patches grew records that could be exported, and not imported again. */
 class LargePatchTest {
 
-  private static final CollectionSchema SCHEMA = new CollectionSchema(IdType.INT64, Points.SCHEMA.vectorFields(),
-      List.of(new Attribute("a", ScalarType.BINARY), new Attribute("b", ScalarType.BINARY)));
+  private static final CollectionSchema SCHEMA =
+      new CollectionSchema(
+          IdType.INT64,
+          Points.SCHEMA.vectorFields(),
+          List.of(new Attribute("a", ScalarType.BINARY), new Attribute("b", ScalarType.BINARY)));
   private static final RecordId ID = RecordId.of(1);
-  private static final Mutation EMPTY = new Mutation.Upsert(new VectorRecord(ID, Map.of("v", DenseVector.of(1, 0)), Map.of()));
+  private static final Mutation EMPTY =
+      new Mutation.Upsert(new VectorRecord(ID, Map.of("v", DenseVector.of(1, 0)), Map.of()));
 
   private final SimulatedReplicatedLogs logs = SimulatedReplicatedLogs.create();
-  private final ShardedDatabase database = SimulatedDatabase.openStill(FaultyDirectory.create(), logs);
-  private final ShardedCollection large = database.createCollection(new CollectionSpec("large", SCHEMA, 1));
+  private final ShardedDatabase database =
+      SimulatedDatabase.openStill(FaultyDirectory.create(), logs);
+  private final ShardedCollection large =
+      database.createCollection(new CollectionSpec("large", SCHEMA, 1));
   private final SimulatedReplicatedLog log = logs.of(((Shard) large.parts().get(0)).group());
 
   @AfterEach
@@ -62,7 +69,12 @@ class LargePatchTest {
 
   @Test
   void aRecordBeyondTheLimitCanBePatchedUnlessItGrows() {
-    large.upsert(List.of(new VectorRecord(ID, Map.of("v", DenseVector.of(1, 0)), Map.of("a", ByteBuffer.allocate(63 << 20)))));
+    large.upsert(
+        List.of(
+            new VectorRecord(
+                ID,
+                Map.of("v", DenseVector.of(1, 0)),
+                Map.of("a", ByteBuffer.allocate(63 << 20)))));
 
     assertTooLarge(() -> large.write(List.of(patch("b", 1))));
     assertThat(large.write(List.of(patch("b", 0))).upserted()).isOne();
@@ -71,7 +83,8 @@ class LargePatchTest {
 
   @Test
   void anEmbeddedDatabaseCountsEarlierRowsOfTheBatch() {
-    try (EmbeddedDatabase embedded = EmbeddedDatabase.open(FaultyDirectory.create(), DatabaseOptions.DEFAULT)) {
+    try (EmbeddedDatabase embedded =
+        EmbeddedDatabase.open(FaultyDirectory.create(), DatabaseOptions.DEFAULT)) {
       VectorCollection collection = embedded.createCollection(large.spec());
 
       assertTooLarge(() -> collection.write(List.of(EMPTY, patch("a", 32), patch("b", 31))));
@@ -84,6 +97,7 @@ class LargePatchTest {
   }
 
   private static Mutation patch(String field, int mebibytes) {
-    return new Mutation.Patch(new VectorRecord(ID, Map.of(), Map.of(field, ByteBuffer.allocate(mebibytes << 20))));
+    return new Mutation.Patch(
+        new VectorRecord(ID, Map.of(), Map.of(field, ByteBuffer.allocate(mebibytes << 20))));
   }
 }

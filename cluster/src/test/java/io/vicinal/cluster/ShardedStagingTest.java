@@ -1,6 +1,5 @@
 package io.vicinal.cluster;
 
-import io.vicinal.cluster.transaction.StagedUse;
 import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -27,6 +26,7 @@ import io.vicinal.cluster.log.SimulatedReplicatedLog;
 import io.vicinal.cluster.log.SimulatedReplicatedLog.Outcome;
 import io.vicinal.cluster.log.SimulatedReplicatedLogs;
 import io.vicinal.cluster.transaction.SegmentRoom;
+import io.vicinal.cluster.transaction.StagedUse;
 import io.vicinal.cluster.transaction.TransactionUpkeep;
 import io.vicinal.cluster.transaction.TwoPhaseCommit;
 import io.vicinal.core.io.FaultyDirectory;
@@ -239,7 +239,8 @@ class ShardedStagingTest {
     replicas.forEach(each -> each.run(30));
 
     assertThat(bytes).isPositive();
-    assertThat(StagedUse.of(replicas, 50)).isEqualTo(new StagedUse(2, 2 * bytes, Duration.ofNanos(40)));
+    assertThat(StagedUse.of(replicas, 50))
+        .isEqualTo(new StagedUse(2, 2 * bytes, Duration.ofNanos(40)));
     commit(1, first);
     assertThat(StagedUse.of(replicas, 50)).isEqualTo(new StagedUse(1, bytes, Duration.ofNanos(20)));
     staging.discard(List.of(second));

@@ -1,16 +1,17 @@
 package io.vicinal.cluster;
 
-import java.util.concurrent.Callable;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.concurrent.FutureTask;
-import io.vicinal.api.WriteResult;
-import io.vicinal.api.TransactionId;
-import io.vicinal.cluster.log.SimulatedReplicatedLogs;
-import org.junit.jupiter.api.Test;
-import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import io.vicinal.cluster.log.SimulatedReplicatedLog;
 import static org.awaitility.Awaitility.await;
+
+import io.vicinal.api.TransactionId;
+import io.vicinal.api.WriteResult;
+import io.vicinal.cluster.log.SimulatedReplicatedLog;
+import io.vicinal.cluster.log.SimulatedReplicatedLogs;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 /** The parts of one change took the budget from each other, however often it was repeated. */
 class WriteBudgetTest {
@@ -31,7 +32,8 @@ class WriteBudgetTest {
 
   @Test
   void aTransactionOnSeveralShardsCompletesThoughItExceedsTheBudget() throws Exception {
-    assertCompletesBesideASlowShard(() -> points.commit(new TransactionId("loader", 1), Points.upserts(0, 100, 1)));
+    assertCompletesBesideASlowShard(
+        () -> points.commit(new TransactionId("loader", 1), Points.upserts(0, 100, 1)));
   }
 
   private void assertCompletesBesideASlowShard(Callable<WriteResult> change) throws Exception {
@@ -40,7 +42,9 @@ class WriteBudgetTest {
     FutureTask<WriteResult> result = new FutureTask<>(change);
     Thread writer = new Thread(result);
     writer.start();
-    await().atMost(TestCluster.PATIENCE).until(() -> slow.waiting() == 1 && writer.getState() == Thread.State.WAITING);
+    await()
+        .atMost(TestCluster.PATIENCE)
+        .until(() -> slow.waiting() == 1 && writer.getState() == Thread.State.WAITING);
 
     slow.release();
 
@@ -50,6 +54,7 @@ class WriteBudgetTest {
 
   private static ShardedOptions budgetOfOneByte() {
     ShardedOptions usual = SimulatedDatabase.OPTIONS;
-    return new ShardedOptions(usual.log(), usual.storage(), usual.replay(), 1, 1, 1, usual.encryption(), 0);
+    return new ShardedOptions(
+        usual.log(), usual.storage(), usual.replay(), 1, 1, 1, usual.encryption(), 0);
   }
 }

@@ -1,6 +1,5 @@
 package io.vicinal.cluster.shard;
 
-import java.util.function.LongSupplier;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.BatchMessages;
@@ -9,6 +8,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 
 /** The scans that other nodes read here, batch by batch. Thread safe. */
 final class OpenScans {

@@ -1,26 +1,30 @@
 package io.vicinal.cluster.shard;
 
-import java.util.Map;
-import java.util.function.IntFunction;
-import io.vicinal.api.VicinalException;
-import java.util.concurrent.CompletableFuture;
-import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
 import io.vicinal.core.engine.FutureValue;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.function.LongConsumer;
 
 /**
  * Completes a change of several shards of which some parts were refused with {@link
- * ErrorCode#OVERLOADED}, and so had no effect. The parts compete for one write budget: a client that
- * repeated the whole change would have the same ones refused every time. Here they are sent one at
- * a time, and a part that comes alone is admitted whatever its size. Thread safe.
+ * ErrorCode#OVERLOADED}, and so had no effect. The parts compete for one write budget: a client
+ * that repeated the whole change would have the same ones refused every time. Here they are sent
+ * one at a time, and a part that comes alone is admitted whatever its size. Thread safe.
  */
 public final class OverloadRetry {
 
   /** Pauses the calling thread while other writers have the budget. */
-  public static final OverloadRetry BLOCKING = new OverloadRetry(
-      millis -> new CompletableFuture<Boolean>().completeOnTimeout(true, millis, TimeUnit.MILLISECONDS).join());
+  public static final OverloadRetry BLOCKING =
+      new OverloadRetry(
+          millis ->
+              new CompletableFuture<Boolean>()
+                  .completeOnTimeout(true, millis, TimeUnit.MILLISECONDS)
+                  .join());
 
   private static final long FIRST_PAUSE_MILLIS = 10;
 
@@ -43,7 +47,8 @@ public final class OverloadRetry {
   }
 
   /**
-   * Sends the refused parts again if that {@link #isNeeded}, and gives up at the first that stays refused.
+   * Sends the refused parts again if that {@link #isNeeded}, and gives up at the first that stays
+   * refused.
    *
    * @param send submits the part of a shard; it reports errors in its result
    * @return the last outcome of each part, all complete
@@ -76,8 +81,11 @@ public final class OverloadRetry {
   }
 
   private static boolean isOverloaded(CompletableFuture<?> part) {
-    return part.handle((result, failure) -> failure != null
+    return part.handle(
+            (result, failure) ->
+                failure != null
                     && FutureValue.cause(failure) instanceof VicinalException known
-                    && known.code() == ErrorCode.OVERLOADED).join();
+                    && known.code() == ErrorCode.OVERLOADED)
+        .join();
   }
 }

@@ -41,7 +41,8 @@ final class RemoteScan implements BatchScan {
     this.open = first.message().as(ShardAnswer.Rows.class).scan();
     this.root = root;
     this.allocator = allocator;
-    this.lease = Optional.ofNullable(open).map(name -> ScanLease.begin(replicas, first.node(), name));
+    this.lease =
+        Optional.ofNullable(open).map(name -> ScanLease.begin(replicas, first.node(), name));
   }
 
   @Override

@@ -1,10 +1,10 @@
 package io.vicinal.cluster.shard;
 
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.Optional;
 
 /**
  * Keeps a scan open on another node while its reader is busy elsewhere. The scans of all shards are
@@ -45,15 +45,19 @@ final class ScanLease {
   private synchronized void schedule() {
     if (!ended) {
       timer = replicas.timer(OpenScans.PATIENCE_NANOS / RENEWALS);
-      CompletableFuture<?> unused = timer
+      CompletableFuture<?> unused =
+          timer
               .thenCompose(isDue -> isDue ? renew() : CompletableFuture.completedFuture(false))
               .whenComplete(this::renewed);
     }
   }
 
   private CompletableFuture<Boolean> renew() {
-    ShardCall call = ShardCall.of(ShardCall.Operation.RENEW, 0, Optional.empty(), new ShardCall.Scan(scan));
-    return replicas.ask(node, call).thenApply(answer -> answer.message().as(ShardAnswer.Count.class).count() > 0);
+    ShardCall call =
+        ShardCall.of(ShardCall.Operation.RENEW, 0, Optional.empty(), new ShardCall.Scan(scan));
+    return replicas
+        .ask(node, call)
+        .thenApply(answer -> answer.message().as(ShardAnswer.Count.class).count() > 0);
   }
 
   private synchronized void renewed(@Nullable Boolean isOpen, @Nullable Throwable failure) {

@@ -1,11 +1,11 @@
 package io.vicinal.cluster.transaction;
 
-import java.time.Duration;
-import java.util.List;
-import java.util.UUID;
-import java.util.HashSet;
 import io.vicinal.core.ledger.HeldPart;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 
 /**
  * The staged parts of a collection that a node holds. Immutable.
@@ -37,6 +37,9 @@ public record StagedUse(long parts, long bytes, Duration oldest) {
 
   /** Together with those of another collection. */
   public StagedUse plus(StagedUse other) {
-    return new StagedUse(parts + other.parts, bytes + other.bytes, oldest.compareTo(other.oldest) > 0 ? oldest : other.oldest);
+    return new StagedUse(
+        parts + other.parts,
+        bytes + other.bytes,
+        oldest.compareTo(other.oldest) > 0 ? oldest : other.oldest);
   }
 }

@@ -1,18 +1,17 @@
 package io.vicinal.cluster.transaction;
 
-import io.vicinal.core.ledger.HeldPart;
-import java.util.Collection;
-import java.util.concurrent.ConcurrentHashMap;
 import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.FutureValue;
+import io.vicinal.core.ledger.HeldPart;
 import io.vicinal.core.ledger.Ledger;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

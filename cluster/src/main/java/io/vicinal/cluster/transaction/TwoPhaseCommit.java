@@ -1,14 +1,12 @@
 package io.vicinal.cluster.transaction;
 
-import java.util.TreeMap;
-import java.util.function.IntFunction;
-import io.vicinal.cluster.shard.OverloadRetry;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.WriterClaim;
+import io.vicinal.cluster.shard.OverloadRetry;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.cluster.split.Freeze;
 import io.vicinal.core.bulk.FilePieces;
@@ -21,13 +19,14 @@ import io.vicinal.core.ledger.Step;
 import io.vicinal.core.ledger.StepOutcome;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,7 +64,11 @@ public final class TwoPhaseCommit {
 
   private void stageOnOthers(PartHeader header, Map<Integer, ByteBuffer> batches) {
     IntFunction<CompletableFuture<StepOutcome>> send =
-        shard -> submit(shard, new Step.Stage(header, Optional.empty(), Objects.requireNonNull(batches.get(shard))));
+        shard ->
+            submit(
+                shard,
+                new Step.Stage(
+                    header, Optional.empty(), Objects.requireNonNull(batches.get(shard))));
     Map<Integer, CompletableFuture<StepOutcome>> staged = new TreeMap<>();
     for (int shard : batches.keySet()) {
       if (shard > 0) {

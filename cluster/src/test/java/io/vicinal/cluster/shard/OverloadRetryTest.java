@@ -1,15 +1,16 @@
 package io.vicinal.cluster.shard;
 
-import java.util.Map;
-import java.util.List;
-import io.vicinal.api.VicinalException;
-import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.TreeMap;
+
 import io.vicinal.api.ErrorCode;
-import org.junit.jupiter.api.Test;
-import java.util.Collection;
+import io.vicinal.api.VicinalException;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 
 class OverloadRetryTest {
 
@@ -22,14 +23,16 @@ class OverloadRetryTest {
   void waitsForOtherWritersAndRepeatsNothingThatMayHaveHadAnEffect() {
     CompletableFuture<String> unknown = failed(ErrorCode.UNKNOWN_OUTCOME);
 
-    assertThat(complete(Map.of(0, done, 1, refused, 2, unknown), 2)).containsExactly(done, done, unknown);
+    assertThat(complete(Map.of(0, done, 1, refused, 2, unknown), 2))
+        .containsExactly(done, done, unknown);
     assertThat(sent).containsExactly(1, 1, 1);
     assertThat(pauses).containsExactly(10L, 20L);
   }
 
   @Test
   void givesUpAtTheFirstPartThatStaysRefused() {
-    assertThat(complete(Map.of(0, done, 1, refused, 2, refused), 100)).containsExactly(done, refused, refused);
+    assertThat(complete(Map.of(0, done, 1, refused, 2, refused), 100))
+        .containsExactly(done, refused, refused);
     assertThat(sent).containsOnly(1);
   }
 
@@ -39,11 +42,16 @@ class OverloadRetryTest {
     assertThat(sent).isEmpty();
   }
 
-  private Collection<CompletableFuture<String>> complete(Map<Integer, CompletableFuture<String>> parts, int refusals) {
-    return new OverloadRetry(pauses::add).complete(new TreeMap<>(parts), shard -> {
-      sent.add(shard);
-      return sent.size() > refusals ? done : refused;
-    }).values();
+  private Collection<CompletableFuture<String>> complete(
+      Map<Integer, CompletableFuture<String>> parts, int refusals) {
+    return new OverloadRetry(pauses::add)
+        .complete(
+            new TreeMap<>(parts),
+            shard -> {
+              sent.add(shard);
+              return sent.size() > refusals ? done : refused;
+            })
+        .values();
   }
 
   private static CompletableFuture<String> failed(ErrorCode code) {

@@ -1,25 +1,26 @@
 package io.vicinal.cluster.shard;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import io.vicinal.core.engine.DatabaseMemory;
-import org.apache.arrow.memory.RootAllocator;
-import java.util.concurrent.atomic.AtomicLong;
-import io.vicinal.api.VicinalException;
-import java.util.UUID;
 import static io.vicinal.testkit.Refusal.assertRefused;
-import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.peer.PeerRequest;
+import io.vicinal.core.engine.BatchScan;
+import io.vicinal.core.engine.DatabaseMemory;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import io.vicinal.cluster.peer.PeerRequest;
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.vicinal.core.engine.BatchScan;
-import org.apache.arrow.vector.VectorSchemaRoot;
 import java.util.Map;
-import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.arrow.memory.RootAllocator;
+import org.apache.arrow.vector.VectorSchemaRoot;
 import org.junit.jupiter.api.AfterEach;
-import java.nio.ByteBuffer;
-import io.vicinal.api.ErrorCode;
+import org.junit.jupiter.api.Test;
 
 /** Both ends of a scan, with a clock, timers and a network that the test drives. */
 class RemoteScanTest {
@@ -30,12 +31,16 @@ class RemoteScanTest {
   private final DatabaseMemory memory = new DatabaseMemory("test", new RootAllocator());
   private final OpenScans scans = new OpenScans(now::get);
   private final ShardAnswers answers = new ShardAnswers(memory, scans);
-  private final RemoteScan scan = new RemoteScan(
-      new ReplicaCalls(new RemoteShardReads.Place("shard", new UUID(0, 0), List.of("a")),
-          (node, request) -> CompletableFuture.completedFuture(request).thenApply(this::answer),
-          new PeerLoads(now::get, this::timer)),
-      new ReplicaCalls.Answer("a", scans.begin(new EndlessScan(new VectorSchemaRoot(List.of())))),
-      new VectorSchemaRoot(List.of()), memory.allocator());
+  private final RemoteScan scan =
+      new RemoteScan(
+          new ReplicaCalls(
+              new RemoteShardReads.Place("shard", new UUID(0, 0), List.of("a")),
+              (node, request) -> CompletableFuture.completedFuture(request).thenApply(this::answer),
+              new PeerLoads(now::get, this::timer)),
+          new ReplicaCalls.Answer(
+              "a", scans.begin(new EndlessScan(new VectorSchemaRoot(List.of())))),
+          new VectorSchemaRoot(List.of()),
+          memory.allocator());
 
   @AfterEach
   void close() {
@@ -84,11 +89,13 @@ class RemoteScanTest {
   private void passMinutes(int minutes) {
     for (int i = 0; i < minutes; i++) {
       now.addAndGet(Duration.ofMinutes(1).toNanos());
-      Map.copyOf(timers).forEach((timer, due) -> {
-        if (due <= now.get()) {
-          timer.complete(true);
-        }
-      });
+      Map.copyOf(timers)
+          .forEach(
+              (timer, due) -> {
+                if (due <= now.get()) {
+                  timer.complete(true);
+                }
+              });
       answers.endAbandoned();
     }
   }
@@ -103,9 +110,11 @@ class RemoteScanTest {
     if (!connected.get()) {
       throw new VicinalException(ErrorCode.UNAVAILABLE, "cut off");
     }
-    return answers.answer(PeerRequest.decode(request).body(), entry -> {
-      throw new AssertionError("an open scan needs no shard");
-    });
+    return answers.answer(
+        PeerRequest.decode(request).body(),
+        entry -> {
+          throw new AssertionError("an open scan needs no shard");
+        });
   }
 
   private record EndlessScan(VectorSchemaRoot root) implements BatchScan {

@@ -1,16 +1,16 @@
 package io.vicinal.core.engine;
 
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.VicinalException;
+import io.vicinal.arrow.WriteBatches;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.HashMap;
-import java.util.Set;
-import io.vicinal.api.VicinalException;
-import io.vicinal.api.RecordId;
-import io.vicinal.arrow.WriteBatches;
-import org.apache.arrow.vector.VectorSchemaRoot;
-import io.vicinal.api.ErrorCode;
 import java.util.Optional;
-import java.util.Arrays;
+import java.util.Set;
+import org.apache.arrow.vector.VectorSchemaRoot;
 
 /**
  * Refuses patches that grow a record until it cannot be written whole, and so not be imported after
@@ -34,7 +34,9 @@ final class PatchLimit {
     this.segments = segments;
   }
 
-  /** Throws {@link ErrorCode#TOO_LARGE}, naming the first record that would grow beyond the limit. */
+  /**
+   * Throws {@link ErrorCode#TOO_LARGE}, naming the first record that would grow beyond the limit.
+   */
   void check(VectorSchemaRoot batch) {
     ChangeColumn changes = ChangeColumn.of(batch);
     for (int row = 0; row < batch.getRowCount(); row++) {
@@ -55,12 +57,19 @@ final class PatchLimit {
   private long[] patched(long[] before, StoredRow patch) {
     Set<String> fields = WriteBatches.fields(patch.columns(), patch.row());
     long[] after = new long[before.length];
-    Arrays.setAll(after, i -> fields.contains(columns.get(i)) ? size(patch, columns.get(i)) : before[i]);
+    Arrays.setAll(
+        after, i -> fields.contains(columns.get(i)) ? size(patch, columns.get(i)) : before[i]);
     long bytes = Arrays.stream(after).sum();
     // A record that is too large already can still be changed, and made smaller.
     if (bytes > MAX_RECORD_BYTES && bytes > Arrays.stream(before).sum()) {
-      throw new VicinalException(ErrorCode.TOO_LARGE,
-          "a patch would grow record " + patch.id() + " to " + bytes + " bytes; expected at most " + MAX_RECORD_BYTES);
+      throw new VicinalException(
+          ErrorCode.TOO_LARGE,
+          "a patch would grow record "
+              + patch.id()
+              + " to "
+              + bytes
+              + " bytes; expected at most "
+              + MAX_RECORD_BYTES);
     }
     return after;
   }

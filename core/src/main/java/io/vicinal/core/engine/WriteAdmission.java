@@ -1,12 +1,12 @@
 package io.vicinal.core.engine;
 
-import java.util.List;
-import org.apache.arrow.vector.types.pojo.Schema;
-import java.nio.ByteBuffer;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.WriteBatches;
+import java.nio.ByteBuffer;
+import java.util.List;
 import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.arrow.vector.types.pojo.Schema;
 
 /**
  * Checks writes before they are logged. What it refuses reaches no replica, and what is in a log is
@@ -24,8 +24,11 @@ public final class WriteAdmission {
     this.state = state;
     this.validator = new BatchValidator(state.schema());
     this.layouts = batches.schemas();
-    this.columns = batches.schema().getFields().stream().map(column -> column.getName())
-            .filter(name -> !name.equals(WriteBatches.OPERATION)).toList();
+    this.columns =
+        batches.schema().getFields().stream()
+            .map(column -> column.getName())
+            .filter(name -> !name.equals(WriteBatches.OPERATION))
+            .toList();
   }
 
   /**
@@ -62,7 +65,8 @@ public final class WriteAdmission {
   }
 
   private void checkSizes(EntryBatch batch, EngineView view) {
-    boolean isReplay = batch.transaction().filter(view.ledger().writers()::haveCommitted).isPresent();
+    boolean isReplay =
+        batch.transaction().filter(view.ledger().writers()::haveCommitted).isPresent();
     if (!isReplay) {
       new PatchLimit(columns, view.segments()).check(batch.changes());
     }

@@ -1,6 +1,5 @@
 package io.vicinal.server.metrics;
 
-import io.vicinal.cluster.transaction.StagedUse;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.Histogram;
@@ -17,6 +16,7 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.cluster.log.LogStatus;
 import io.vicinal.cluster.log.LogStorage;
 import io.vicinal.cluster.read.CacheUse;
+import io.vicinal.cluster.transaction.StagedUse;
 import io.vicinal.core.engine.MemoryUse;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

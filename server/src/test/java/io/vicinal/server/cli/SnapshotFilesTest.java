@@ -114,11 +114,19 @@ class SnapshotFilesTest {
 
   @Test
   void theLargestRecordThatPatchesMakeComesBackBehindAnother() {
-    CollectionSchema schema = new CollectionSchema(IdType.INT64, List.of(VectorField.of("v", 2, Metric.EUCLIDEAN)),
-        List.of(new Attribute("a", ScalarType.BINARY)));
+    CollectionSchema schema =
+        new CollectionSchema(
+            IdType.INT64,
+            List.of(VectorField.of("v", 2, Metric.EUCLIDEAN)),
+            List.of(new Attribute("a", ScalarType.BINARY)));
     VectorCollection large = database.createCollection(new CollectionSpec("large", schema, 1));
     for (int bytes : List.of(3 << 19, 63 << 20)) {
-      large.upsert(List.of(new VectorRecord(RecordId.of(bytes), Map.of("v", DenseVector.of(1, 0)), Map.of("a", ByteBuffer.allocate(bytes)))));
+      large.upsert(
+          List.of(
+              new VectorRecord(
+                  RecordId.of(bytes),
+                  Map.of("v", DenseVector.of(1, 0)),
+                  Map.of("a", ByteBuffer.allocate(bytes)))));
     }
     String file = folder.resolve("large.parquet").toString();
 

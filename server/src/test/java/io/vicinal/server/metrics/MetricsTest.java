@@ -1,10 +1,9 @@
 package io.vicinal.server.metrics;
 
-import java.time.Duration;
-import io.vicinal.api.Mutation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
@@ -14,6 +13,7 @@ import io.vicinal.client.RemoteDatabase;
 import io.vicinal.server.TestNode;
 import io.vicinal.server.config.NodeVersion;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
