@@ -41,6 +41,8 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.util.FileUtils;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The replicated logs of a node, all kept by one Ratis server: a group for each log.
@@ -50,6 +52,9 @@ import org.jspecify.annotations.Nullable;
  * Ratis opens and locks it, which nobody may do to a log that somebody else has open.
  */
 public final class RatisReplicatedLogs implements ReplicatedLogs {
+
+  private static final Logger logger = LoggerFactory.getLogger(RatisReplicatedLogs.class);
+
   private final Path directory;
   private final DirectoryLock lock;
   private final RatisOptions options;
@@ -275,6 +280,7 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
     Path files = directory.resolve(id.getUuid().toString()).resolve("current");
     boolean isShared = !group.members().isEmpty();
     if (isShared) {
+      logger.info("the log of {} is {}", group.name(), id);
       EmptiedMetadata.refuse(files);
     }
     LogTail.repair(files, LogEvidence.of(machine));

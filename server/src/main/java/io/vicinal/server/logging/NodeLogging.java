@@ -42,6 +42,9 @@ public final class NodeLogging {
     root.setLevel(level);
     root.addAppender(appender);
     boolean verbose = Level.DEBUG.isGreaterOrEqual(level);
+    if (!verbose) {
+      appender.addFilter(new PeerFailures(System::nanoTime));
+    }
     // Javalin reports errors that it also throws.
     context.getLogger("io.javalin").setLevel(verbose ? level : Level.OFF);
     CHATTY.forEach(name -> context.getLogger(name).setLevel(verbose ? level : quiet(level)));

@@ -1,0 +1,38 @@
+package io.vicinal.server.logging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.core.spi.FilterReply;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class PeerFailuresTest {
+  private final AtomicLong now = new AtomicLong();
+  private final PeerFailures filter = new PeerFailures(now::get);
+
+  @Test
+  void aNodeThatIsDownIsReportedOnceAMinuteForAllLogs() {
+    assertThat(isShown("a@group-01->c-PromptAppender: Follower failed")).isTrue();
+    assertThat(isShown("a@group-02->c-PromptAppender: Follower failed")).isFalse();
+    assertThat(isShown("a@group-02->b-PromptAppender: Follower failed")).isTrue();
+
+    now.addAndGet(Duration.ofMinutes(1).toNanos());
+
+    assertThat(isShown("a@group-02->c-PromptAppender: Follower failed")).isTrue();
+  }
+
+  @Test
+  void otherFailuresAreAlwaysShown() {
+    assertThat(isShown("a@group-01->c-PromptAppender: Follower failed")).isTrue();
+    assertThat(isShown("a@group-01->c-PromptAppender: ChecksumException")).isTrue();
+  }
+
+  private boolean isShown(String message) {
+    LoggingEvent event = new LoggingEvent();
+    event.setLoggerName("org.apache.ratis.grpc.server.GrpcLogAppender");
+    event.setMessage(message);
+    return filter.decide(event) != FilterReply.DENY;
+  }
+}
