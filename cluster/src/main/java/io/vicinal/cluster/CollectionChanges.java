@@ -195,6 +195,7 @@ final class CollectionChanges {
   /** What the catalog has under a name now, with the names of its nodes; it need not be open. */
   CatalogEntry latest(String name) {
     catchUp();
+    aliases().requireNone(name);
     return metadata.find(name).orElseThrow(() -> unknown(name)).naming(membership.names());
   }
 

@@ -285,7 +285,9 @@ final class Restoration {
     changes.aliases().requireNone(name);
     Optional<CatalogEntry> present = changes.entry(name);
     if (existing == Existing.KEPT && present.isPresent()) {
-      throw CollectionChanges.exists(name);
+      throw new VicinalException(
+          ErrorCode.COLLECTION_EXISTS,
+          "collection '" + name + "' exists already; expected a free name, or ask to replace it");
     }
     return present;
   }

@@ -43,7 +43,9 @@ final class KeyGate implements Gate {
     Optional<ApiKey> known =
         configured.filter(each -> each.sha256().equals(hash)).or(() -> keys.get().find(hash));
     if (known.isEmpty()) {
-      throw unauthenticated("an API key that this node does not know");
+      throw new VicinalException(
+          ErrorCode.UNAUTHENTICATED,
+          "an API key that this node does not know; expected one that was made and not revoked");
     }
     return known;
   }

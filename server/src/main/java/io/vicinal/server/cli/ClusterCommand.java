@@ -17,11 +17,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The nodes that work together. */
 @Command(
@@ -47,21 +45,9 @@ import picocli.CommandLine.Spec;
       ClusterCommand.Add.class,
       ClusterCommand.Remove.class
     })
-final class ClusterCommand implements Runnable {
+final class ClusterCommand extends CommandGroup {
   static final String CLUSTER = "/v1/cluster";
   private static final String NODES = CLUSTER + "/nodes";
-
-  @Spec
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-  private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(),
-        "no command;"
-            + " expected status, move, split, replicas, balance, drain, undrain, add or remove");
-  }
 
   /** Shows nodes and logs. */
   @Command(
@@ -131,7 +117,8 @@ final class ClusterCommand implements Runnable {
     public void run() {
       MoveDocument wanted = new MoveDocument(collection, shard, from, to);
       MoveDocument begun = target.client().post(CLUSTER + "/moves", wanted, MoveDocument.class);
-      format.print(target, begun, List.of());
+      format.print(
+          target, begun, List.of("shard " + shard + " of '" + collection + "' is on its way"));
       wait.run(target);
     }
   }
@@ -276,7 +263,7 @@ final class ClusterCommand implements Runnable {
     public void run() {
       NodeReference answer =
           target.client().post(path(node) + "/undrain", Map.of(), NodeReference.class);
-      format.print(target, answer, List.of());
+      format.print(target, answer, List.of("node " + node + " may have shards again"));
     }
   }
 
@@ -310,7 +297,7 @@ final class ClusterCommand implements Runnable {
       }
       NodeReference answer =
           target.client().post(NODES, new NewNode(parts[0], parts[1]), NodeReference.class);
-      format.print(target, answer, List.of());
+      format.print(target, answer, List.of("node " + parts[0] + " may join: start it"));
     }
   }
 
@@ -336,7 +323,7 @@ final class ClusterCommand implements Runnable {
     @Override
     public void run() {
       NodeReference answer = target.client().delete(path(node), NodeReference.class);
-      format.print(target, answer, List.of());
+      format.print(target, answer, List.of("node " + node + " is removed: stop it"));
     }
   }
 

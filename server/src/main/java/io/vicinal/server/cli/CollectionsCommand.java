@@ -19,11 +19,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Looks at the collections of a running node, makes and removes them. */
 @Command(
@@ -45,18 +42,8 @@ import picocli.CommandLine.Spec;
       FederateCommand.class,
       CollectionsCommand.Drop.class
     })
-final class CollectionsCommand implements Runnable {
+final class CollectionsCommand extends CommandGroup {
   private static final String COLLECTIONS = NodeTarget.COLLECTIONS;
-
-  @Spec
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-  private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(), "no command; expected list, describe, create, federate or drop");
-  }
 
   /** Names them. */
   @Command(

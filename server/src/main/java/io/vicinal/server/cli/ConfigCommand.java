@@ -10,7 +10,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Looks at configurations without starting a node. */
@@ -26,16 +25,7 @@ import picocli.CommandLine.Spec;
       "  vicinal config print --effective --config node.yaml --set rest.port=9000"
     },
     subcommands = {ConfigCommand.Check.class, ConfigCommand.Print.class})
-final class ConfigCommand implements Runnable {
-  @Spec
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-  private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "no command; expected check or print");
-  }
-
+final class ConfigCommand extends CommandGroup {
   /** Says whether a node would accept a configuration. */
   @Command(
       name = "check",

@@ -8,11 +8,8 @@ import io.vicinal.protocol.NewKey;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Says who may use a running node. */
 @Command(
@@ -32,17 +29,8 @@ import picocli.CommandLine.Spec;
       "  vicinal keys revoke loader"
     },
     subcommands = {KeysCommand.ListAll.class, KeysCommand.Create.class, KeysCommand.Revoke.class})
-final class KeysCommand implements Runnable {
+final class KeysCommand extends CommandGroup {
   private static final String KEYS = "/v1/keys";
-
-  @Spec
-  @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-  private CommandSpec spec;
-
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "no command; expected list, create or revoke");
-  }
 
   /** Shows them. */
   @Command(

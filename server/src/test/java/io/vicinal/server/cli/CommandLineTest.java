@@ -73,7 +73,8 @@ class CommandLineTest {
         "unknown argument 'x'; expected no more",
         "vicinal config check");
     assertUsage(run(), "vicinal: no command; expected one of help, server, config,", "vicinal");
-    assertUsage(run("collections"), "vicinal: no command; expected list,", "vicinal collections");
+    assertUsage(
+        run("collections"), "vicinal: no command; expected one of list,", "vicinal collections");
   }
 
   /** The help of the root was shown, as if nothing were wrong. */
