@@ -73,10 +73,13 @@ final class LogUpkeep {
 
   private void keepShort(long now) {
     LogPosition durable = engine.durable();
-    if (!durable.equals(seen) || durable.equals(engine.applied())) {
+    if (!durable.equals(seen)) {
       // What was applied while a segment was sealed is counted as if it were in it.
       seen = durable;
       bytesThen = appliedBytes.getAsLong();
+      since = now;
+    } else if (durable.equals(engine.applied())) {
+      // The bytes stay: they may be of an entry that is being applied, or of its first slices.
       since = now;
     } else if (isDue(now)) {
       checkpoint(now);

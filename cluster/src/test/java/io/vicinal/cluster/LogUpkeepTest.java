@@ -89,6 +89,17 @@ class LogUpkeepTest {
     assertThat(engine.reader().statistics().segments()).isLessThan(3);
   }
 
+  /** They were taken for sealed, and a large write stayed in the log until it was old. */
+  @Test
+  void countsTheBytesOfAnEntryThatWasBeingAppliedDuringARun() {
+    ShardedOptions options = ShardedOptions.DEFAULT.withReplayLimits(MAX_BYTES, MAX_AGE);
+    LogUpkeep early = new LogUpkeep("points", engine, log, () -> MAX_BYTES + 1, options, 0);
+    early.run(1);
+    delete(1);
+    early.run(2);
+    assertThat(log.entries()).isZero();
+  }
+
   @Test
   void trimsTheLogAfterSomebodyElseSealed() {
     delete(1);
