@@ -88,7 +88,8 @@ class ConsistentSnapshotIT {
     raced.createSnapshot("s", Optional.empty());
     raced.upsert(Points.points(0, 1));
     Snapshot loser = new Snapshot("s", Instant.ofEpochSecond(1), Optional.empty(), 0, 0);
-    Cut.Subject subject = new Cut.Subject(raced.parts(), () -> loser, ShardAccess::deleteSnapshot);
+    // As if the node that makes it died before it could delete anything.
+    Cut.Subject subject = new Cut.Subject(raced.parts(), () -> loser, (shard, part) -> {});
     assertRefused(ErrorCode.UNAVAILABLE, () -> Cut.take(List.of(subject)), "attempts");
     String replica =
         cluster.node("a").shardNodes().getOrDefault("raced", List.of()).get(0).replicas().get(0);

@@ -12,6 +12,7 @@ import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.ledger.Ledger;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -99,9 +100,26 @@ public final class CutAnswers {
   }
 
   private CompletableFuture<Applied> keep(Snapshot wanted) {
-    return isAlone
-        ? CompletableFuture.completedFuture(
-            new Applied(0, SnapshotEntries.result(engine.createSnapshotAt(wanted))))
-        : log.submit(SnapshotEntries.keepAt(wanted).encode());
+    if (isAlone) {
+      return unlogged(engine.createSnapshotAt(wanted));
+    }
+    return isNameFree(wanted)
+        ? log.submit(SnapshotEntries.keepAt(wanted).encode())
+        : unlogged(Optional.empty());
+  }
+
+  /**
+   * Keeps an entry out of the log that would be refused now, and accepted by a replay after the
+   * other snapshot of its name was deleted. If that one was kept before the wanted position, it is
+   * seen here. If it is kept behind it, every replay of this entry replays that one first.
+   */
+  private boolean isNameFree(Snapshot wanted) {
+    return engine.appliedSequence() >= wanted.sequenceNumber()
+        && engine.keptSnapshots().stream().noneMatch(each -> each.name().equals(wanted.name()))
+        && !engine.unreadableSnapshots().contains(wanted.name());
+  }
+
+  private static CompletableFuture<Applied> unlogged(Optional<Snapshot> kept) {
+    return CompletableFuture.completedFuture(new Applied(0, SnapshotEntries.result(kept)));
   }
 }
