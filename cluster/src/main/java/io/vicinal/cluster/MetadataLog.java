@@ -16,27 +16,35 @@ import io.vicinal.cluster.log.LogStatus;
 import io.vicinal.cluster.log.LogStorage;
 import io.vicinal.cluster.log.ReplicatedLog;
 import io.vicinal.cluster.log.ReplicatedLogs;
+import io.vicinal.cluster.metadata.CatalogTransfer;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.catalog.CatalogEntry;
+import io.vicinal.core.catalog.CatalogSnapshot;
 import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.catalog.FederationEntry;
 import io.vicinal.core.engine.FutureValue;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The log that says which collections and API keys there are. Thread safe. */
 final class MetadataLog {
+  private static final Logger logger = LoggerFactory.getLogger(MetadataLog.class);
+  private static final int RETRY_MILLIS = 200;
   private static final String NAME = "the log of the cluster's metadata";
 
   private final UUID cluster;
@@ -45,13 +53,19 @@ final class MetadataLog {
   private final Membership membership;
   private volatile LeaderCalls leader;
   private final ReadBarrier barrier;
+  private final CatalogTransfer transfer;
+
+  /** Whether the log was closed to be opened again, and is not open yet. */
+  private volatile boolean isReopening;
 
   private MetadataLog(
       UUID cluster,
       MetadataStateMachine machine,
       ReplicatedLog log,
       Peers peers,
-      Membership membership) {
+      Membership membership,
+      CatalogTransfer transfer) {
+    this.transfer = transfer;
     this.cluster = cluster;
     this.machine = machine;
     this.log = log;
@@ -64,13 +78,14 @@ final class MetadataLog {
     return new LeaderCalls(new MemberLog(of, self.node(), entry -> {}), peers, self, this::answer);
   }
 
-  /** Opens the log; when this returns, the catalog is what was agreed upon last. */
+  /** Opens the log; {@link #awaitReady} comes next. */
   static MetadataLog open(
       NodeFile node,
       Catalog catalog,
       ReplicatedLogs logs,
       Membership membership,
-      ClusterNodes nodes) {
+      ClusterNodes nodes,
+      CatalogTransfer transfer) {
     // One that came later may not have got as far in the log as to its own name.
     if (node.members().contains(node.node()) && !nodes.names().contains(node.node())) {
       throw removed(node, null);
@@ -82,16 +97,33 @@ final class MetadataLog {
         nodes.names().stream().filter(each -> isFirst || !each.equals(node.node())).toList();
     ReplicatedLog log =
         logs.open(nodes.log(node.cluster(), "the cluster's metadata", members), machine);
+    return new MetadataLog(node.cluster(), machine, log, logs.peers(), membership, transfer);
+  }
+
+  /** Returns when the catalog is what was agreed upon last. */
+  void awaitReady(NodeFile node, ReplicatedLogs logs, ClusterNodes nodes) {
     try {
-      Futures.await(log.ready(), NAME);
+      catchUp(logs, nodes);
     } catch (VicinalException e) {
       throw log.isShutOut() ? removed(node, e) : e;
     }
     if (machine.nodes().isEmpty()) {
       node.requireFirstMembers(membership);
     }
+  }
 
-    return new MetadataLog(node.cluster(), machine, log, logs.peers(), membership);
+  private void catchUp(ReplicatedLogs logs, ClusterNodes nodes) {
+    CompletableFuture<Void> ready = log.ready();
+    while (!ready.isDone()) {
+      if (!machine.lacking().isDone()) {
+        Futures.await(ready.runAfterEither(machine.lacking(), () -> {}), NAME);
+      } else if (copyCatalog(logs, nodes)) {
+        ready = log.ready();
+      } else {
+        FutureValue.of(ready.copy().completeOnTimeout(null, RETRY_MILLIS, TimeUnit.MILLISECONDS));
+      }
+    }
+    FutureValue.of(ready);
   }
 
   private static VicinalException removed(NodeFile node, @Nullable Throwable cause) {
@@ -104,15 +136,56 @@ final class MetadataLog {
         cause);
   }
 
-  /** Opens the log again if a full disk had stopped it, and has room now. For one thread. */
+  /**
+   * Has the log go on if a full disk had stopped it and has room now, or if it lacks entries that
+   * the others have trimmed. For one thread.
+   */
   void resume(ReplicatedLogs logs, ClusterNodes nodes) {
-    if (log.hasRoomAgain()) {
-      List<String> members = nodes.names().stream().filter(log.members()::contains).toList();
-      log.close();
-      machine.rewind();
-      log = logs.open(nodes.log(cluster, "the cluster's metadata", members), machine);
-      leader = leaderCalls(log, logs.peers(), membership);
+    if (isReopening || log.hasRoomAgain()) {
+      reopen(logs, nodes, Optional.empty());
+    } else if (machine.lacking().isDone()) {
+      copyCatalog(logs, nodes);
     }
+  }
+
+  /**
+   * Says whether a catalog came. The log stays open until then: the others may need its vote, and
+   * the leader's notices tell it who the members are.
+   */
+  private boolean copyCatalog(ReplicatedLogs logs, ClusterNodes nodes) {
+    if (log.status().failure().isPresent()) {
+      return false;
+    }
+    Set<String> members = log.members();
+    Set<String> others = new HashSet<>(members);
+    others.remove(membership.node());
+    Optional<CatalogSnapshot> copy = transfer.fetch(others, members);
+    if (copy.isPresent()) {
+      reopen(logs, nodes, copy);
+      logger.info("{} goes on behind {}, with a copied catalog", NAME, machine.durable());
+    }
+    return copy.isPresent();
+  }
+
+  private void reopen(ReplicatedLogs logs, ClusterNodes nodes, Optional<CatalogSnapshot> copy) {
+    Set<String> known = log.members();
+    isReopening = true;
+    log.close();
+    leader.end(
+        () -> new VicinalException(ErrorCode.UNAVAILABLE, NAME + " is opened anew; try again"));
+    machine.rewind();
+    copy.ifPresent(machine::install);
+    nodes.follow(machine.nodes(), logs::connect);
+    List<String> members = nodes.names().stream().filter(known::contains).toList();
+    log = logs.open(nodes.log(cluster, "the cluster's metadata", members), machine);
+    leader = leaderCalls(log, logs.peers(), membership);
+    isReopening = false;
+  }
+
+  /** The catalog, for a node that lacks entries. */
+  ByteBuffer sendCatalog(PeerRequest request) {
+    CatalogSnapshot snapshot = machine.snapshot();
+    return transfer.answer(request, snapshot, log.members());
   }
 
   /** The identity of the cluster, which is the group of the log. */
@@ -262,7 +335,7 @@ final class MetadataLog {
     PeerRequest request = new PeerRequest(Kind.SUBMIT, cluster, bytes);
     MetadataResult result = MetadataResult.decode(FutureValue.of(leader.call(request)).result());
     if (membership.isAlone()) {
-      // There are few, and a node that has lost its directory begins with the first one.
+      // No other member could need the entry.
       log.trim();
     }
     return result;

@@ -13,6 +13,7 @@ import io.vicinal.cluster.log.ReplicatedStateMachine;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.catalog.CatalogEntry;
+import io.vicinal.core.catalog.CatalogSnapshot;
 import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.catalog.FederationEntry;
 import io.vicinal.core.catalog.ShardNodes;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
@@ -47,6 +49,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
   private volatile Map<String, String> aliases;
   private volatile LogPosition durable;
   private volatile Runnable changed = () -> {};
+  private volatile CompletableFuture<Void> lacking = new CompletableFuture<>();
 
   MetadataStateMachine(Catalog catalog) {
     this.catalog = catalog;
@@ -67,6 +70,29 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
   /** Goes back to where a restart would; the entries since have changed nothing. */
   synchronized void rewind() {
     applied = durable;
+    lacking = new CompletableFuture<>();
+  }
+
+  /** The catalog as it is now. */
+  synchronized CatalogSnapshot snapshot() {
+    return catalog.snapshot();
+  }
+
+  /** Takes the catalog of another node, if it is newer, while the log is closed. */
+  synchronized void install(CatalogSnapshot snapshot) {
+    catalog.install(snapshot);
+    applied = catalog.position();
+    publish();
+  }
+
+  /** Completes when the log cannot go on without the catalog of another node. */
+  CompletableFuture<Void> lacking() {
+    return lacking;
+  }
+
+  @Override
+  public void lacksEntries(String leader) {
+    lacking.complete(null);
   }
 
   /** The collections, the oldest first. */

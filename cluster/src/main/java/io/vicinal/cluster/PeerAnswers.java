@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Does what other members of the cluster ask of this one. Until the database is open it only lets
- * them introduce themselves. Thread safe.
+ * them introduce themselves and copy the catalog. Thread safe.
  */
 final class PeerAnswers implements PeerHandler {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
@@ -28,6 +28,7 @@ final class PeerAnswers implements PeerHandler {
   private final KeyRing keys;
   private final VersionAgreement versions;
   private volatile @Nullable Opened opened;
+  private volatile @Nullable MetadataLog metadata;
 
   private record Opened(
       CollectionChanges changes,
@@ -80,6 +81,11 @@ final class PeerAnswers implements PeerHandler {
     this.versions = versions;
   }
 
+  /** The log of the metadata is open. It may get no majority until another node has the catalog. */
+  void offerCatalog(MetadataLog log) {
+    metadata = log;
+  }
+
   /** The database is open. */
   void begin(
       CollectionChanges changes,
@@ -123,6 +129,7 @@ final class PeerAnswers implements PeerHandler {
         }
         yield done(NOTHING);
       }
+      case CATALOG -> done(started(metadata).sendCatalog(request));
       case VERSIONS -> done(versions.answer(VersionMessage.decode(request.body())).encode());
       case INTRODUCE -> done(introductions.answer(request).encode());
       case DATA_KEYS -> done(StandardCharsets.UTF_8.encode(keys.share()));
@@ -130,7 +137,10 @@ final class PeerAnswers implements PeerHandler {
   }
 
   private Opened opened() {
-    Opened present = opened;
+    return started(opened);
+  }
+
+  private static <T> T started(@Nullable T present) {
     if (present == null) {
       throw new VicinalException(ErrorCode.UNAVAILABLE, "the node is starting");
     }

@@ -79,6 +79,7 @@ record ShardLeader(
           END_OFFER,
           INTRODUCE,
           VERSIONS,
+          CATALOG,
           CUT,
           DATA_KEYS,
           READ_SHARD,

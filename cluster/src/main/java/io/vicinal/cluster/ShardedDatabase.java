@@ -11,6 +11,8 @@ import io.vicinal.cluster.log.EncryptedLogs;
 import io.vicinal.cluster.log.LogStatus;
 import io.vicinal.cluster.log.LogStorage;
 import io.vicinal.cluster.log.ReplicatedLogs;
+import io.vicinal.cluster.metadata.CatalogTransfer;
+import io.vicinal.cluster.metadata.MetadataTrimming;
 import io.vicinal.cluster.ratis.RatisOptions;
 import io.vicinal.cluster.ratis.RatisReplicatedLogs;
 import io.vicinal.cluster.read.CacheUse;
@@ -188,7 +190,7 @@ public final class ShardedDatabase implements VectorDatabase {
     PeerAnswers answers = new PeerAnswers(introductions, keys, versions);
     logs.answer(answers);
     NodeFile node = introductions.introduce(logs.peers());
-    MetadataLog metadata = MetadataLog.open(node, catalog, logs, membership, context.nodes());
+    MetadataLog metadata = openMetadata(node, catalog, logs, context, keys, answers);
     catalog.deleteOrphans();
     deleteOrphans(node, metadata.entries(), logs, context, preparedFiles);
     teardown.add(collections::closeWrites);
@@ -207,7 +209,7 @@ public final class ShardedDatabase implements VectorDatabase {
       teardown.add(collections::resign);
       changes.followOthers(threads.openers());
       threads.repeat(() -> collections.bringAndDiscard(logs));
-      threads.repeat(() -> metadata.resume(logs, context.nodes()));
+      threads.repeat(metadataUpkeep(metadata, logs, context.nodes(), options.replay()));
       threads.repeat(moves::advance);
       threads.repeat(nodes::advance);
     }
@@ -226,6 +228,34 @@ public final class ShardedDatabase implements VectorDatabase {
     nodes.announceZone();
     return new ShardedDatabase(
         keys, memory.allocator(), collections, changes, clusterChanges, restoration, teardown);
+  }
+
+  private static MetadataLog openMetadata(
+      NodeFile node,
+      Catalog catalog,
+      ReplicatedLogs logs,
+      ShardContext context,
+      KeyRing keys,
+      PeerAnswers answers) {
+    CatalogTransfer transfer = new CatalogTransfer(node.cluster(), logs.peers(), keys);
+    MetadataLog metadata =
+        MetadataLog.open(node, catalog, logs, context.membership(), context.nodes(), transfer);
+    answers.offerCatalog(metadata);
+    metadata.awaitReady(node, logs, context.nodes());
+    return metadata;
+  }
+
+  private static Runnable metadataUpkeep(
+      MetadataLog metadata,
+      ReplicatedLogs logs,
+      ClusterNodes nodes,
+      ShardedOptions.ReplayLimits limits) {
+    MetadataTrimming trimming =
+        new MetadataTrimming(logs.peers(), limits.bytes(), limits.age(), System.nanoTime());
+    return () -> {
+      metadata.resume(logs, nodes);
+      trimming.run(metadata.log(), System.nanoTime());
+    };
   }
 
   /** A node whose new release cannot open a collection stays able to go back to the former one. */

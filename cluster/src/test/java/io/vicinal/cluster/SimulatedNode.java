@@ -341,6 +341,7 @@ final class SimulatedNode {
           STEP,
           INTRODUCE,
           VERSIONS,
+          CATALOG,
           CUT,
           DATA_KEYS,
           READ_SHARD,

@@ -45,7 +45,7 @@ final class EntryDescriptor {
    * that of transactions, version 9 that of those in two phases, version 10 that of federations,
    * version 11 that of zones and splits.
    */
-  static final FormatVersions VERSIONS = new FormatVersions(1, 12);
+  static final FormatVersions VERSIONS = new FormatVersions(1, 13);
 
   /** Of replaced collections, and of writes with patches or conditions. */
   static final int WITH_CONDITIONS = 3;

@@ -14,6 +14,9 @@ public record EntryHeader(int version, EntryType type) {
   /** The newest version that this release applies. */
   public static final int NEWEST = EntryDescriptor.VERSIONS.newest();
 
+  /** No entry has this version: nodes that know it can do without trimmed metadata entries. */
+  public static final int WITH_CATALOG_TRANSFER = 13;
+
   /**
    * Reads the header of an entry. A first slice has the version of the entry that was cut.
    *

@@ -77,7 +77,9 @@ public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
     /** Which versions of entries the node applies: {@link VersionMessage}, as is the answer. */
     VERSIONS(23),
     /** To take a step of a snapshot of several shards, as the leader: {@link CutStep}. */
-    CUT(24);
+    CUT(24),
+    /** To send the catalog; the body has the members of its log, sorted, with commas between. */
+    CATALOG(25);
 
     private final int code;
 

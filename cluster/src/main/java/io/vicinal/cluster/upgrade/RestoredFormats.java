@@ -1,6 +1,5 @@
 package io.vicinal.cluster.upgrade;
 
-import io.vicinal.cluster.entry.EntryHeader;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.manifest.ChecksummedJson;
 import io.vicinal.core.manifest.ManifestStore;
@@ -9,6 +8,9 @@ import io.vicinal.core.manifest.ManifestStore;
 public final class RestoredFormats {
   /** The newest manifest that releases before the agreement on versions read. */
   private static final int BASE_MANIFEST = 2;
+
+  /** The version of the first release with that agreement, which reads all later manifests. */
+  private static final int FIRST_AGREED = 12;
 
   private RestoredFormats() {}
 
@@ -19,7 +21,7 @@ public final class RestoredFormats {
     return collection.subdirectories().stream()
             .map(collection::subdirectory)
             .anyMatch(RestoredFormats::isNewer)
-        ? EntryHeader.NEWEST
+        ? FIRST_AGREED
         : MembersFile.BASE_VERSION;
   }
 

@@ -125,6 +125,18 @@ public final class Catalog {
     return catalog;
   }
 
+  /** All that it has now. */
+  public CatalogSnapshot snapshot() {
+    return new CatalogSnapshot(content);
+  }
+
+  /** Replaces all that it has, durably and in one step, if the snapshot is of a later entry. */
+  public void install(CatalogSnapshot snapshot) {
+    if (snapshot.position().isAfter(position())) {
+      write(snapshot.content());
+    }
+  }
+
   /** The collections, the oldest first. */
   public List<CatalogEntry> entries() {
     return content.entries();

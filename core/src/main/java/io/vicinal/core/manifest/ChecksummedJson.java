@@ -40,10 +40,15 @@ public final class ChecksummedJson {
 
   /** Writes a document, whole or not at all, and durably; see {@link StorageDirectory}. */
   public static void write(StorageDirectory directory, String file, ObjectNode content) {
+    directory.writeAtomically(file, encode(content));
+  }
+
+  /** The bytes of a document. */
+  public static ByteBuffer encode(ObjectNode content) {
     String text = content.toPrettyString();
     String checksum = checksum(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
     String document = BEFORE_CHECKSUM + checksum + BEFORE_CONTENT + text + AFTER_CONTENT;
-    directory.writeAtomically(file, ByteBuffer.wrap(document.getBytes(StandardCharsets.UTF_8)));
+    return ByteBuffer.wrap(document.getBytes(StandardCharsets.UTF_8));
   }
 
   /**
@@ -58,7 +63,17 @@ public final class ChecksummedJson {
       file.read(0, buffer);
       bytes = buffer.array();
     }
-    String location = directory.location() + "/" + name;
+    return decode(bytes, directory.location() + "/" + name);
+  }
+
+  /** The inverse of {@link #encode}; it fails as {@link #read} does. */
+  public static JsonNode decode(ByteBuffer document, String location) {
+    byte[] bytes = new byte[document.remaining()];
+    document.duplicate().get(bytes);
+    return decode(bytes, location);
+  }
+
+  private static JsonNode decode(byte[] bytes, String location) {
     String text = new String(bytes, StandardCharsets.UTF_8);
     if (!text.startsWith(BEFORE_CHECKSUM)
         || !text.startsWith(BEFORE_CONTENT, BEFORE_CHECKSUM.length() + CHECKSUM_LENGTH)

@@ -1,0 +1,41 @@
+package io.vicinal.core.catalog;
+
+import io.vicinal.api.VicinalException;
+import io.vicinal.core.io.StoredJson;
+import io.vicinal.core.log.LogPosition;
+import io.vicinal.core.manifest.ChecksummedJson;
+import java.nio.ByteBuffer;
+
+/** All of a {@link Catalog} at one position of its log, for another node. Immutable. */
+public final class CatalogSnapshot {
+  private final CatalogContent content;
+
+  CatalogSnapshot(CatalogContent content) {
+    this.content = content;
+  }
+
+  /**
+   * The inverse of {@link #encode}.
+   *
+   * @param location where the bytes come from, for messages
+   * @throws VicinalException when they are damaged, or of a newer version
+   */
+  public static CatalogSnapshot decode(ByteBuffer bytes, String location) {
+    StoredJson json = StoredJson.of(ChecksummedJson.decode(bytes, location), location);
+    return new CatalogSnapshot(CatalogContent.read(json, location));
+  }
+
+  /** The bytes of the catalog's file, with their checksum. */
+  public ByteBuffer encode() {
+    return ChecksummedJson.encode(content.toJson());
+  }
+
+  /** The last log entry whose effect is in it. */
+  public LogPosition position() {
+    return content.position();
+  }
+
+  CatalogContent content() {
+    return content;
+  }
+}
