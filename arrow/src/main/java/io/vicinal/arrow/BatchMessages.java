@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.ReadableByteChannel;
 import java.util.List;
+import org.apache.arrow.flatbuf.RecordBatch;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.OutOfMemoryException;
 import org.apache.arrow.vector.VectorLoader;
@@ -73,17 +74,38 @@ public final class BatchMessages {
               + " (-XX:MaxDirectMemorySize)",
           e);
     } catch (IOException | RuntimeException e) {
-      throw new VicinalException(
-          ErrorCode.DAMAGED_FILE,
-          location
-              + ": "
-              + message.remaining()
-              + " bytes are no Arrow record batch of "
-              + schemas.get(0)
-              + ": "
-              + e.getMessage(),
-          e);
+      throw damaged(message, schemas.get(0), location, e);
     }
+  }
+
+  /**
+   * Whether a message has as many columns as a schema; its body is not read.
+   *
+   * @throws VicinalException {@link ErrorCode#DAMAGED_FILE} if its header does not parse
+   */
+  public static boolean hasColumns(ByteBuffer message, Schema schema, String location) {
+    try (ReadChannel channel = new ReadChannel(new Input(message.duplicate()))) {
+      RecordBatch header =
+          (RecordBatch)
+              MessageSerializer.readMessage(channel).getMessage().header(new RecordBatch());
+      return header.nodesLength() == nodes(schema.getFields());
+    } catch (IOException | RuntimeException e) {
+      throw damaged(message, schema, location, e);
+    }
+  }
+
+  private static VicinalException damaged(
+      ByteBuffer message, Schema schema, String location, Exception cause) {
+    return new VicinalException(
+        ErrorCode.DAMAGED_FILE,
+        location
+            + ": "
+            + message.remaining()
+            + " bytes are no Arrow record batch of "
+            + schema
+            + ": "
+            + cause.getMessage(),
+        cause);
   }
 
   private static VectorSchemaRoot load(

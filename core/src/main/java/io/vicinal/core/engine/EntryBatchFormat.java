@@ -74,6 +74,15 @@ public final class EntryBatchFormat {
     return EntryBatch.of(transaction, BatchMessages.decode(source, schemas, allocator, location));
   }
 
+  /** See {@link BatchMessages#hasColumns}. */
+  static boolean hasColumns(ByteBuffer bytes, Schema schema, String location) {
+    ByteBuffer source = bytes.slice().order(ByteOrder.LITTLE_ENDIAN);
+    if (isTransaction(bytes)) {
+      readHeader(source, location);
+    }
+    return BatchMessages.hasColumns(source, schema, location);
+  }
+
   /** Leaves the source at the message. */
   private static TransactionId readHeader(ByteBuffer source, String location) {
     int length = source.getInt(WRITER_LENGTH_OFFSET);

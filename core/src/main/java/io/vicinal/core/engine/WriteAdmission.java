@@ -6,7 +6,6 @@ import io.vicinal.arrow.WriteBatches;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.arrow.vector.VectorSchemaRoot;
-import org.apache.arrow.vector.types.pojo.Schema;
 
 /**
  * Checks writes before they are logged. What it refuses reaches no replica, and what is in a log is
@@ -16,14 +15,14 @@ public final class WriteAdmission {
 
   private final EngineState state;
   private final BatchValidator validator;
-  private final List<Schema> layouts;
+  private final WriteBatches batches;
   private final List<String> columns;
 
   WriteAdmission(EngineState state) {
-    WriteBatches batches = WriteBatches.of(state.schema());
+    this.batches = WriteBatches.of(state.schema());
     this.state = state;
     this.validator = new BatchValidator(state.schema());
-    this.layouts = batches.schemas();
+
     this.columns =
         batches.schema().getFields().stream()
             .map(column -> column.getName())
@@ -53,9 +52,17 @@ public final class WriteAdmission {
    * @throws VicinalException {@link ErrorCode#TOO_LARGE} if a patch grows a record beyond 63 MiB
    */
   public void checkPatches(ByteBuffer message) {
+    if (!EntryBatchFormat.hasColumns(message, batches.schema(), "a write")) {
+      decodeAndCheck(message);
+    }
+  }
+
+  /** One at a time: no write budget counts the copy. */
+  private synchronized void decodeAndCheck(ByteBuffer message) {
     // The view also keeps the allocator open.
     try (EngineView view = state.acquire()) {
-      EntryBatch batch = EntryBatchFormat.decode(message, layouts, state.allocator(), "a write");
+      EntryBatch batch =
+          EntryBatchFormat.decode(message, batches.schemas(), state.allocator(), "a write");
       try (VectorSchemaRoot changes = batch.changes()) {
         if (WriteBatches.isConditional(changes)) {
           checkSizes(batch, view);
