@@ -321,22 +321,22 @@ final class Restoration {
       }
       throw e;
     }
-    ShardedCollection created = entered(spec.name());
-    // Where there are other nodes, more than half must have the records before this is a fact.
-    created.parts().forEach(ShardAccess::awaitServed);
-    return created;
+    return entered(spec.name());
   }
 
   /** The catalog has changed, so no error may pass for a refusal. */
   private ShardedCollection entered(String name) {
     try {
-      return changes.find(name);
+      ShardedCollection created = changes.find(name);
+      // Where there are other nodes, more than half must have the records before this is a fact.
+      created.parts().forEach(ShardAccess::awaitServed);
+      return created;
     } catch (VicinalException e) {
       throw new VicinalException(
           ErrorCode.UNKNOWN_OUTCOME,
           "collection '"
               + name
-              + "' was restored, in place of any of that name, but is not open on this node: "
+              + "' was restored, in place of any of that name, but is not served yet: "
               + e.getMessage(),
           e);
     }

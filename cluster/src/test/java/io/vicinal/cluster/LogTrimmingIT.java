@@ -70,7 +70,7 @@ class LogTrimmingIT {
     try (TestCluster cluster =
         new TestCluster(folder, options, 0, List.of("a", "b", "c"), this::detachable)) {
       lagsWhileItRuns(cluster);
-      missesANewNodeAndIsNeededForTheMajority(cluster);
+      missesASplitAndANewNodeAndIsNeededForTheMajority(cluster);
 
       cluster.loseDirectory("b");
       cluster.tell("b", "a", "b", "c", "d");
@@ -83,15 +83,16 @@ class LogTrimmingIT {
     ShardedDatabase database = cluster.node("a");
     cluster.node("c").createCollection(Points.spec(1).named("dropped"));
     cluster.node("c").apiKeys().create("revoked", Role.ADMIN, List.of("*"));
+    cluster.node("c").createCollection(Points.spec(1)).upsert(Points.points(0, 5));
     log("c").resign();
     log("c").close();
     database.dropCollection("dropped");
-    database.createCollection(Points.spec(1)).upsert(Points.points(0, 10));
+    database.collection("points").upsert(Points.points(0, 10));
     database.apiKeys().create("admin", Role.ADMIN, List.of("*"));
     database.apiKeys().revoke("revoked");
     database.clusterChanges().aliases().set("current", "points");
     trim(database, "a", "b");
-    assertThat(cluster.node("c").collectionNames()).containsExactly("dropped");
+    assertThat(cluster.node("c").collectionNames()).containsExactly("dropped", "points");
 
     log("c").isBack = true;
 
@@ -101,8 +102,9 @@ class LogTrimmingIT {
     assertHasEverything(cluster, "c");
   }
 
-  private void missesANewNodeAndIsNeededForTheMajority(TestCluster cluster) {
+  private void missesASplitAndANewNodeAndIsNeededForTheMajority(TestCluster cluster) {
     cluster.stop("c");
+    cluster.node("a").clusterChanges().split("points", 2);
     cluster.node("a").clusterChanges().addNode(cluster.later("d"));
     cluster.start("d");
     assertHasEverything(cluster, "d");
@@ -113,6 +115,7 @@ class LogTrimmingIT {
     cluster.start("a", "c", "d");
 
     assertHasEverything(cluster, "c");
+    assertThat(cluster.node("c").collection("points").shards()).isEqualTo(2);
     assertThat(log("c").members()).containsExactlyInAnyOrder("a", "b", "c", "d");
   }
 

@@ -43,7 +43,8 @@ final class EntryDescriptor {
    * snapshots, and the origins of collections, version 6 that of collections whose shards some of
    * the nodes have, version 7 that of nodes that come and go, and of shards that move, version 8
    * that of transactions, version 9 that of those in two phases, version 10 that of federations,
-   * version 11 that of zones and splits.
+   * version 11 that of zones and splits, version 12 that of aliases and consistent snapshots.
+   * Version 13 has no entry: see {@link EntryHeader#WITH_CATALOG_TRANSFER}.
    */
   static final FormatVersions VERSIONS = new FormatVersions(1, 13);
 

@@ -38,12 +38,13 @@ public final class OverloadRetry {
   }
 
   /**
-   * Waits for all parts, and says whether some were refused. A change that was refused as a whole
-   * is left to whoever sent it.
+   * Waits for all parts, and says whether some were refused. A change of which no part succeeded is
+   * left to whoever sent it.
    */
   public static <T> boolean isNeeded(Map<Integer, CompletableFuture<T>> parts) {
     long refused = parts.values().stream().filter(OverloadRetry::isOverloaded).count();
-    return refused > 0 && refused < parts.size();
+    return refused > 0
+        && parts.values().stream().anyMatch(part -> !part.isCompletedExceptionally());
   }
 
   /**

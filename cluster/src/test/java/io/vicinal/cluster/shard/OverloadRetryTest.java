@@ -42,6 +42,13 @@ class OverloadRetryTest {
     assertThat(sent).isEmpty();
   }
 
+  @Test
+  void doesNotTurnARefusalIntoAPartialWrite() {
+    assertThat(complete(Map.of(0, refused, 1, failed(ErrorCode.TOO_LARGE)), 0))
+        .doesNotContain(done);
+    assertThat(sent).isEmpty();
+  }
+
   private Collection<CompletableFuture<String>> complete(
       Map<Integer, CompletableFuture<String>> parts, int refusals) {
     return new OverloadRetry(pauses::add)
