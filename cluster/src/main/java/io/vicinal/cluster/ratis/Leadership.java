@@ -25,7 +25,9 @@ final class Leadership {
   private static final long PATIENCE_MILLIS = 2000;
 
   private final Map<RaftGroupId, Set<PromptAppender>> appenders = new ConcurrentHashMap<>();
-  private final Set<Question> questions = ConcurrentHashMap.newKeySet();
+
+  /** By their answers: the hash code of a question changes with who was heard. */
+  private final Map<CompletableFuture<Void>, Question> questions = new ConcurrentHashMap<>();
 
   /**
    * What is asked.
@@ -95,15 +97,20 @@ final class Leadership {
     if (answer.isDone()) {
       return answer;
     }
-    questions.add(question);
+    questions.put(answer, question);
     awaited.keySet().forEach(PromptAppender::triggerHeartbeat);
     return answer
         .orTimeout(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
-        .whenCompleteAsync((nothing, failure) -> questions.remove(question), LogThreads.ANSWERS);
+        .whenCompleteAsync((nothing, failure) -> questions.remove(answer), LogThreads.ANSWERS);
   }
 
   /** A member has answered a call, and takes this node for the leader. */
   void heard(PromptAppender from, long call) {
-    questions.forEach(question -> question.heard(from, call));
+    questions.values().forEach(question -> question.heard(from, call));
+  }
+
+  /** How many questions wait for their answers. */
+  int openQuestions() {
+    return questions.size();
   }
 }

@@ -253,6 +253,11 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
     requireRoom(directory, logs + 1);
   }
 
+  /** See {@link Leadership#openQuestions}. */
+  int openQuestions() {
+    return leadership.openQuestions();
+  }
+
   @Override
   public ReplicatedLog open(LogGroup group, ReplicatedStateMachine machine) {
     RaftGroupId id = RaftGroupId.valueOf(group.id());

@@ -107,6 +107,10 @@ final class Replica {
     FutureValue.of(log().ready());
   }
 
+  int openQuestions() {
+    return Objects.requireNonNull(logs).openQuestions();
+  }
+
   boolean isRunning() {
     return log != null;
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.log.RecordingMachine;
 import io.vicinal.core.engine.FutureValue;
 import java.io.IOException;
@@ -51,6 +52,19 @@ class ReplicasIT {
         ErrorCode.UNAVAILABLE,
         () -> other(leader).submit("a"),
         "texts takes no writes here: its leader is " + leader.member.node());
+  }
+
+  /** Each linearizable read left one behind, and every later heartbeat went through them all. */
+  @Test
+  void forgetAQuestionForTheLeadershipThatIsAnswered() {
+    await()
+        .atMost(PATIENCE)
+        .ignoreException(VicinalException.class)
+        .until(() -> FutureValue.of(leader().log().confirm()) >= 0);
+
+    await()
+        .atMost(PATIENCE)
+        .until(() -> replicas.stream().allMatch(each -> each.openQuestions() == 0));
   }
 
   @Test
