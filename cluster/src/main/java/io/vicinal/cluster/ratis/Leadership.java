@@ -26,8 +26,8 @@ final class Leadership {
 
   private final Map<RaftGroupId, Set<PromptAppender>> appenders = new ConcurrentHashMap<>();
 
-  /** By their answers: the hash code of a question changes with who was heard. */
-  private final Map<CompletableFuture<Void>, Question> questions = new ConcurrentHashMap<>();
+  /** By keys of their own: the hash code of a question changes with who was heard. */
+  private final Map<Object, Question> questions = new ConcurrentHashMap<>();
 
   /**
    * What is asked.
@@ -63,7 +63,14 @@ final class Leadership {
 
   /** A member that this node sends entries to from now on, since it leads. */
   void add(RaftGroupId group, PromptAppender appender) {
-    appenders.computeIfAbsent(group, each -> ConcurrentHashMap.newKeySet()).add(appender);
+    // In one step, or a concurrent removal could drop the set.
+    appenders.compute(
+        group,
+        (each, known) -> {
+          Set<PromptAppender> senders = known == null ? ConcurrentHashMap.newKeySet() : known;
+          senders.add(appender);
+          return senders;
+        });
   }
 
   /** It sends no more. */
@@ -97,11 +104,12 @@ final class Leadership {
     if (answer.isDone()) {
       return answer;
     }
-    questions.put(answer, question);
+    Object key = new Object();
+    questions.put(key, question);
     awaited.keySet().forEach(PromptAppender::triggerHeartbeat);
     return answer
         .orTimeout(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
-        .whenCompleteAsync((nothing, failure) -> questions.remove(answer), LogThreads.ANSWERS);
+        .whenCompleteAsync((nothing, failure) -> questions.remove(key), LogThreads.ANSWERS);
   }
 
   /** A member has answered a call, and takes this node for the leader. */
