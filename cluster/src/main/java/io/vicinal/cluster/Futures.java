@@ -1,14 +1,17 @@
 package io.vicinal.cluster;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.engine.FutureValue;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +42,7 @@ final class Futures {
    */
   static void require(CompletableFuture<Void> agreement, String what) {
     try {
-      FutureValue.of(agreement.copy().orTimeout(AGREEMENT_SECONDS, TimeUnit.SECONDS));
+      FutureValue.of(within(agreement, Duration.ofSeconds(AGREEMENT_SECONDS)));
     } catch (CompletionException e) {
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,
@@ -56,9 +59,7 @@ final class Futures {
    * long as {@link #require} waits.
    */
   static CompletableFuture<Void> inTime(CompletableFuture<Void> event, String what) {
-    return event
-        .copy()
-        .orTimeout(AGREEMENT_SECONDS, TimeUnit.SECONDS)
+    return within(event, Duration.ofSeconds(AGREEMENT_SECONDS))
         .exceptionally(
             timeout -> {
               throw new VicinalException(
@@ -66,6 +67,25 @@ final class Futures {
                   what + " has not been applied within " + AGREEMENT_SECONDS + " s; try again",
                   timeout);
             });
+  }
+
+  /**
+   * Completes as an event does, or with a {@link TimeoutException}. Unlike a copy that times out it
+   * leaves nothing attached to the event, for which every read of a stalled shard may wait.
+   */
+  static CompletableFuture<Void> within(CompletableFuture<Void> event, Duration limit) {
+    if (event.isDone()) {
+      return event;
+    }
+    CompletableFuture<Void> timer = new CompletableFuture<>();
+    CompletableFuture<?> first =
+        CompletableFuture.anyOf(event, timer.orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS));
+    return first.whenComplete((nothing, failure) -> timer.complete(null)).thenRun(() -> {});
+  }
+
+  /** As {@link #within}, for as long as a read with those options waits for a shard. */
+  static CompletableFuture<Void> forRead(CompletableFuture<Void> event, ReadOptions options) {
+    return within(event, options.shardTimeout().orElse(Duration.ofSeconds(AGREEMENT_SECONDS)));
   }
 
   /** Waits as long as it takes, and says from time to time what for. */

@@ -366,10 +366,10 @@ final class Shard implements ShardAccess {
       return ready;
     }
     long due = seen.dueHere();
-    CompletableFuture<Void> readable =
-        continues && !ready.isDone() ? CompletableFuture.completedFuture(null) : ready;
-    return readable
-        .thenCompose(nothing -> due > engine.appliedSequence() ? log.applied(due) : readable)
+    CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+    return Futures.forRead(continues && !ready.isDone() ? done : ready, options)
+        .thenCompose(
+            nothing -> due > appliedSequence() ? Futures.forRead(log.applied(due), options) : done)
         .thenCompose(nothing -> freshness.reach(options));
   }
 

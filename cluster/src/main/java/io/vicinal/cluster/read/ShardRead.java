@@ -175,14 +175,14 @@ final class ShardRead implements ShardSearcher {
   }
 
   private <T> CompletableFuture<T> limited(CompletableFuture<T> step, Duration limit, String late) {
-    if (step.isDone()) {
+    if (step.isDone() && !step.isCompletedExceptionally()) {
       return step;
     }
     return step.copy()
         .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS)
         .exceptionally(
             thrown -> {
-              if (thrown instanceof TimeoutException) {
+              if (FutureValue.cause(thrown) instanceof TimeoutException) {
                 work.abandon();
                 throw new VicinalException(
                     ErrorCode.UNAVAILABLE,
