@@ -114,22 +114,33 @@ final class Clients implements AutoCloseable {
     int round = random.nextInt(LATE) == 0 ? random.nextInt(begun) : begun - 1;
     long began = System.nanoTime();
     long record = (long) round * RECORDS + random.nextInt(RECORDS);
-    progress.answered(node, client.call(record), began);
+    HistoryClient.Answer answer = client.call(record);
+    progress.answered(node, answer, began);
+    if (answer == HistoryClient.Answer.NONE) {
+      // Refusals come at once, and thousands of them take the processors from nodes that start.
+      pause(RARE_PAUSE_MILLIS);
+    }
+  }
+
+  /** Says whether the trial goes on afterwards. */
+  private boolean pause(long millis) {
+    try {
+      return !over.await(millis, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 
   private void live(Runnable call, long pauseMillis) {
     threads.execute(
         () -> {
-          try {
-            while (!over.await(pauseMillis, TimeUnit.MILLISECONDS)) {
-              try {
-                call.run();
-              } catch (RuntimeException | AssertionError e) {
-                problems.add("a client was told: " + e);
-              }
+          while (pause(pauseMillis)) {
+            try {
+              call.run();
+            } catch (RuntimeException | AssertionError e) {
+              problems.add("a client was told: " + e);
             }
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
           }
         });
   }
