@@ -95,13 +95,8 @@ final class CollectionMetrics implements MultiCollector {
   }
 
   private static CollectionStatistics sum(CollectionStatistics a, CollectionStatistics b) {
-    return new CollectionStatistics(
-        a.records() + b.records(),
-        a.deletedRows() + b.deletedRows(),
-        a.segments() + b.segments(),
-        a.bytes() + b.bytes(),
-        Math.max(a.sequenceNumber(), b.sequenceNumber()),
-        CollectionStatistics.sum(a.fields(), b.fields()));
+    return CollectionStatistics.total(
+        List.of(a, b), Math.max(a.sequenceNumber(), b.sequenceNumber()));
   }
 
   /** All fields under one name: the fields of any number of collections are many. */
@@ -165,20 +160,13 @@ final class CollectionMetrics implements MultiCollector {
     return rows == 0 ? 0 : (double) statistics.deletedRows() / rows;
   }
 
-  private static GaugeSnapshot gauge(
-      String name,
-      String help,
-      Map<String, CollectionStatistics> statistics,
-      ToDoubleFunction<CollectionStatistics> value) {
+  /** The gauge {@code vicinal_collection_NAME}, with a point for each label of a collection. */
+  static <T> GaugeSnapshot gauge(
+      String name, String help, Map<String, T> byLabel, ToDoubleFunction<T> value) {
     GaugeSnapshot.Builder gauge =
         GaugeSnapshot.builder().name("vicinal_collection_" + name).help(help);
-    statistics.forEach(
-        (label, counts) ->
-            gauge.dataPoint(
-                GaugeDataPointSnapshot.builder()
-                    .labels(Labels.of("collection", label))
-                    .value(value.applyAsDouble(counts))
-                    .build()));
+    byLabel.forEach(
+        (label, each) -> add(gauge, Labels.of("collection", label), value.applyAsDouble(each)));
     return gauge.build();
   }
 }

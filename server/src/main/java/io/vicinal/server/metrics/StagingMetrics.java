@@ -1,15 +1,11 @@
 package io.vicinal.server.metrics;
 
 import io.prometheus.metrics.model.registry.MultiCollector;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.vicinal.cluster.transaction.StagedUse;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
 
 /** The staged parts of transactions on this node, which wait to be committed or discarded. */
 final class StagingMetrics implements MultiCollector {
@@ -29,26 +25,17 @@ final class StagingMetrics implements MultiCollector {
     Map<String, StagedUse> byLabel = new TreeMap<>();
     all.forEach((name, use) -> byLabel.merge(labels.of(name), use, StagedUse::plus));
     return MetricSnapshots.of(
-        gauge("parts", "Staged parts of transactions on this node.", byLabel, StagedUse::parts),
-        gauge("bytes", "Files of the staged parts on this node.", byLabel, StagedUse::bytes),
-        gauge(
-            "oldest_age_seconds",
+        CollectionMetrics.gauge(
+            "staged_parts",
+            "Staged parts of transactions on this node.",
+            byLabel,
+            StagedUse::parts),
+        CollectionMetrics.gauge(
+            "staged_bytes", "Files of the staged parts on this node.", byLabel, StagedUse::bytes),
+        CollectionMetrics.gauge(
+            "staged_oldest_age_seconds",
             "For how long this node has known its oldest staged part; 0 without one.",
             byLabel,
             use -> use.oldest().toMillis() / 1e3));
-  }
-
-  private static GaugeSnapshot gauge(
-      String name, String help, Map<String, StagedUse> byLabel, ToDoubleFunction<StagedUse> value) {
-    GaugeSnapshot.Builder gauge =
-        GaugeSnapshot.builder().name("vicinal_collection_staged_" + name).help(help);
-    byLabel.forEach(
-        (label, use) ->
-            gauge.dataPoint(
-                GaugeDataPointSnapshot.builder()
-                    .labels(Labels.of("collection", label))
-                    .value(value.applyAsDouble(use))
-                    .build()));
-    return gauge.build();
   }
 }
