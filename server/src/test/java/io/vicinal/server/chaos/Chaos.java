@@ -12,7 +12,10 @@ import java.util.List;
 final class Chaos {
   private Chaos() {}
 
-  /** Takes the command, its minutes or histories, an empty directory, the nodes and the faults. */
+  /**
+   * Takes the command, its minutes or histories, an empty directory, the nodes, the faults, and how
+   * many histories run abreast.
+   */
   public static void main(String[] arguments) {
     PrintStream output = System.out;
     // What clients log would hide what is found.
@@ -45,7 +48,7 @@ final class Chaos {
     TrialPlan plan =
         arguments[0].equals("chaos")
             ? TrialPlan.chaos(nodes, kinds, Duration.ofMinutes(amount))
-            : TrialPlan.histories(nodes, kinds, amount);
+            : TrialPlan.histories(nodes, kinds, amount, Integer.parseInt(arguments[5]));
     if (plan.needsMachines() && !Machine.isAvailable()) {
       throw new IllegalArgumentException(
           "no cc on the PATH; expected a C compiler, or --faults without those of disk and clock");

@@ -17,6 +17,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.awaitility.core.ConditionTimeoutException;
 
@@ -58,7 +59,7 @@ final class ChaosTrial {
     this.nodes = plan.nodes();
     this.seed = seed;
     this.output = output;
-    this.progress = new Progress(nodes);
+    this.progress = new Progress(plan);
   }
 
   /**
@@ -76,13 +77,13 @@ final class ChaosTrial {
       long end = System.nanoTime() + plan.time().toNanos();
       while (System.nanoTime() - end < 0 || faults() < plan.faults()) {
         clients.beginRound();
-        long before = progress.answers();
+        LongSupplier answers = progress.countAnswers();
         if (plan.hasLongHistories()) {
           requireRate();
         }
         meet(schedule.next(), cluster, new Random(random.nextLong()));
         requireCommits(clients.transactions(), cluster);
-        awaitAnswers(before + plan.calls());
+        awaitAnswers(answers, plan.calls());
       }
       say("everything stops, and starts again for a look at what is there");
       clients.stop();
@@ -113,7 +114,7 @@ final class ChaosTrial {
     long rate;
     do {
       long began = System.nanoTime();
-      awaitAnswers(progress.answers() + CALLS_BEFORE);
+      awaitAnswers(progress.countAnswers(), CALLS_BEFORE);
       rate = TimeUnit.SECONDS.toNanos(CALLS_BEFORE) / (System.nanoTime() - began);
     } while (rate < LEAST_RATE && System.nanoTime() - first < PATIENCE.toNanos());
     slowestRate = Math.min(slowestRate, rate);
@@ -123,12 +124,13 @@ final class ChaosTrial {
               + rate
               + " calls/s before a fault; expected "
               + LEAST_RATE
-              + " or more");
+              + " or more in each history; --abreast runs fewer at a time");
     }
+    say(rate + " calls/s in the slowest history");
   }
 
-  private void awaitAnswers(long count) {
-    await(count + " answers").atMost(PATIENCE).until(() -> progress.answers() >= count);
+  private static void awaitAnswers(LongSupplier answers, long count) {
+    await(count + " answers").atMost(PATIENCE).until(() -> answers.getAsLong() >= count);
   }
 
   /** No fault leaves a writer stuck behind a transaction that it could not finish. */
@@ -206,10 +208,12 @@ final class ChaosTrial {
     String histories =
         slowestRate == Long.MAX_VALUE
             ? ""
-            : faults()
+            : faults() * plan.abreast()
                 + " histories of "
                 + plan.calls()
-                + " calls, at least "
+                + " calls, "
+                + plan.abreast()
+                + " abreast, each with at least "
                 + slowestRate
                 + " calls/s before a fault, ";
     return nodes

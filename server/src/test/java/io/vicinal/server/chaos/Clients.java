@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Those who use a cluster while things happen to it, some on each node.
  *
  * <p>Each fault has records of its own, so that the calls on one are few enough to be put in order.
+ * So has each lane: the eight clients of one of the histories that run abreast.
  */
 final class Clients implements AutoCloseable {
   static final CollectionSpec COLLECTION = new CollectionSpec("h", HistoryRun.schema(), 2);
@@ -38,6 +39,7 @@ final class Clients implements AutoCloseable {
   private static final long RARE_PAUSE_MILLIS = 500;
   private static final long VALUES = 1L << 32;
 
+  private final int lanes;
   private final Progress progress;
   private final Queue<String> problems;
   private final List<RemoteDatabase> connections = new ArrayList<>();
@@ -67,6 +69,7 @@ final class Clients implements AutoCloseable {
       long seed,
       Progress progress,
       Queue<String> problems) {
+    this.lanes = plan.abreast();
     this.progress = progress;
     this.problems = problems;
     SplittableRandom random = new SplittableRandom(seed);
@@ -77,12 +80,13 @@ final class Clients implements AutoCloseable {
         create(new CollectionSpec(usual.name(), usual.schema(), transactionShards), members.get(0));
     // Long histories get most of the processors.
     int bias = plan.hasLongHistories() ? 20 : 1;
-    for (int i = 0; i < HISTORY_CLIENTS; i++) {
+    for (int i = 0; i < lanes * HISTORY_CLIENTS; i++) {
       int node = i % members.size();
+      int lane = i / HISTORY_CLIENTS;
       SplittableRandom own = random.split();
       HistoryClient client = new HistoryClient(collections.get(node), own, i * VALUES);
       histories.add(client);
-      live(() -> call(node, client, own), PAUSE_MILLIS / bias);
+      live(() -> call(node, lane, client, own), PAUSE_MILLIS / bias);
     }
     for (int writer = 0; writer < TransactionClient.WRITERS; writer++) {
       TransactionClient client =
@@ -109,13 +113,13 @@ final class Clients implements AutoCloseable {
     return connections.stream().map(connection -> connection.collection(spec.name())).toList();
   }
 
-  private void call(int node, HistoryClient client, SplittableRandom random) {
+  private void call(int node, int lane, HistoryClient client, SplittableRandom random) {
     int begun = rounds.get();
     int round = random.nextInt(LATE) == 0 ? random.nextInt(begun) : begun - 1;
     long began = System.nanoTime();
-    long record = (long) round * RECORDS + random.nextInt(RECORDS);
+    long record = ((long) round * lanes + lane) * RECORDS + random.nextInt(RECORDS);
     HistoryClient.Answer answer = client.call(record);
-    progress.answered(node, answer, began);
+    progress.answered(node, lane, answer, began);
     if (answer == HistoryClient.Answer.NONE) {
       // Refusals come at once, and thousands of them take the processors from nodes that start.
       pause(RARE_PAUSE_MILLIS);
@@ -152,7 +156,7 @@ final class Clients implements AutoCloseable {
 
   /** How many records they have used; their ids are the numbers from 0. */
   long records() {
-    return (long) rounds.get() * RECORDS;
+    return (long) rounds.get() * lanes * RECORDS;
   }
 
   /** Returns when every call has ended. */

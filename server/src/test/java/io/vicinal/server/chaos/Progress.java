@@ -7,29 +7,37 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /** What the clients of each node have been answered, and when. Thread safe. */
 final class Progress {
   private final long[] written;
+  private final long[] answered;
   private long lastWrite = System.nanoTime();
   private boolean hasWrites;
   private long longestPause;
   private LocalTime longestUntil = LocalTime.now(ZoneOffset.UTC);
   private long calls;
   private long unknown;
-  private long answered;
 
-  /** For the clients of so many nodes. */
-  Progress(int nodes) {
-    written = new long[nodes];
+  /** For the clients of a plan. */
+  Progress(TrialPlan plan) {
+    answered = new long[plan.abreast()];
+    written = new long[plan.nodes()];
     Arrays.fill(written, lastWrite);
   }
 
-  /** Notes the answer to a call that a client of a node had begun at a time. */
-  synchronized void answered(int node, Answer answer, long began) {
+  /**
+   * Notes the answer to a call that a client of a node had begun at a time.
+   *
+   * @param lane which of the histories that run abreast it belongs to
+   */
+  synchronized void answered(int node, int lane, Answer answer, long began) {
     calls++;
     if (answer == Answer.READ || answer == Answer.WRITTEN) {
-      answered++;
+      answered[lane]++;
     }
     if (answer == Answer.UNKNOWN) {
       unknown++;
@@ -65,9 +73,17 @@ final class Progress {
     }
   }
 
-  /** How many calls have had a definite answer. */
-  synchronized long answers() {
-    return answered;
+  /** Counts from now on how many calls have had a definite answer in the lane with the fewest. */
+  synchronized LongSupplier countAnswers() {
+    long[] before = answered.clone();
+    return () -> fewestSince(before);
+  }
+
+  private synchronized long fewestSince(long[] before) {
+    return IntStream.range(0, answered.length)
+        .mapToLong(lane -> answered[lane] - before[lane])
+        .min()
+        .orElseThrow();
   }
 
   /** For people. */
@@ -75,7 +91,7 @@ final class Progress {
   public synchronized String toString() {
     return calls
         + " calls, "
-        + answered
+        + LongStream.of(answered).sum()
         + " answered, "
         + unknown
         + " of unknown outcome, at most "

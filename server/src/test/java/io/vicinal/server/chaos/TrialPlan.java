@@ -10,9 +10,11 @@ import java.util.List;
  * @param kinds of faults that may happen
  * @param time the least
  * @param faults the fewest
- * @param calls how many are answered in the history around each fault, at least
+ * @param abreast how many histories meet each fault, each with its own clients and records
+ * @param calls how many are answered in each of them, at least
  */
-record TrialPlan(int nodes, List<Fault.Kind> kinds, Duration time, long faults, int calls) {
+record TrialPlan(
+    int nodes, List<Fault.Kind> kinds, Duration time, long faults, int abreast, int calls) {
   /** 200 faults an hour. A slow machine takes longer rather than meet fewer. */
   private static final Duration PACE = Duration.ofSeconds(18);
 
@@ -20,12 +22,17 @@ record TrialPlan(int nodes, List<Fault.Kind> kinds, Duration time, long faults, 
 
   /** One fault right after the other. */
   static TrialPlan chaos(int nodes, List<Fault.Kind> kinds, Duration time) {
-    return new TrialPlan(nodes, kinds, time, time.dividedBy(PACE), 0);
+    return new TrialPlan(nodes, kinds, time, time.dividedBy(PACE), 1, 0);
   }
 
-  /** Long histories of clients that hardly pause, with a fault in each. */
-  static TrialPlan histories(int nodes, List<Fault.Kind> kinds, int histories) {
-    return new TrialPlan(nodes, kinds, Duration.ZERO, histories, HISTORY_CALLS);
+  /**
+   * Long histories of clients that hardly pause, with a fault in each. Those that run at the same
+   * time share entries, syncs and restarts, which are most of what a history costs.
+   */
+  static TrialPlan histories(int nodes, List<Fault.Kind> kinds, int histories, int atOnce) {
+    int abreast = Math.min(atOnce, histories);
+    int faults = (histories + abreast - 1) / abreast;
+    return new TrialPlan(nodes, kinds, Duration.ZERO, faults, abreast, HISTORY_CALLS);
   }
 
   boolean hasLongHistories() {

@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  */
 final class UpgradeTrial {
   private static final List<Integer> NODES = List.of(0, 1, 2);
+  private static final TrialPlan PLAN = TrialPlan.chaos(NODES.size(), List.of(), Duration.ZERO);
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final String THIS_BUILD = System.getProperty("java.class.path");
 
@@ -34,7 +35,7 @@ final class UpgradeTrial {
   private final String olderBuild;
   private final PrintStream output;
   private final long seed = Seed.ofRun().value();
-  private final Progress progress = new Progress(NODES.size());
+  private final Progress progress = new Progress(PLAN);
   private final Queue<String> problems = new ConcurrentLinkedQueue<>();
   private int olderVersion;
 
@@ -60,10 +61,9 @@ final class UpgradeTrial {
   }
 
   private void run(Path folder) throws IOException, InterruptedException {
-    TrialPlan plan = TrialPlan.chaos(NODES.size(), List.of(), Duration.ZERO);
     // Transactions of one shard: format version 8 has no others.
-    try (Cluster cluster = Cluster.start(plan, folder, member -> member.install(olderBuild));
-        Clients clients = new Clients(cluster.members(), plan, 1, seed, progress, problems)) {
+    try (Cluster cluster = Cluster.start(PLAN, folder, member -> member.install(olderBuild));
+        Clients clients = new Clients(cluster.members(), PLAN, 1, seed, progress, problems)) {
       List<Member> members = cluster.members();
       Member first = members.get(0);
       awaitWrites();
