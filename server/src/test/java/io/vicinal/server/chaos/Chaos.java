@@ -1,6 +1,7 @@
 package io.vicinal.server.chaos;
 
 import io.vicinal.testkit.Seed;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -13,29 +14,33 @@ final class Chaos {
   private Chaos() {}
 
   /**
-   * Takes the command, its minutes or histories, an empty directory, the nodes, the faults, and how
-   * many histories run abreast.
+   * Takes the command, its minutes or histories, an empty directory, the nodes, the faults, how
+   * many histories run abreast, and the name of a {@link Hosting}.
    */
-  public static void main(String[] arguments) {
+  public static void main(String[] arguments) throws IOException {
     PrintStream output = System.out;
+    PrintStream errors = System.err;
     // What clients log would hide what is found.
     System.setOut(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
     TrialPlan plan;
     try {
       plan = plan(arguments);
     } catch (IllegalArgumentException e) {
-      System.err.println("bin/torture: " + e.getMessage());
+      errors.println("bin/torture: " + e.getMessage());
       System.exit(2);
       return;
     }
+    Path folder = Path.of(arguments[2]);
+    // What nodes in this process log.
+    System.setErr(new PrintStream(folder.resolve("log").toFile(), StandardCharsets.UTF_8));
     ChaosTrial trial = new ChaosTrial(plan, Seed.ofRun().value(), output);
     try {
-      trial.run(Path.of(arguments[2]));
+      trial.run(folder);
       output.println(trial.summary() + ": nothing lost");
       // Threads of clients that wait for nothing.
       System.exit(0);
     } catch (Exception | AssertionError e) {
-      e.printStackTrace();
+      e.printStackTrace(errors);
       output.println(trial.summary() + ": FAILED, as said above");
       System.exit(1);
     }
@@ -44,11 +49,12 @@ final class Chaos {
   private static TrialPlan plan(String[] arguments) {
     int amount = Integer.parseInt(arguments[1]);
     int nodes = Integer.parseInt(arguments[3]);
-    List<Fault.Kind> kinds = Fault.Kind.parse(arguments[4]);
+    Hosting hosting = Hosting.valueOf(arguments[6]);
+    List<Fault.Kind> kinds = Fault.Kind.parse(arguments[4], hosting.faults());
     TrialPlan plan =
         arguments[0].equals("chaos")
             ? TrialPlan.chaos(nodes, kinds, Duration.ofMinutes(amount))
-            : TrialPlan.histories(nodes, kinds, amount, Integer.parseInt(arguments[5]));
+            : TrialPlan.histories(nodes, hosting, kinds, amount, Integer.parseInt(arguments[5]));
     if (plan.needsMachines() && !Machine.isAvailable()) {
       throw new IllegalArgumentException(
           "no cc on the PATH; expected a C compiler, or --faults without those of disk and clock");

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Clients that use a cluster of real processes while one fault after the other happens to it. Each
+ * Clients that use a cluster while one fault after the other happens to it. Each
  * time the nodes have to take writes again soon; in the end everything must be as {@link Remains}
  * says. The seed chooses the faults and what clients do, but not how these fall together.
  */
@@ -33,10 +33,7 @@ final class ChaosTrial {
   /** How long it may take at all before nothing more can be learnt. */
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
-  /** Calls a second before a fault, below which a history is void: too few of them overlap. */
-  private static final int LEAST_RATE = 100;
-
-  /** Over how many calls that is measured. */
+  /** Over how many calls the rate before a fault is measured. */
   private static final int CALLS_BEFORE = 1000;
 
   private static final int PROBLEMS_SHOWN = 20;
@@ -73,7 +70,7 @@ final class ChaosTrial {
     Random random = new Random(seed);
     Fault.Schedule schedule = new Fault.Schedule(random, nodes, plan.kinds());
     try (Cluster cluster = Cluster.start(plan, folder);
-        Clients clients = new Clients(cluster.members(), plan, seed, progress, problems)) {
+        Clients clients = new Clients(cluster, plan, seed, progress, problems)) {
       long end = System.nanoTime() + plan.time().toNanos();
       while (System.nanoTime() - end < 0 || faults() < plan.faults()) {
         clients.beginRound();
@@ -83,7 +80,7 @@ final class ChaosTrial {
         }
         meet(schedule.next(), cluster, new Random(random.nextLong()));
         requireCommits(clients.transactions(), cluster);
-        awaitAnswers(answers, plan.calls());
+        awaitAnswers(answers, plan.histories().calls());
       }
       say("everything stops, and starts again for a look at what is there");
       clients.stop();
@@ -110,23 +107,24 @@ final class ChaosTrial {
 
   /** Waits for calls at the least rate, which nodes that have just started do not reach. */
   private void requireRate() {
+    int least = plan.histories().leastRate();
     long first = System.nanoTime();
     long rate;
     do {
       long began = System.nanoTime();
       awaitAnswers(progress.countAnswers(), CALLS_BEFORE);
       rate = TimeUnit.SECONDS.toNanos(CALLS_BEFORE) / (System.nanoTime() - began);
-    } while (rate < LEAST_RATE && System.nanoTime() - first < PATIENCE.toNanos());
+      say(rate + " calls/s in the slowest history");
+    } while (rate < least && System.nanoTime() - first < PATIENCE.toNanos());
     slowestRate = Math.min(slowestRate, rate);
-    if (rate < LEAST_RATE) {
+    if (rate < least) {
       throw new AssertionError(
           "the run is void: "
               + rate
               + " calls/s before a fault; expected "
-              + LEAST_RATE
+              + least
               + " or more in each history; --abreast runs fewer at a time");
     }
-    say(rate + " calls/s in the slowest history");
   }
 
   private static void awaitAnswers(LongSupplier answers, long count) {
@@ -189,7 +187,7 @@ final class ChaosTrial {
             + " s "
             + when;
     problems.add(problem);
-    say(problem + "; the logs have the threads");
+    say(problem + "; the nodes have printed their threads");
     if (!progress.awaitWrites(by, now, PATIENCE).isEmpty()) {
       throw new AssertionError(problem + ", nor in " + PATIENCE.toSeconds() + " s");
     }
@@ -208,16 +206,16 @@ final class ChaosTrial {
     String histories =
         slowestRate == Long.MAX_VALUE
             ? ""
-            : faults() * plan.abreast()
+            : faults() * plan.histories().abreast()
                 + " histories of "
-                + plan.calls()
+                + plan.histories().calls()
                 + " calls, "
-                + plan.abreast()
+                + plan.histories().abreast()
                 + " abreast, each with at least "
                 + slowestRate
                 + " calls/s before a fault, ";
     return nodes
-        + " nodes, "
+        + (plan.hosting() == Hosting.PROCESSES ? " nodes, " : " nodes in one process, ")
         + histories
         + faults()
         + " faults "

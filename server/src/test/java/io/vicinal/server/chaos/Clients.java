@@ -1,8 +1,8 @@
 package io.vicinal.server.chaos;
 
 import io.vicinal.api.CollectionSpec;
-import io.vicinal.client.RemoteCollection;
-import io.vicinal.client.RemoteDatabase;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorDatabase;
 import io.vicinal.testkit.history.HistoryClient;
 import io.vicinal.testkit.history.HistoryRun;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ final class Clients implements AutoCloseable {
   private final int lanes;
   private final Progress progress;
   private final Queue<String> problems;
-  private final List<RemoteDatabase> connections = new ArrayList<>();
+  private final List<VectorDatabase> connections = new ArrayList<>();
   private final List<HistoryClient> histories = new ArrayList<>();
   private final List<TransactionClient> transactions = new ArrayList<>();
   private final SnapshotClient snapshots;
@@ -56,27 +56,27 @@ final class Clients implements AutoCloseable {
    *
    * @param problems takes what a client was answered that it should not have been
    */
-  Clients(
-      List<Member> members, TrialPlan plan, long seed, Progress progress, Queue<String> problems) {
-    this(members, plan, TransactionClient.COLLECTION.shards(), seed, progress, problems);
+  Clients(Cluster cluster, TrialPlan plan, long seed, Progress progress, Queue<String> problems) {
+    this(cluster, plan, TransactionClient.COLLECTION.shards(), seed, progress, problems);
   }
 
   /** As above, with transactions on so many shards. */
   Clients(
-      List<Member> members,
+      Cluster cluster,
       TrialPlan plan,
       int transactionShards,
       long seed,
       Progress progress,
       Queue<String> problems) {
-    this.lanes = plan.abreast();
+    this.lanes = plan.histories().abreast();
     this.progress = progress;
     this.problems = problems;
     SplittableRandom random = new SplittableRandom(seed);
+    List<Member> members = cluster.members();
     members.forEach(member -> connections.add(member.connect()));
-    List<RemoteCollection> collections = create(COLLECTION, members.get(0));
+    List<VectorCollection> collections = create(COLLECTION, members.get(0));
     CollectionSpec usual = TransactionClient.COLLECTION;
-    List<RemoteCollection> ledgers =
+    List<VectorCollection> ledgers =
         create(new CollectionSpec(usual.name(), usual.schema(), transactionShards), members.get(0));
     // Long histories get most of the processors.
     int bias = plan.hasLongHistories() ? 20 : 1;
@@ -87,6 +87,13 @@ final class Clients implements AutoCloseable {
       HistoryClient client = new HistoryClient(collections.get(node), own, i * VALUES);
       histories.add(client);
       live(() -> call(node, lane, client, own), PAUSE_MILLIS / bias);
+    }
+    for (VectorCollection collection : collections) {
+      // The others soon wait for a write on a node that is cut off, and would not find it stale.
+      SplittableRandom own = random.split();
+      HistoryClient reader = new HistoryClient(collection, own, 0);
+      histories.add(reader);
+      live(() -> read(reader, own), PAUSE_MILLIS);
     }
     for (int writer = 0; writer < TransactionClient.WRITERS; writer++) {
       TransactionClient client =
@@ -101,13 +108,13 @@ final class Clients implements AutoCloseable {
     live(searches::call, bias * PAUSE_MILLIS);
     moves =
         members.size() > Member.REPLICAS
-            ? Optional.of(new MoveClient(members, new Random(random.nextLong())))
+            ? Optional.of(new MoveClient(cluster.processes(), new Random(random.nextLong())))
             : Optional.empty();
     moves.ifPresent(client -> live(client::call, RARE_PAUSE_MILLIS));
   }
 
-  private List<RemoteCollection> create(CollectionSpec spec, Member through) {
-    try (RemoteDatabase database = through.connectPatiently()) {
+  private List<VectorCollection> create(CollectionSpec spec, Member through) {
+    try (VectorDatabase database = through.connectPatiently()) {
       database.createCollection(spec).awaitLatest();
     }
     return connections.stream().map(connection -> connection.collection(spec.name())).toList();
@@ -117,9 +124,20 @@ final class Clients implements AutoCloseable {
     int begun = rounds.get();
     int round = random.nextInt(LATE) == 0 ? random.nextInt(begun) : begun - 1;
     long began = System.nanoTime();
-    long record = ((long) round * lanes + lane) * RECORDS + random.nextInt(RECORDS);
-    HistoryClient.Answer answer = client.call(record);
+    HistoryClient.Answer answer = client.call(anyRecord(round, lane, random));
     progress.answered(node, lane, answer, began);
+    pauseAfter(answer);
+  }
+
+  private void read(HistoryClient reader, SplittableRandom random) {
+    pauseAfter(reader.read(List.of(anyRecord(rounds.get() - 1, random.nextInt(lanes), random))));
+  }
+
+  private long anyRecord(int round, int lane, SplittableRandom random) {
+    return ((long) round * lanes + lane) * RECORDS + random.nextInt(RECORDS);
+  }
+
+  private void pauseAfter(HistoryClient.Answer answer) {
     if (answer == HistoryClient.Answer.NONE) {
       // Refusals come at once, and thousands of them take the processors from nodes that start.
       pause(RARE_PAUSE_MILLIS);
@@ -190,6 +208,6 @@ final class Clients implements AutoCloseable {
   public void close() {
     over.countDown();
     threads.shutdownNow();
-    connections.forEach(RemoteDatabase::close);
+    connections.forEach(VectorDatabase::close);
   }
 }

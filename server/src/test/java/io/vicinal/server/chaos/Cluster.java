@@ -31,6 +31,7 @@ final class Cluster implements AutoCloseable {
 
   private final Network network;
   private final List<Member> members = new ArrayList<>();
+  private final List<ProcessMember> processes = new ArrayList<>();
 
   private Cluster(Network network) {
     this.network = network;
@@ -41,18 +42,15 @@ final class Cluster implements AutoCloseable {
     return start(plan, folder, member -> {});
   }
 
-  /** As above, with something done to each node before. */
-  static Cluster start(TrialPlan plan, Path folder, Consumer<Member> preparation)
+  /** As above, with something done to each process before. */
+  static Cluster start(TrialPlan plan, Path folder, Consumer<ProcessMember> preparation)
       throws IOException {
     Cluster cluster = new Cluster(new Network(plan.nodes()));
     try {
       for (int node = 0; node < plan.nodes(); node++) {
-        Path home = folder.resolve(Network.name(node));
-        Optional<Machine> machine =
-            plan.needsMachines() ? Optional.of(Machine.create(home)) : Optional.empty();
-        cluster.members.add(new Member(cluster.network, node, home, machine));
+        cluster.add(plan, node, folder.resolve(Network.name(node)));
       }
-      cluster.members.forEach(preparation);
+      cluster.processes.forEach(preparation);
       cluster.start(cluster.members);
       return cluster;
     } catch (IOException | RuntimeException | Error e) {
@@ -61,8 +59,32 @@ final class Cluster implements AutoCloseable {
     }
   }
 
+  private void add(TrialPlan plan, int node, Path home) throws IOException {
+    if (plan.hosting() == Hosting.ONE_PROCESS) {
+      members.add(new LocalMember(network, node, home));
+      return;
+    }
+    Optional<Machine> machine =
+        plan.needsMachines() ? Optional.of(Machine.create(home)) : Optional.empty();
+    processes.add(new ProcessMember(network, node, home, machine));
+    members.add(processes.get(node));
+  }
+
   List<Member> members() {
     return members;
+  }
+
+  /** The same as {@link #members} if these are processes; otherwise none. */
+  List<ProcessMember> processes() {
+    return processes;
+  }
+
+  private List<ProcessMember> processes(Fault fault) {
+    return fault.nodes().stream().map(processes::get).toList();
+  }
+
+  private List<Machine> machines(Fault fault) {
+    return processes(fault).stream().map(ProcessMember::machine).toList();
   }
 
   /** Has a fault begin. One that needs no end is over when this returns. */
@@ -87,7 +109,7 @@ final class Cluster implements AutoCloseable {
         }
       }
       case PAUSE -> {
-        for (Member member : hit) {
+        for (ProcessMember member : processes(fault)) {
           member.pause();
         }
       }
@@ -104,17 +126,17 @@ final class Cluster implements AutoCloseable {
       case LATENCY -> network.slowDown(LATENCY);
       case RESETS -> network.reset(0, 1);
       case LOSS -> network.lose(LOST, random);
-      case DISK_FULL -> hit.forEach(member -> member.machine().fillDisk(random));
+      case DISK_FULL -> machines(fault).forEach(machine -> machine.fillDisk(random));
       case ALL_DISKS_FULL -> {
-        hit.forEach(member -> member.machine().fillDisk(random));
+        machines(fault).forEach(machine -> machine.fillDisk(random));
         unseatLeaders();
       }
-      case SLOW_FSYNC -> hit.forEach(member -> member.machine().delaySyncs(SYNC_DELAY));
-      case CLOCK_JUMP -> hit.forEach(member -> member.machine().shiftClock(jump(random)));
+      case SLOW_FSYNC -> machines(fault).forEach(machine -> machine.delaySyncs(SYNC_DELAY));
+      case CLOCK_JUMP -> machines(fault).forEach(machine -> machine.shiftClock(jump(random)));
     }
     // A fault that no call meets proves nothing. Of five nodes one may have nothing to write.
     if (fault.kind().isOfMachine() && members.size() == Member.REPLICAS) {
-      await(fault + " is felt").atMost(START).until(hit.get(0).machine()::wasFelt);
+      await(fault + " is felt").atMost(START).until(machines(fault).get(0)::wasFelt);
     }
   }
 
@@ -159,7 +181,7 @@ final class Cluster implements AutoCloseable {
         }
       }
       case PAUSE -> {
-        for (Member member : hit) {
+        for (ProcessMember member : processes(fault)) {
           member.resume();
         }
       }
@@ -168,7 +190,7 @@ final class Cluster implements AutoCloseable {
       }
       case ISOLATION, SPLIT, DEAFNESS, SILENCE, LATENCY, RESETS, LOSS -> network.heal();
       case DISK_FULL, ALL_DISKS_FULL, SLOW_FSYNC, CLOCK_JUMP ->
-          hit.forEach(member -> member.machine().heal());
+          machines(fault).forEach(Machine::heal);
     }
   }
 
@@ -201,7 +223,7 @@ final class Cluster implements AutoCloseable {
     }
   }
 
-  /** Has every node say in its log what its threads do. */
+  /** Has every node say what its threads do. */
   void printThreads() throws IOException {
     for (Member member : members) {
       member.printThreads();

@@ -61,25 +61,34 @@ record Fault(Kind kind, List<Integer> nodes, Duration length, boolean patient) {
       return EnumSet.of(DISK_FULL, ALL_DISKS_FULL, SLOW_FSYNC, CLOCK_JUMP).contains(this);
     }
 
+    /** Whether it takes a {@link ProcessMember}. */
+    boolean isOfProcess() {
+      return isOfMachine() || EnumSet.of(KILL, POWER_FAILURE, PAUSE).contains(this);
+    }
+
     /** Its name on the command line. */
     String option() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Those of a list with commas, or "all". */
-    static List<Kind> parse(String options) {
+    /** Those of a list with commas, or "all" that are possible. */
+    static List<Kind> parse(String options, List<Kind> possible) {
       return options.equals("all")
-          ? List.of(values())
-          : Stream.of(options.split(",", -1)).map(Kind::named).toList();
+          ? possible
+          : Stream.of(options.split(",", -1)).map(option -> named(option, possible)).toList();
     }
 
-    private static Kind named(String option) {
-      List<String> known = Stream.of(values()).map(Kind::option).toList();
+    private static Kind named(String option, List<Kind> possible) {
+      List<String> known = possible.stream().map(Kind::option).toList();
       if (!known.contains(option)) {
         throw new IllegalArgumentException(
-            "unknown fault '" + option + "'; expected some of " + String.join(",", known));
+            "no fault '"
+                + option
+                + "' in this trial; expected some of "
+                + String.join(",", known)
+                + (possible.size() < values().length ? ", or --processes for the others" : ""));
       }
-      return values()[known.indexOf(option)];
+      return possible.get(known.indexOf(option));
     }
   }
 

@@ -1,235 +1,43 @@
 package io.vicinal.server.chaos;
 
-import io.vicinal.client.ConnectionOptions;
-import io.vicinal.client.RemoteDatabase;
-import io.vicinal.client.RetryPolicy;
-import java.io.File;
+import io.vicinal.api.VectorDatabase;
 import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.Socket;
-import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A node of a cluster, in a process of its own that is started again and again. For one thread, but
- * for {@link #connect} and {@link #rest}.
+ * A node of a cluster that is started again and again; its text is its name. For one thread, but
+ * for its clients.
  */
-final class Member implements AutoCloseable {
+interface Member extends AutoCloseable {
   /** How many nodes have each shard. */
-  static final int REPLICAS = 3;
+  int REPLICAS = 3;
 
-  /** How long a node may take that was told to stop. */
-  private static final long EXIT_SECONDS = 60;
+  Path data();
 
-  /** Clients give up so soon that a fault costs each a few calls. */
-  private static final Duration CLIENT_PATIENCE = Duration.ofSeconds(5);
+  /** Begins to start it; it is ready some time later. */
+  void start() throws IOException;
 
-  private static final int HEALTH_MILLIS = 2000;
-
-  private final Network network;
-  private final int number;
-  private final Path folder;
-  private final Optional<Machine> machine;
-  private @Nullable Process process;
-  private String classPath = System.getProperty("java.class.path");
-
-  /** A node that does not run; its files are in the folder, with what it logs. */
-  Member(Network network, int number, Path folder, Optional<Machine> machine) {
-    this.network = network;
-    this.number = number;
-    this.folder = folder;
-    this.machine = machine;
-  }
-
-  /** Its disk and its clock, in a trial with faults of these. */
-  Machine machine() {
-    return machine.orElseThrow();
-  }
-
-  Path data() {
-    return folder.resolve("data");
-  }
-
-  /** Starts the process; the node is ready some time later. */
-  void start() throws IOException {
-    Files.createDirectories(folder);
-    Path hosts = Files.write(folder.resolve("hosts"), network.hosts(number));
-    ProcessBuilder builder = new ProcessBuilder(command(hosts)).redirectErrorStream(true);
-    builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log()));
-    machine.ifPresent(own -> own.host(builder));
-    network.attach(number);
-    process = builder.start();
-  }
-
-  private List<String> command(Path hosts) {
-    String name = Network.name(number);
-    Network.Ports ports = network.ports(number);
-    return List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-Xmx512m",
-        "-XX:+UseSerialGC",
-        "-XX:TieredStopAtLevel=1",
-        "-XX:+UnlockDiagnosticVMOptions",
-        "-XX:-BytecodeVerificationRemote",
-        "--add-opens=java.base/java.nio=ALL-UNNAMED",
-        "-Dio.netty.noUnsafe=false",
-        "-Djdk.net.hosts.file=" + hosts,
-        "-cp",
-        classPath,
-        "io.vicinal.server.cli.Vicinal",
-        "server",
-        "--data=" + data(),
-        "--port=" + ports.rest(),
-        "--flight-port=" + ports.flight(),
-        "--set=rest.host=" + name,
-        "--set=flight.host=" + name,
-        "--set=cluster.node=" + name,
-        "--set=cluster.members=" + network.members(),
-        "--set=cluster.replicas=" + REPLICAS,
-        "--set=log.level=warn");
-  }
-
-  private File log() {
-    return folder.resolve("log").toFile();
-  }
+  /** Whether it has come so far that clients can connect. */
+  boolean isListening();
 
   /** Whether it says that it is ready. */
-  boolean isReady() {
-    requireAlive();
-    URI health = rest("/readyz");
-    try {
-      HttpURLConnection connection = (HttpURLConnection) health.toURL().openConnection();
-      connection.setConnectTimeout(HEALTH_MILLIS);
-      connection.setReadTimeout(HEALTH_MILLIS);
-      return connection.getResponseCode() == HttpURLConnection.HTTP_OK;
-    } catch (IOException e) {
-      return false;
-    }
-  }
+  boolean isReady();
 
-  /** Whether its process has come so far that clients can connect. */
-  boolean isListening() {
-    requireAlive();
-    try (Socket socket = new Socket(address(), network.ports(number).flight())) {
-      return socket.isConnected();
-    } catch (IOException e) {
-      return false;
-    }
-  }
-
-  /** Where a path of its REST is. */
-  URI rest(String path) {
-    return URI.create("http://" + address() + ":" + network.ports(number).rest() + path);
-  }
-
-  private void requireAlive() {
-    if (!running().isAlive()) {
-      throw new AssertionError(
-          this + " ended by itself with status " + running().exitValue() + "; see " + log());
-    }
-  }
-
-  /** A client that is never cut off from the node, and tries nothing again. */
-  RemoteDatabase connect() {
-    return connect(CLIENT_PATIENCE);
-  }
-
-  private RemoteDatabase connect(Duration patience) {
-    String uri = "grpc://" + address() + ":" + network.ports(number).flight();
-    return RemoteDatabase.connect(
-        ConnectionOptions.of(uri).withRetry(RetryPolicy.NONE).withRequestTimeout(patience));
-  }
+  /** A client that is never cut off from the node, outlasts its restarts, and repeats nothing. */
+  VectorDatabase connect();
 
   /** A client for before and after the faults, when the node has just started and is slow. */
-  RemoteDatabase connectPatiently() {
-    return connect(Duration.ofMinutes(1));
-  }
+  VectorDatabase connectPatiently();
 
-  private String address() {
-    return Network.address(number, number);
-  }
+  /** Has it end in order. */
+  void stop() throws IOException, InterruptedException;
 
-  /** Has it run another build from its next start on. */
-  void install(String build) {
-    classPath = build;
-  }
+  /** Ends it as abruptly as that can be done. */
+  void kill() throws IOException;
 
-  /**
-   * Waits for a process that is to refuse to start; returns everything that the node has logged.
-   */
-  String awaitRefusal() throws IOException, InterruptedException {
-    if (!running().waitFor(EXIT_SECONDS, TimeUnit.SECONDS) || running().exitValue() == 0) {
-      throw new AssertionError(this + " did not refuse to start; see " + log());
-    }
-    network.detach(number);
-    return Files.readString(log().toPath());
-  }
-
-  /** SIGKILL. */
-  void kill() throws IOException {
-    running().destroyForcibly().onExit().join();
-    network.detach(number);
-  }
-
-  /** SIGTERM, at which it ends in order. */
-  void stop() throws IOException, InterruptedException {
-    running().destroy();
-    if (!running().waitFor(EXIT_SECONDS, TimeUnit.SECONDS)) {
-      printThreads();
-      throw new AssertionError(
-          this + " has not stopped in " + EXIT_SECONDS + " s; its threads are in " + log());
-    }
-    network.detach(number);
-    if (running().exitValue() != 0) {
-      throw new AssertionError(
-          this + " stopped with status " + running().exitValue() + "; see " + log());
-    }
-  }
-
-  /** Has the process stand still, as a machine does that swaps, or moves. */
-  void pause() throws IOException {
-    signal("STOP");
-  }
-
-  void resume() throws IOException {
-    signal("CONT");
-  }
-
-  /** Has the node say in its log what its threads do. */
-  void printThreads() throws IOException {
-    signal("QUIT");
-  }
-
-  private void signal(String name) throws IOException {
-    new ProcessBuilder("kill", "-" + name, Long.toString(running().pid()))
-        .inheritIO()
-        .start()
-        .onExit()
-        .join();
-  }
-
-  private Process running() {
-    if (process == null) {
-      throw new IllegalStateException(this + " was never started");
-    }
-    return process;
-  }
+  /** Has the node say what its threads do. */
+  void printThreads() throws IOException;
 
   @Override
-  public void close() {
-    if (process != null) {
-      process.destroyForcibly().onExit().join();
-    }
-  }
-
-  @Override
-  public String toString() {
-    return Network.name(number);
-  }
+  void close();
 }

@@ -46,32 +46,32 @@ final class MoveClient {
 
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private final List<Member> members;
+  private final List<ProcessMember> members;
   private final Random random;
   private int begun;
   private int redirected;
 
-  MoveClient(List<Member> members, Random random) {
+  MoveClient(List<ProcessMember> members, Random random) {
     this.members = members;
     this.random = random;
   }
 
   void call() {
-    Member asked = any(members);
+    ProcessMember asked = any(members);
     shards(asked)
         .map(this::any)
         .filter(shard -> isSettled(shard) || random.nextInt(REDIRECTED) == 0)
         .ifPresent(shard -> move(asked, shard));
   }
 
-  private void move(Member asked, ShardDocument shard) {
+  private void move(ProcessMember asked, ShardDocument shard) {
     List<String> joining = Objects.requireNonNullElse(shard.joining(), List.of());
     List<String> wanted = new ArrayList<>(shard.nodes());
     wanted.addAll(joining);
     wanted.removeAll(Objects.requireNonNullElse(shard.leaving(), List.of()));
     String from = any(joining.isEmpty() ? wanted : joining);
     String to =
-        any(members.stream().map(Member::toString).filter(node -> !wanted.contains(node)).toList());
+        any(members.stream().map(ProcessMember::toString).filter(node -> !wanted.contains(node)).toList());
     byte[] body = Json.write(new MoveDocument(shard.collection(), shard.shard(), from, to));
     if (send(HttpRequest.newBuilder(asked.rest("/v1/cluster/moves"))
             .POST(BodyPublishers.ofByteArray(body)))
@@ -83,7 +83,7 @@ final class MoveClient {
 
   /** Requires that every move ends, with as many replicas as before; says what was done. */
   String awaitSettled() {
-    for (Member member : members) {
+    for (ProcessMember member : members) {
       await("the end of all moves")
           .atMost(SETTLING)
           .untilAsserted(
@@ -101,7 +101,7 @@ final class MoveClient {
     return shard.joining() == null && shard.leaving() == null;
   }
 
-  private Optional<List<ShardDocument>> shards(Member asked) {
+  private Optional<List<ShardDocument>> shards(ProcessMember asked) {
     return send(HttpRequest.newBuilder(asked.rest("/v1/cluster")))
         .map(body -> Json.read(body, ClusterDocument.class, "answer").shards());
   }

@@ -24,7 +24,7 @@ final class Progress {
 
   /** For the clients of a plan. */
   Progress(TrialPlan plan) {
-    answered = new long[plan.abreast()];
+    answered = new long[plan.histories().abreast()];
     written = new long[plan.nodes()];
     Arrays.fill(written, lastWrite);
   }

@@ -10,8 +10,8 @@ import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.client.RemoteDatabase;
 import io.vicinal.server.chaos.SnapshotClient.Made;
 import io.vicinal.testkit.history.HistoryClient;
 import io.vicinal.testkit.history.HistoryClient.Answer;
@@ -65,7 +65,7 @@ final class Remains {
     List<Snapshot> firstSnapshots = new ArrayList<>();
     Set<List<Long>> committed = new HashSet<>();
     for (Member member : members) {
-      try (RemoteDatabase database = member.connectPatiently()) {
+      try (VectorDatabase database = member.connectPatiently()) {
         VectorCollection collection = database.collection(Clients.COLLECTION.name());
         // First by id, which waits until the node has everything; the rest does not wait.
         HistoryClient reader = new HistoryClient(collection, new SplittableRandom(0), 0);
@@ -98,7 +98,7 @@ final class Remains {
   static int checkReplicas(List<Member> members) throws IOException {
     Map<String, Long> records = new TreeMap<>();
     for (Member member : members) {
-      try (RemoteDatabase database = member.connectPatiently()) {
+      try (VectorDatabase database = member.connectPatiently()) {
         for (String name : database.collectionNames()) {
           VectorCollection collection = database.collection(name);
           collection.awaitLatest();
@@ -126,7 +126,7 @@ final class Remains {
   }
 
   /** A snapshot reads every record at once, at some time while it is made. */
-  private void checkSnapshots(RemoteDatabase database, Member member) {
+  private void checkSnapshots(VectorDatabase database, Member member) {
     for (Made made : snapshots.kept()) {
       String name = Clients.COLLECTION.name() + "@" + made.snapshot().name();
       VectorCollection snapshot = database.collection(name);

@@ -7,36 +7,60 @@ import java.util.List;
  * What a trial is to do. It goes on until both its time and its number of faults are reached.
  *
  * @param nodes 3 or 5
+ * @param hosting where they run
  * @param kinds of faults that may happen
  * @param time the least
  * @param faults the fewest
- * @param abreast how many histories meet each fault, each with its own clients and records
- * @param calls how many are answered in each of them, at least
+ * @param histories what is asked of the calls around each fault
  */
 record TrialPlan(
-    int nodes, List<Fault.Kind> kinds, Duration time, long faults, int abreast, int calls) {
+    int nodes,
+    Hosting hosting,
+    List<Fault.Kind> kinds,
+    Duration time,
+    long faults,
+    Histories histories) {
   /** 200 faults an hour. A slow machine takes longer rather than meet fewer. */
   private static final Duration PACE = Duration.ofSeconds(18);
 
   private static final int HISTORY_CALLS = 5000;
+  private static final int LEAST_RATE = 100;
+
+  /**
+   * The histories that meet one fault, each with its own clients and records.
+   *
+   * @param abreast how many they are
+   * @param calls how many are answered in each, at least
+   * @param leastRate calls a second before the fault, below which one is void: too few overlap
+   */
+  record Histories(int abreast, int calls, int leastRate) {}
 
   /** One fault right after the other. */
   static TrialPlan chaos(int nodes, List<Fault.Kind> kinds, Duration time) {
-    return new TrialPlan(nodes, kinds, time, time.dividedBy(PACE), 1, 0);
+    return new TrialPlan(
+        nodes, Hosting.PROCESSES, kinds, time, time.dividedBy(PACE), new Histories(1, 0, 0));
   }
 
   /**
    * Long histories of clients that hardly pause, with a fault in each. Those that run at the same
    * time share entries, syncs and restarts, which are most of what a history costs.
    */
-  static TrialPlan histories(int nodes, List<Fault.Kind> kinds, int histories, int atOnce) {
-    int abreast = Math.min(atOnce, histories);
-    int faults = (histories + abreast - 1) / abreast;
-    return new TrialPlan(nodes, kinds, Duration.ZERO, faults, abreast, HISTORY_CALLS);
+  static TrialPlan histories(
+      int nodes, Hosting hosting, List<Fault.Kind> kinds, int count, int atOnce) {
+    int abreast = Math.min(atOnce, count);
+    int faults = (count + abreast - 1) / abreast;
+    Histories histories = new Histories(abreast, HISTORY_CALLS, LEAST_RATE);
+    return new TrialPlan(nodes, hosting, kinds, Duration.ZERO, faults, histories);
+  }
+
+  /** The same for a test, which says how fast its machine was and does not depend on it. */
+  TrialPlan atAnyRate() {
+    Histories any = new Histories(histories.abreast(), histories.calls(), 0);
+    return new TrialPlan(nodes, hosting, kinds, time, faults, any);
   }
 
   boolean hasLongHistories() {
-    return calls > 0;
+    return histories.calls() > 0;
   }
 
   boolean needsMachines() {

@@ -63,9 +63,9 @@ final class UpgradeTrial {
   private void run(Path folder) throws IOException, InterruptedException {
     // Transactions of one shard: format version 8 has no others.
     try (Cluster cluster = Cluster.start(PLAN, folder, member -> member.install(olderBuild));
-        Clients clients = new Clients(cluster.members(), PLAN, 1, seed, progress, problems)) {
-      List<Member> members = cluster.members();
-      Member first = members.get(0);
+        Clients clients = new Clients(cluster, PLAN, 1, seed, progress, problems)) {
+      List<ProcessMember> members = cluster.processes();
+      ProcessMember first = members.get(0);
       awaitWrites();
       replace(first, THIS_BUILD, cluster, clients);
       olderVersion = agreed(first);
@@ -74,29 +74,29 @@ final class UpgradeTrial {
       replace(members.get(1), THIS_BUILD, cluster, clients);
       assertThat(agreed(first)).as("the version beside an older node").isEqualTo(olderVersion);
       replace(members.get(2), THIS_BUILD, cluster, clients);
-      for (Member member : members) {
+      for (ProcessMember member : members) {
         await("the version of " + member)
             .atMost(PATIENCE)
             .until(() -> agreed(member) == EntryHeader.NEWEST);
       }
       clients.stop();
       // What processes had in mind is gone then: nothing changes any more.
-      for (Member member : members) {
+      for (ProcessMember member : members) {
         member.kill();
       }
       if (olderVersion < EntryHeader.NEWEST) {
         requireRefusal(first);
       }
-      for (Member member : members) {
+      for (ProcessMember member : members) {
         member.start();
       }
       cluster.awaitReady();
-      new Remains(clients).check(members);
+      new Remains(clients).check(cluster.members());
     }
     assertThat(problems.stream().distinct()).as("what clients were told").isEmpty();
   }
 
-  private void replace(Member member, String build, Cluster cluster, Clients clients)
+  private void replace(ProcessMember member, String build, Cluster cluster, Clients clients)
       throws IOException, InterruptedException {
     output.println(
         member + " gets " + (build.equals(THIS_BUILD) ? "this" : "the older") + " build");
@@ -108,7 +108,7 @@ final class UpgradeTrial {
     awaitWrites();
   }
 
-  private void requireRefusal(Member member) throws IOException, InterruptedException {
+  private void requireRefusal(ProcessMember member) throws IOException, InterruptedException {
     member.install(olderBuild);
     member.start();
     assertThat(member.awaitRefusal())
@@ -125,7 +125,7 @@ final class UpgradeTrial {
     }
   }
 
-  private static int agreed(Member member) throws IOException {
+  private static int agreed(ProcessMember member) throws IOException {
     try (InputStream answer = member.rest("/v1/cluster").toURL().openStream()) {
       return Objects.requireNonNull(
               Json.read(answer.readAllBytes(), ClusterDocument.class, "the status").versions())

@@ -1,0 +1,233 @@
+package io.vicinal.server.chaos;
+
+import io.vicinal.client.ConnectionOptions;
+import io.vicinal.client.RemoteDatabase;
+import io.vicinal.client.RetryPolicy;
+import java.io.File;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** A node in a process of its own. Any thread may ask for {@link #rest}. */
+final class ProcessMember implements Member {
+  /** How long a node may take that was told to stop. */
+  private static final long EXIT_SECONDS = 60;
+
+  /** Clients give up so soon that a fault costs each a few calls. */
+  private static final Duration CLIENT_PATIENCE = Duration.ofSeconds(5);
+
+  private static final int HEALTH_MILLIS = 2000;
+
+  private final Network network;
+  private final int number;
+  private final Path folder;
+  private final Optional<Machine> machine;
+  private @Nullable Process process;
+  private String classPath = System.getProperty("java.class.path");
+
+  /** A node that does not run; its files are in the folder, with what it logs. */
+  ProcessMember(Network network, int number, Path folder, Optional<Machine> machine) {
+    this.network = network;
+    this.number = number;
+    this.folder = folder;
+    this.machine = machine;
+  }
+
+  /** Its disk and its clock, in a trial with faults of these. */
+  Machine machine() {
+    return machine.orElseThrow();
+  }
+
+  @Override
+  public Path data() {
+    return folder.resolve("data");
+  }
+
+  @Override
+  public void start() throws IOException {
+    Files.createDirectories(folder);
+    Path hosts = Files.write(folder.resolve("hosts"), network.hosts(number));
+    ProcessBuilder builder = new ProcessBuilder(command(hosts)).redirectErrorStream(true);
+    builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log()));
+    machine.ifPresent(own -> own.host(builder));
+    network.attach(number);
+    process = builder.start();
+  }
+
+  private List<String> command(Path hosts) {
+    String name = Network.name(number);
+    Network.Ports ports = network.ports(number);
+    return List.of(
+        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        "-Xmx512m",
+        "-XX:+UseSerialGC",
+        "-XX:TieredStopAtLevel=1",
+        "-XX:+UnlockDiagnosticVMOptions",
+        "-XX:-BytecodeVerificationRemote",
+        "--add-opens=java.base/java.nio=ALL-UNNAMED",
+        "-Dio.netty.noUnsafe=false",
+        "-Djdk.net.hosts.file=" + hosts,
+        "-cp",
+        classPath,
+        "io.vicinal.server.cli.Vicinal",
+        "server",
+        "--data=" + data(),
+        "--port=" + ports.rest(),
+        "--flight-port=" + ports.flight(),
+        "--set=rest.host=" + name,
+        "--set=flight.host=" + name,
+        "--set=cluster.node=" + name,
+        "--set=cluster.members=" + network.members(),
+        "--set=cluster.replicas=" + REPLICAS,
+        "--set=log.level=warn");
+  }
+
+  private File log() {
+    return folder.resolve("log").toFile();
+  }
+
+  @Override
+  public boolean isReady() {
+    requireAlive();
+    URI health = rest("/readyz");
+    try {
+      HttpURLConnection connection = (HttpURLConnection) health.toURL().openConnection();
+      connection.setConnectTimeout(HEALTH_MILLIS);
+      connection.setReadTimeout(HEALTH_MILLIS);
+      return connection.getResponseCode() == HttpURLConnection.HTTP_OK;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  @Override
+  public boolean isListening() {
+    requireAlive();
+    try (Socket socket = new Socket(address(), network.ports(number).flight())) {
+      return socket.isConnected();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Where a path of its REST is. */
+  URI rest(String path) {
+    return URI.create("http://" + address() + ":" + network.ports(number).rest() + path);
+  }
+
+  private void requireAlive() {
+    if (!running().isAlive()) {
+      throw new AssertionError(
+          this + " ended by itself with status " + running().exitValue() + "; see " + log());
+    }
+  }
+
+  @Override
+  public RemoteDatabase connect() {
+    return connect(CLIENT_PATIENCE);
+  }
+
+  private RemoteDatabase connect(Duration patience) {
+    String uri = "grpc://" + address() + ":" + network.ports(number).flight();
+    return RemoteDatabase.connect(
+        ConnectionOptions.of(uri).withRetry(RetryPolicy.NONE).withRequestTimeout(patience));
+  }
+
+  @Override
+  public RemoteDatabase connectPatiently() {
+    return connect(Duration.ofMinutes(1));
+  }
+
+  private String address() {
+    return Network.address(number, number);
+  }
+
+  /** Has it run another build from its next start on. */
+  void install(String build) {
+    classPath = build;
+  }
+
+  /**
+   * Waits for a process that is to refuse to start; returns everything that the node has logged.
+   */
+  String awaitRefusal() throws IOException, InterruptedException {
+    if (!running().waitFor(EXIT_SECONDS, TimeUnit.SECONDS) || running().exitValue() == 0) {
+      throw new AssertionError(this + " did not refuse to start; see " + log());
+    }
+    network.detach(number);
+    return Files.readString(log().toPath());
+  }
+
+  /** SIGKILL. */
+  @Override
+  public void kill() throws IOException {
+    running().destroyForcibly().onExit().join();
+    network.detach(number);
+  }
+
+  /** SIGTERM. */
+  @Override
+  public void stop() throws IOException, InterruptedException {
+    running().destroy();
+    if (!running().waitFor(EXIT_SECONDS, TimeUnit.SECONDS)) {
+      printThreads();
+      throw new AssertionError(
+          this + " has not stopped in " + EXIT_SECONDS + " s; its threads are in " + log());
+    }
+    network.detach(number);
+    if (running().exitValue() != 0) {
+      throw new AssertionError(
+          this + " stopped with status " + running().exitValue() + "; see " + log());
+    }
+  }
+
+  /** Has the process stand still, as a machine does that swaps, or moves. */
+  void pause() throws IOException {
+    signal("STOP");
+  }
+
+  void resume() throws IOException {
+    signal("CONT");
+  }
+
+  /** It does in its log. */
+  @Override
+  public void printThreads() throws IOException {
+    signal("QUIT");
+  }
+
+  private void signal(String name) throws IOException {
+    new ProcessBuilder("kill", "-" + name, Long.toString(running().pid()))
+        .inheritIO()
+        .start()
+        .onExit()
+        .join();
+  }
+
+  private Process running() {
+    if (process == null) {
+      throw new IllegalStateException(this + " was never started");
+    }
+    return process;
+  }
+
+  @Override
+  public void close() {
+    if (process != null) {
+      process.destroyForcibly().onExit().join();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return Network.name(number);
+  }
+}
