@@ -1,5 +1,6 @@
 package io.vicinal.cluster;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +11,14 @@ import org.jspecify.annotations.Nullable;
  * meanwhile, which it may be too early for, wait for the next one together. Thread safe.
  */
 final class ReadBarrier {
+  /**
+   * After which a question is given up, and those who wait with it. On a replica that applies
+   * nothing it would never end, and every later read would be kept for the next one.
+   */
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
   private final Supplier<CompletableFuture<Void>> question;
+  private final Duration patience;
   private boolean asking;
   private @Nullable CompletableFuture<Void> next;
 
@@ -21,10 +29,18 @@ final class ReadBarrier {
    *     before
    */
   ReadBarrier(Supplier<CompletableFuture<Void>> question) {
-    this.question = question;
+    this(question, PATIENCE);
   }
 
-  /** Completes when everything is here that was acknowledged before the call. */
+  ReadBarrier(Supplier<CompletableFuture<Void>> question, Duration patience) {
+    this.question = question;
+    this.patience = patience;
+  }
+
+  /**
+   * Completes when everything is here that was acknowledged before the call; otherwise as its
+   * question fails, or with a {@link java.util.concurrent.TimeoutException}.
+   */
   CompletableFuture<Void> pass() {
     CompletableFuture<Void> mine;
     synchronized (this) {
@@ -48,8 +64,7 @@ final class ReadBarrier {
       next = null;
     }
     CompletableFuture<?> unused =
-        question
-            .get()
+        Futures.within(question.get(), patience)
             .whenComplete(
                 (nothing, failure) -> {
                   synchronized (this) {

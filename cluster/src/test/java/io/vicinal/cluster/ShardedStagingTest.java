@@ -21,6 +21,7 @@ import io.vicinal.api.Staging;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.WriteResult;
+import io.vicinal.core.engine.CommitReads;
 import io.vicinal.api.WriterClaim;
 import io.vicinal.cluster.log.SimulatedReplicatedLog;
 import io.vicinal.cluster.log.SimulatedReplicatedLog.Outcome;
@@ -182,6 +183,20 @@ class ShardedStagingTest {
     points.write(Points.upserts(0, 30, 2));
 
     assertThat(Points.census(points)).isEqualTo(Map.of(2L, 30L));
+  }
+
+  /** Each left something attached to the shard until its next step, which may never come. */
+  @Test
+  void readsThatWaitForTheSameCommitShareOneEvent() {
+    commitButForTheLastShard();
+    CommitReads stalled = shard(2).engine().commits();
+    long awaited = shard(0).commits().newest();
+
+    CompletableFuture<Void> event = stalled.reached(awaited);
+    assertThat(stalled.reached(awaited)).isSameAs(event).isNotDone();
+
+    commit(2);
+    assertThat(event).isCompleted();
   }
 
   @Test

@@ -190,7 +190,7 @@ public final class CollectionEngine implements AutoCloseable {
   public StepOutcome applyStep(LogPosition position, Step step) {
     boolean isBulk = steps.isBulk(step);
     StepOutcome outcome = withinLimits(() -> steps.apply(position, step));
-    commits.stepApplied();
+    commits.announce();
     if (isBulk) {
       inBackground(options.sealExecutor(), "a checkpoint", this::checkpoint, new AtomicBoolean());
     }

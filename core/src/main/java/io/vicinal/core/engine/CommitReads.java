@@ -2,15 +2,17 @@ package io.vicinal.core.engine;
 
 import io.vicinal.core.ledger.CommitRange;
 import io.vicinal.core.ledger.ReadOvertakenException;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Reads of a shard at a commit number, so that reads of several can agree on one. Thread safe. */
 public final class CommitReads {
   private final EngineState state;
   private final CollectionReader present;
+  private final Map<Long, CompletableFuture<Void>> awaited = new ConcurrentHashMap<>();
   private volatile @Nullable Known known;
-  private volatile CompletableFuture<Void> nextStep = new CompletableFuture<>();
 
   private record Known(long commit, CollectionReader reader) {}
 
@@ -24,19 +26,30 @@ public final class CommitReads {
     return state.history().range(state.ledger());
   }
 
-  /** Completes when the shard has applied a commit; never, if it is closed before. */
+  /**
+   * Completes when the shard has applied a commit; never, if it is closed before. All who wait for
+   * the same commit share the future, so that a stalled shard keeps nothing for each: callers must
+   * not complete it.
+   */
   public CompletableFuture<Void> reached(long commit) {
-    CompletableFuture<Void> next = nextStep;
-    return state.ledger().visible() >= commit
-        ? CompletableFuture.completedFuture(null)
-        : next.thenCompose(nothing -> reached(commit));
+    if (state.ledger().visible() >= commit) {
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<Void> event = awaited.computeIfAbsent(commit, c -> new CompletableFuture<>());
+    // It may have been applied since the look above.
+    announce();
+    return event;
   }
 
-  /** For the thread that applies the entries. */
-  void stepApplied() {
-    CompletableFuture<Void> awaited = nextStep;
-    nextStep = new CompletableFuture<>();
-    awaited.complete(null);
+  /** Tells those who wait for a commit that has been applied. */
+  void announce() {
+    long visible = state.ledger().visible();
+    awaited.forEach(
+        (commit, event) -> {
+          if (commit <= visible && awaited.remove(commit, event)) {
+            event.complete(null);
+          }
+        });
   }
 
   /**
