@@ -10,6 +10,9 @@ interface KnownLog {
    */
   Optional<String> leader();
 
+  /** Whether it is known that another node leads than this one. */
+  boolean isDeposed(String node);
+
   /** A node did not lead that was said to. */
   void misled(String node);
 

@@ -1,5 +1,6 @@
 package io.vicinal.cluster;
 
+import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.log.Applied;
@@ -32,6 +33,9 @@ final class LeaderCalls {
 
   /** Longer than a leader tries to confirm that it is one. */
   private static final long READ_SECONDS = 3;
+
+  /** Between looks at whether a leader that owes an answer is one still: about an election. */
+  private static final long LOOK_SECONDS = 2;
 
   private static final Executor AGAIN =
       CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
@@ -141,7 +145,7 @@ final class LeaderCalls {
               : askOther(node, call.request());
       return answer.whenComplete(
           (applied, failure) -> {
-            if (failure != null) {
+            if (failure != null && !isConflict(failure)) {
               log.misled(node);
             }
           });
@@ -150,23 +154,57 @@ final class LeaderCalls {
     }
   }
 
-  /** Reads do not wait for a leader that is paused while the others have elected the next. */
+  /** Only a leader finds out that a condition is not met. */
+  private static boolean isConflict(Throwable failure) {
+    return FutureValue.cause(failure) instanceof VicinalException known
+        && known.category() == ErrorCategory.CONFLICT;
+  }
+
+  /**
+   * Reads and writes do not wait for a leader that is paused or cut off while the others have
+   * elected the next: its connection would be given up after twenty seconds only. The rest may
+   * rightly take long, also on a node that leads no more.
+   */
   private CompletableFuture<Applied> askOther(String node, PeerRequest request) {
     CompletableFuture<Applied> answer =
         peers.ask(node, request.encode()).thenApply(Applied::decode);
-    return request.kind() != Kind.READ
-        ? answer
-        : answer
-            .orTimeout(READ_SECONDS, TimeUnit.SECONDS)
-            .exceptionallyCompose(
-                failure ->
-                    CompletableFuture.failedFuture(
-                        failure instanceof TimeoutException
-                            ? new VicinalException(
-                                ErrorCode.UNAVAILABLE,
-                                "node " + node + " did not answer within " + READ_SECONDS + " s",
-                                failure)
-                            : failure));
+    return switch (request.kind()) {
+      case READ -> soon(node, answer);
+      case WRITE, WRITE_CONDITIONALLY, COMMIT, STEP -> whileLeading(node, answer);
+      default -> answer;
+    };
+  }
+
+  private static CompletableFuture<Applied> soon(String node, CompletableFuture<Applied> answer) {
+    return answer
+        .orTimeout(READ_SECONDS, TimeUnit.SECONDS)
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedFuture(
+                    failure instanceof TimeoutException
+                        ? new VicinalException(
+                            ErrorCode.UNAVAILABLE,
+                            "node " + node + " did not answer within " + READ_SECONDS + " s",
+                            failure)
+                        : failure));
+  }
+
+  private CompletableFuture<Applied> whileLeading(String node, CompletableFuture<Applied> answer) {
+    return answer
+        .handle((applied, failure) -> true)
+        .completeOnTimeout(false, LOOK_SECONDS, TimeUnit.SECONDS)
+        .thenCompose(
+            isAnswered -> {
+              if (isAnswered) {
+                return answer;
+              }
+              if (log.isDeposed(node)) {
+                throw new VicinalException(
+                    ErrorCode.UNKNOWN_OUTCOME,
+                    "node " + node + " was sent a write, has not answered, and leads no more");
+              }
+              return whileLeading(node, answer);
+            });
   }
 
   /**

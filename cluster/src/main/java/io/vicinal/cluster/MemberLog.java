@@ -39,6 +39,11 @@ final class MemberLog implements KnownLog {
   }
 
   @Override
+  public boolean isDeposed(String node) {
+    return log.status().leader().filter(leader -> !leader.equals(node)).isPresent();
+  }
+
+  @Override
   public void misled(String node) {
     // The log hears of the next leader by itself.
   }

@@ -105,6 +105,12 @@ final class RemoteShard implements ShardAccess {
           : Optional.of(nodes.get(Math.floorMod(guess.get(), nodes.size())));
     }
 
+    /** Guesses are no knowledge. */
+    @Override
+    public boolean isDeposed(String node) {
+      return false;
+    }
+
     @Override
     public void misled(String node) {
       int wrong = guess.get();

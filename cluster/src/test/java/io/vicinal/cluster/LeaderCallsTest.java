@@ -1,7 +1,9 @@
 package io.vicinal.cluster;
 
+import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
@@ -9,20 +11,29 @@ import io.vicinal.cluster.log.Applied;
 import io.vicinal.cluster.log.LogMember;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
+import io.vicinal.core.engine.FutureValue;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Node a asks node b, which leads, and the first connection breaks. */
+/** Node a asks node b, which leads. */
 class LeaderCallsTest {
   private static final UUID GROUP = new UUID(1, 2);
 
+  private static final PeerRequest WRITE =
+      new PeerRequest(Kind.WRITE, GROUP, ByteBuffer.allocate(0));
+  private static final ByteBuffer APPLIED = new Applied(7, ByteBuffer.allocate(0)).encode();
+
+  private final FollowedLog log = new FollowedLog();
+  private final CompletableFuture<ByteBuffer> firstAnswer = new CompletableFuture<>();
   private final LeaderCalls calls =
       new LeaderCalls(
-          new FollowedLog(),
+          log,
           this::ask,
           new Membership(
               "test",
@@ -34,38 +45,80 @@ class LeaderCallsTest {
   private int asked;
 
   private CompletableFuture<ByteBuffer> ask(String node, ByteBuffer request) {
-    return ++asked == 1
-        ? CompletableFuture.failedFuture(
-            new VicinalException(ErrorCode.UNKNOWN_OUTCOME, "the connection broke"))
-        : CompletableFuture.completedFuture(new Applied(7, ByteBuffer.allocate(0)).encode());
+    return ++asked == 1 ? firstAnswer : CompletableFuture.completedFuture(APPLIED.duplicate());
+  }
+
+  private void breakConnection() {
+    firstAnswer.completeExceptionally(
+        new VicinalException(ErrorCode.UNKNOWN_OUTCOME, "the connection broke"));
   }
 
   /** Readers were told that the outcome was unknown. */
   @Test
-  void aQuestionIsAskedAgain() {
+  void aQuestionIsAskedAgainWhenItsConnectionBreaks() {
+    breakConnection();
     assertThat(calls.latest(GROUP)).succeedsWithin(TestCluster.PATIENCE);
     assertThat(asked).isEqualTo(2);
   }
 
   @Test
   void aWriteIsNot() {
-    PeerRequest write = new PeerRequest(Kind.WRITE, GROUP, ByteBuffer.allocate(0));
-    assertThatThrownBy(() -> calls.call(write).join())
+    breakConnection();
+    assertThatThrownBy(() -> calls.call(WRITE).join())
         .hasCauseInstanceOf(VicinalException.class)
         .hasMessageContaining("the connection broke");
     assertThat(asked).isEqualTo(1);
+    assertThat(log.misled).containsExactly("b");
   }
 
-  /** A log that node b leads, and that has everything here. */
+  /** It waited until the connection to a leader that was cut off was given up. */
+  @Test
+  void aWriteIsGivenUpWhenAnotherNodeLeads() {
+    CompletableFuture<Applied> write = calls.call(WRITE);
+    log.leader = "c";
+
+    assertRefused(ErrorCode.UNKNOWN_OUTCOME, () -> FutureValue.of(write), "b", "leads no more");
+    assertThat(asked).isEqualTo(1);
+  }
+
+  @Test
+  void aWriteWaitsForALeaderThatIsSlow() {
+    CompletableFuture<Applied> write = calls.call(WRITE);
+    await().atMost(TestCluster.PATIENCE).until(() -> log.looks.get() > 0);
+    firstAnswer.complete(APPLIED.duplicate());
+
+    assertThat(FutureValue.of(write).sequenceNumber()).isEqualTo(7);
+  }
+
+  /** A node without a replica tried all others after each insert of a record that was there. */
+  @Test
+  void aConditionThatIsNotMetIsNoReasonToLookForAnotherLeader() {
+    firstAnswer.completeExceptionally(new VicinalException(ErrorCode.CONDITION_FAILED, "present"));
+
+    assertRefused(ErrorCode.CONDITION_FAILED, () -> FutureValue.of(calls.call(WRITE)));
+    assertThat(log.misled).isEmpty();
+  }
+
+  /** A log that has everything here. */
   private static final class FollowedLog implements KnownLog {
+    final List<String> misled = new CopyOnWriteArrayList<>();
+    final AtomicInteger looks = new AtomicInteger();
+    volatile String leader = "b";
+
     @Override
     public Optional<String> leader() {
-      return Optional.of("b");
+      return Optional.of(leader);
+    }
+
+    @Override
+    public boolean isDeposed(String node) {
+      looks.incrementAndGet();
+      return !node.equals(leader);
     }
 
     @Override
     public void misled(String node) {
-      // It leads all the same.
+      misled.add(node);
     }
 
     @Override
