@@ -3,6 +3,7 @@ package io.vicinal.cluster;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.read.Freshness;
 import io.vicinal.core.engine.FutureValue;
 import java.time.Duration;
 import java.util.Collection;
@@ -85,7 +86,7 @@ final class Futures {
 
   /** As {@link #within}, for as long as a read with those options waits for a shard. */
   static CompletableFuture<Void> forRead(CompletableFuture<Void> event, ReadOptions options) {
-    return within(event, options.shardTimeout().orElse(Duration.ofSeconds(AGREEMENT_SECONDS)));
+    return within(event, Freshness.patience(options));
   }
 
   /** Waits as long as it takes, and says from time to time what for. */

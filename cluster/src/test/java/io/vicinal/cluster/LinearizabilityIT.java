@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Eight clients at once on real logs. */
+/** Eight clients at once on a node alone; the tests of the server have histories of a cluster. */
 class LinearizabilityIT {
-  private static final int HISTORIES = 20;
+  private static final int HISTORIES = 2;
   private static final int OPERATIONS = 5000;
 
   @Test

@@ -2,6 +2,7 @@ package io.vicinal.cluster.read;
 
 import io.vicinal.api.ReadLevel;
 import io.vicinal.api.ReadOptions;
+import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -16,6 +17,9 @@ import java.util.function.Supplier;
  * clocks are compared.
  */
 public final class Freshness {
+  /** Longer than it takes the members of a log to elect a leader. */
+  private static final Duration ELECTION = Duration.ofSeconds(20);
+
   private final Supplier<CompletableFuture<Void>> linearizable;
   private final Supplier<CompletableFuture<Void>> leader;
   private final LongSupplier clock;
@@ -36,6 +40,11 @@ public final class Freshness {
     this.linearizable = linearizable;
     this.leader = leader;
     this.clock = clock;
+  }
+
+  /** How long a read waits for a shard to reach its level. */
+  public static Duration patience(ReadOptions options) {
+    return options.shardTimeout().orElse(ELECTION);
   }
 
   /** Completes when reads meet the level of the options, or with the failure of a barrier. */

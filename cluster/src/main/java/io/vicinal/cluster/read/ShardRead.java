@@ -39,9 +39,6 @@ import org.jspecify.annotations.Nullable;
  * complete its futures.
  */
 final class ShardRead implements ShardSearcher {
-  /** Longer than it takes the members of a log to elect a leader. */
-  private static final Duration ELECTION = Duration.ofSeconds(20);
-
   private final String collection;
   private final int number;
   private final ShardAccess shard;
@@ -92,8 +89,7 @@ final class ShardRead implements ShardSearcher {
     return attempt(step)
         .map(
             begun ->
-                limited(begun, options.shardTimeout().orElse(ELECTION), late)
-                    .thenApply(Optional::ofNullable))
+                limited(begun, Freshness.patience(options), late).thenApply(Optional::ofNullable))
         .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()))
         .exceptionally(
             cause -> {

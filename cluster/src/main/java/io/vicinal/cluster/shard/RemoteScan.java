@@ -61,7 +61,7 @@ final class RemoteScan implements BatchScan {
     ShardMessage message = FutureValue.of(awaited).message();
     ShardAnswer.Rows rows = message.as(ShardAnswer.Rows.class);
     open = rows.scan();
-    next = open == null ? null : replicas.ask(node, call(Operation.NEXT, open));
+    next = open == null ? null : replicas.ask(node, ShardCall.ofScan(Operation.NEXT, open));
     if (rows.rows() == 0) {
       return false;
     }
@@ -76,10 +76,6 @@ final class RemoteScan implements BatchScan {
     return true;
   }
 
-  private static ShardCall call(Operation operation, String scan) {
-    return ShardCall.of(operation, 0, Optional.empty(), new ShardCall.Scan(scan));
-  }
-
   @Override
   public void close() {
     if (closed) {
@@ -91,7 +87,7 @@ final class RemoteScan implements BatchScan {
     String left = open;
     if (left != null) {
       // Nobody waits for it: the other node would find out by itself.
-      CompletableFuture<?> unused = replicas.ask(node, call(Operation.END, left));
+      CompletableFuture<?> unused = replicas.ask(node, ShardCall.ofScan(Operation.END, left));
     }
   }
 }

@@ -1,6 +1,5 @@
 package io.vicinal.cluster.shard;
 
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,10 +52,8 @@ final class ScanLease {
   }
 
   private CompletableFuture<Boolean> renew() {
-    ShardCall call =
-        ShardCall.of(ShardCall.Operation.RENEW, 0, Optional.empty(), new ShardCall.Scan(scan));
     return replicas
-        .ask(node, call)
+        .ask(node, ShardCall.ofScan(ShardCall.Operation.RENEW, scan))
         .thenApply(answer -> answer.message().as(ShardAnswer.Count.class).count() > 0);
   }
 

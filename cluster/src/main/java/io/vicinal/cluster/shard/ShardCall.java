@@ -125,6 +125,11 @@ record ShardCall(
         null);
   }
 
+  /** Of a scan that the other node has open. */
+  static ShardCall ofScan(Operation operation, String scan) {
+    return of(operation, 0, Optional.empty(), new Scan(scan));
+  }
+
   ShardCall at(long number) {
     return new ShardCall(operation, atLeast, snapshot, arguments, number);
   }

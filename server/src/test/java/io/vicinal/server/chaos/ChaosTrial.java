@@ -22,9 +22,9 @@ import java.util.stream.IntStream;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Clients that use a cluster while one fault after the other happens to it. Each
- * time the nodes have to take writes again soon; in the end everything must be as {@link Remains}
- * says. The seed chooses the faults and what clients do, but not how these fall together.
+ * Clients that use a cluster while one fault after the other happens to it. Each time the nodes
+ * have to take writes again soon; in the end everything must be as {@link Remains} says. The seed
+ * chooses the faults and what clients do, but not how these fall together.
  */
 final class ChaosTrial {
   /** How long after a fault every node takes writes again, if more than half are there. */

@@ -19,7 +19,8 @@ class LinearizabilityIT {
   @EnabledOnOs(OS.LINUX)
   void everyRecordIsAsIfItsCallsWereMadeOneAfterTheOther(@TempDir Path folder) throws Exception {
     TrialPlan plan =
-        TrialPlan.histories(3, Hosting.ONE_PROCESS, Hosting.ONE_PROCESS.faults(), HISTORIES, ABREAST)
+        TrialPlan.histories(
+                3, Hosting.ONE_PROCESS, Hosting.ONE_PROCESS.faults(), HISTORIES, ABREAST)
             .atAnyRate();
     ChaosTrial trial = new ChaosTrial(plan, Seed.ofRun().value(), System.out);
     trial.run(folder);

@@ -71,7 +71,11 @@ final class MoveClient {
     wanted.removeAll(Objects.requireNonNullElse(shard.leaving(), List.of()));
     String from = any(joining.isEmpty() ? wanted : joining);
     String to =
-        any(members.stream().map(ProcessMember::toString).filter(node -> !wanted.contains(node)).toList());
+        any(
+            members.stream()
+                .map(ProcessMember::toString)
+                .filter(node -> !wanted.contains(node))
+                .toList());
     byte[] body = Json.write(new MoveDocument(shard.collection(), shard.shard(), from, to));
     if (send(HttpRequest.newBuilder(asked.rest("/v1/cluster/moves"))
             .POST(BodyPublishers.ofByteArray(body)))

@@ -1,4 +1,4 @@
-package io.vicinal.cluster;
+package io.vicinal.cluster.metadata;
 
 import io.vicinal.cluster.entry.AliasChange;
 import io.vicinal.cluster.entry.FederationEntries;
@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  * <p>An entry changes the catalog and nothing else. Shards are opened and dropped by whoever
  * compares the catalog with what is open.
  */
-final class MetadataStateMachine implements ReplicatedStateMachine {
+public final class MetadataStateMachine implements ReplicatedStateMachine {
   private static final String NAME = "the log of the metadata";
 
   private final Catalog catalog;
@@ -51,7 +51,8 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
   private volatile Runnable changed = () -> {};
   private volatile CompletableFuture<Void> lacking = new CompletableFuture<>();
 
-  MetadataStateMachine(Catalog catalog) {
+  /** Goes on where a catalog is. */
+  public MetadataStateMachine(Catalog catalog) {
     this.catalog = catalog;
     this.applied = catalog.position();
     this.durable = catalog.position();
@@ -63,30 +64,30 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
   }
 
   /** Has a task run after every change from now on, by the thread that applies the entries. */
-  void onChange(Runnable task) {
+  public void onChange(Runnable task) {
     changed = task;
   }
 
   /** Goes back to where a restart would; the entries since have changed nothing. */
-  synchronized void rewind() {
+  public synchronized void rewind() {
     applied = durable;
     lacking = new CompletableFuture<>();
   }
 
   /** The catalog as it is now. */
-  synchronized CatalogSnapshot snapshot() {
+  public synchronized CatalogSnapshot snapshot() {
     return catalog.snapshot();
   }
 
   /** Takes the catalog of another node, if it is newer, while the log is closed. */
-  synchronized void install(CatalogSnapshot snapshot) {
+  public synchronized void install(CatalogSnapshot snapshot) {
     catalog.install(snapshot);
     applied = catalog.position();
     publish();
   }
 
   /** Completes when the log cannot go on without the catalog of another node. */
-  CompletableFuture<Void> lacking() {
+  public CompletableFuture<Void> lacking() {
     return lacking;
   }
 
@@ -96,32 +97,32 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
   }
 
   /** The collections, the oldest first. */
-  List<CatalogEntry> entries() {
+  public List<CatalogEntry> entries() {
     return entries;
   }
 
   /** The federations, the oldest first. */
-  List<FederationEntry> federations() {
+  public List<FederationEntry> federations() {
     return federations;
   }
 
   /** The API keys, the oldest first. */
-  List<ApiKey> apiKeys() {
+  public List<ApiKey> apiKeys() {
     return keys;
   }
 
   /** The nodes of the cluster, if they are others than those it began with. */
-  List<ClusterNode> nodes() {
+  public List<ClusterNode> nodes() {
     return nodes;
   }
 
   /** The aliases, each with its collection. */
-  Map<String, String> aliases() {
+  public Map<String, String> aliases() {
     return aliases;
   }
 
   /** The collection of that name. */
-  Optional<CatalogEntry> find(String name) {
+  public Optional<CatalogEntry> find(String name) {
     return entries.stream().filter(entry -> entry.spec().name().equals(name)).findFirst();
   }
 

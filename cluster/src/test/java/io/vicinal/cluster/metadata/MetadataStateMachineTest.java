@@ -1,7 +1,8 @@
-package io.vicinal.cluster;
+package io.vicinal.cluster.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.api.CollectionSpec;
 import io.vicinal.cluster.entry.LogEntry;
 import io.vicinal.cluster.entry.MetadataEntries;
 import io.vicinal.cluster.entry.MetadataEntries.Creation;
@@ -15,6 +16,7 @@ import io.vicinal.core.catalog.ShardLayout;
 import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.log.LogPosition;
+import io.vicinal.testkit.history.HistoryRun;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +30,7 @@ class MetadataStateMachineTest {
   private static final List<String> LEFT = List.of("a", "b", "c");
   private static final List<String> OTHERS = List.of("b", "c", "d");
 
+  private static final CollectionSpec SPEC = CollectionSpec.of("points", HistoryRun.schema());
   private static final ShardLayout HALVES = new ShardLayout(new UUID(3, 4), 2);
 
   private final MetadataStateMachine machine;
@@ -42,8 +45,7 @@ class MetadataStateMachineTest {
   }
 
   private MetadataResult create(ShardNodes... shards) {
-    return apply(
-        MetadataEntries.create(new Creation(new UUID(1, 2), Points.spec(1), List.of(shards))));
+    return apply(MetadataEntries.create(new Creation(new UUID(1, 2), SPEC, List.of(shards))));
   }
 
   private MetadataResult moveToD() {
