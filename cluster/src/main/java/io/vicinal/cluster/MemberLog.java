@@ -40,7 +40,9 @@ final class MemberLog implements KnownLog {
 
   @Override
   public boolean isDeposed(String node) {
-    return log.status().leader().filter(leader -> !leader.equals(node)).isPresent();
+    LogStatus status = log.status();
+    return status.failure().isEmpty()
+        && status.leader().filter(leader -> !leader.equals(node)).isPresent();
   }
 
   @Override

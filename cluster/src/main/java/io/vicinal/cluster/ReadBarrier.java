@@ -1,7 +1,11 @@
 package io.vicinal.cluster;
 
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.core.engine.FutureValue;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +43,7 @@ final class ReadBarrier {
 
   /**
    * Completes when everything is here that was acknowledged before the call; otherwise as its
-   * question fails, or with a {@link java.util.concurrent.TimeoutException}.
+   * question fails, or with {@link ErrorCode#UNAVAILABLE} when that is given up.
    */
   CompletableFuture<Void> pass() {
     CompletableFuture<Void> mine;
@@ -74,8 +78,17 @@ final class ReadBarrier {
                   if (failure == null) {
                     waiting.complete(null);
                   } else {
-                    waiting.completeExceptionally(failure);
+                    waiting.completeExceptionally(explained(failure));
                   }
                 });
+  }
+
+  private Throwable explained(Throwable failure) {
+    return FutureValue.cause(failure) instanceof TimeoutException
+        ? new VicinalException(
+            ErrorCode.UNAVAILABLE,
+            "a replica has not caught up with its leader in " + patience.toSeconds() + " s",
+            failure)
+        : failure;
   }
 }

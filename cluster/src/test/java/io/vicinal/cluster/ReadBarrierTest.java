@@ -1,13 +1,14 @@
 package io.vicinal.cluster;
 
+import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.vicinal.api.ErrorCode;
+import io.vicinal.core.engine.FutureValue;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class ReadBarrierTest {
@@ -40,7 +41,7 @@ class ReadBarrierTest {
     ReadBarrier barrier = new ReadBarrier(this::ask, Duration.ofMillis(1));
 
     for (CompletableFuture<Void> read : List.of(barrier.pass(), barrier.pass())) {
-      assertThat(catchThrowable(read::join)).hasCauseInstanceOf(TimeoutException.class);
+      assertRefused(ErrorCode.UNAVAILABLE, () -> FutureValue.of(read), "has not caught up");
     }
     assertThat(questions).hasSize(2);
   }

@@ -39,7 +39,7 @@ final class Chaos {
       output.println(trial.summary() + ": nothing lost");
       // Threads of clients that wait for nothing.
       System.exit(0);
-    } catch (Exception | AssertionError e) {
+    } catch (Exception | Error e) {
       e.printStackTrace(errors);
       output.println(trial.summary() + ": FAILED, as said above");
       System.exit(1);

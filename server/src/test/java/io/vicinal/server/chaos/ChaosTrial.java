@@ -73,11 +73,8 @@ final class ChaosTrial {
         Clients clients = new Clients(cluster, plan, seed, progress, problems)) {
       long end = System.nanoTime() + plan.time().toNanos();
       while (System.nanoTime() - end < 0 || faults() < plan.faults()) {
-        clients.beginRound();
-        LongSupplier answers = progress.countAnswers();
-        if (plan.hasLongHistories()) {
-          requireRate();
-        }
+        LongSupplier answers =
+            plan.hasLongHistories() ? beginValidHistories(clients) : beginHistories(clients);
         meet(schedule.next(), cluster, new Random(random.nextLong()));
         requireCommits(clients.transactions(), cluster);
         awaitAnswers(answers, plan.histories().calls());
@@ -105,25 +102,36 @@ final class ChaosTrial {
     }
   }
 
-  /** Waits for calls at the least rate, which nodes that have just started do not reach. */
-  private void requireRate() {
+  /** Has the clients go on to new records, and counts their answers from then on. */
+  private LongSupplier beginHistories(Clients clients) {
+    clients.beginRound();
+    return progress.countAnswers();
+  }
+
+  /**
+   * Begins anew until they have the least rate, which nodes that have just started do not reach.
+   */
+  private LongSupplier beginValidHistories(Clients clients) {
     int least = plan.histories().leastRate();
     long first = System.nanoTime();
-    long rate;
-    do {
+    while (true) {
       long began = System.nanoTime();
-      awaitAnswers(progress.countAnswers(), CALLS_BEFORE);
-      rate = TimeUnit.SECONDS.toNanos(CALLS_BEFORE) / (System.nanoTime() - began);
-      say(rate + " calls/s in the slowest history");
-    } while (rate < least && System.nanoTime() - first < PATIENCE.toNanos());
-    slowestRate = Math.min(slowestRate, rate);
-    if (rate < least) {
-      throw new AssertionError(
-          "the run is void: "
-              + rate
-              + " calls/s before a fault; expected "
-              + least
-              + " or more in each history; --abreast runs fewer at a time");
+      LongSupplier answers = beginHistories(clients);
+      awaitAnswers(answers, CALLS_BEFORE);
+      long rate = TimeUnit.SECONDS.toNanos(CALLS_BEFORE) / (System.nanoTime() - began);
+      say(rate + " calls/s in the slowest history" + (rate < least ? ": void" : ""));
+      if (rate >= least) {
+        slowestRate = Math.min(slowestRate, rate);
+        return answers;
+      }
+      if (System.nanoTime() - first > PATIENCE.toNanos()) {
+        throw new AssertionError(
+            "the run is void: "
+                + rate
+                + " calls/s before a fault; expected "
+                + least
+                + " or more in each history; --abreast runs fewer at a time");
+      }
     }
   }
 

@@ -125,7 +125,10 @@ final class Clients implements AutoCloseable {
     int round = random.nextInt(LATE) == 0 ? random.nextInt(begun) : begun - 1;
     long began = System.nanoTime();
     HistoryClient.Answer answer = client.call(anyRecord(round, lane, random));
-    progress.answered(node, lane, answer, began);
+    progress.answered(node, answer, began);
+    if (answer.isDefinite() && round == rounds.get() - 1) {
+      progress.countInHistory(lane);
+    }
     pauseAfter(answer);
   }
 
@@ -160,7 +163,7 @@ final class Clients implements AutoCloseable {
           while (pause(pauseMillis)) {
             try {
               call.run();
-            } catch (RuntimeException | AssertionError e) {
+            } catch (RuntimeException | Error e) {
               problems.add("a client was told: " + e);
             }
           }

@@ -152,13 +152,14 @@ final class LocalMember implements Member {
     }
   }
 
-  /** One that is still starting is closed when it has opened. */
+  /** One that is still starting is closed when it has opened. One that failed to has said so. */
   @Override
   public void close() {
     CompletableFuture<@Nullable ShardedDatabase> last = database;
     database = STOPPED;
     CompletableFuture<Void> closed =
-        last.thenAccept(open -> Optional.ofNullable(open).ifPresent(ShardedDatabase::close));
+        last.exceptionally(failure -> null)
+            .thenAccept(open -> Optional.ofNullable(open).ifPresent(ShardedDatabase::close));
     closed.getNow(null);
   }
 

@@ -9,35 +9,31 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 
 /** What the clients of each node have been answered, and when. Thread safe. */
 final class Progress {
   private final long[] written;
-  private final long[] answered;
+  private final long[] histories;
   private long lastWrite = System.nanoTime();
   private boolean hasWrites;
   private long longestPause;
   private LocalTime longestUntil = LocalTime.now(ZoneOffset.UTC);
   private long calls;
   private long unknown;
+  private long answered;
 
   /** For the clients of a plan. */
   Progress(TrialPlan plan) {
-    answered = new long[plan.histories().abreast()];
+    histories = new long[plan.histories().abreast()];
     written = new long[plan.nodes()];
     Arrays.fill(written, lastWrite);
   }
 
-  /**
-   * Notes the answer to a call that a client of a node had begun at a time.
-   *
-   * @param lane which of the histories that run abreast it belongs to
-   */
-  synchronized void answered(int node, int lane, Answer answer, long began) {
+  /** Notes the answer to a call that a client of a node had begun at a time. */
+  synchronized void answered(int node, Answer answer, long began) {
     calls++;
-    if (answer == Answer.READ || answer == Answer.WRITTEN) {
-      answered[lane]++;
+    if (answer.isDefinite()) {
+      answered++;
     }
     if (answer == Answer.UNKNOWN) {
       unknown++;
@@ -73,15 +69,20 @@ final class Progress {
     }
   }
 
-  /** Counts from now on how many calls have had a definite answer in the lane with the fewest. */
+  /** Counts a definite answer for one of the histories that run abreast. */
+  synchronized void countInHistory(int lane) {
+    histories[lane]++;
+  }
+
+  /** Counts from now on the answers of the history with the fewest. */
   synchronized LongSupplier countAnswers() {
-    long[] before = answered.clone();
+    long[] before = histories.clone();
     return () -> fewestSince(before);
   }
 
   private synchronized long fewestSince(long[] before) {
-    return IntStream.range(0, answered.length)
-        .mapToLong(lane -> answered[lane] - before[lane])
+    return IntStream.range(0, histories.length)
+        .mapToLong(lane -> histories[lane] - before[lane])
         .min()
         .orElseThrow();
   }
@@ -91,7 +92,7 @@ final class Progress {
   public synchronized String toString() {
     return calls
         + " calls, "
-        + LongStream.of(answered).sum()
+        + answered
         + " answered, "
         + unknown
         + " of unknown outcome, at most "

@@ -44,7 +44,12 @@ public final class HistoryClient {
     /** It had an effect, or will have one, or none. */
     UNKNOWN,
     /** Nobody answered, and there was no effect. */
-    NONE
+    NONE;
+
+    /** Whether it says something about the record. */
+    public boolean isDefinite() {
+      return this == READ || this == WRITTEN;
+    }
   }
 
   /**
