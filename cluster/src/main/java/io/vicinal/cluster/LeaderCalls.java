@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -37,8 +38,13 @@ final class LeaderCalls {
   /** Between looks at whether a leader that owes an answer is one still: about an election. */
   private static final long LOOK_SECONDS = 2;
 
+  /**
+   * Not on Java's common pool: an attempt on this node may seal a segment first, and Ratis has
+   * followers append their entries there.
+   */
   private static final Executor AGAIN =
-      CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
+      CompletableFuture.delayedExecutor(
+          50, TimeUnit.MILLISECONDS, Executors.newCachedThreadPool(DatabaseThreads.named("retry")));
 
   private final KnownLog log;
   private final Peers peers;
