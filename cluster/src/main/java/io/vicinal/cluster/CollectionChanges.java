@@ -196,6 +196,11 @@ final class CollectionChanges {
   CatalogEntry latest(String name) {
     catchUp();
     aliases().requireNone(name);
+    if (metadata.federations().stream().anyMatch(each -> each.spec().name().equals(name))) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "'" + name + "' is a federation, which has no shards; expected a collection");
+    }
     return metadata.find(name).orElseThrow(() -> unknown(name)).naming(membership.names());
   }
 

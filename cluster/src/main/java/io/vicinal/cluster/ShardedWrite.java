@@ -157,11 +157,11 @@ record ShardedWrite(String collection, Map<Integer, CompletableFuture<WriteResul
         ErrorCode.UNKNOWN_OUTCOME,
         "a write to collection '"
             + collection
-            + "' failed on "
-            + failed
-            + " of the shards "
+            + "' went to the shards "
             + parts.keySet()
-            + " that it went to: "
+            + ", and failed on "
+            + failed
+            + ": "
             + failures.get(0).getMessage(),
         failures.get(0));
   }

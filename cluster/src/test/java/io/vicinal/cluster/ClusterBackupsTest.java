@@ -65,6 +65,10 @@ class ClusterBackupsTest {
     assertThat(target.apiKeys().find(ApiKey.hashOf(app))).isPresent();
     assertThat(target.clusterChanges().aliases().resolve("current")).isEqualTo("odd");
     assertThat(target.federations().all()).containsExactly(world);
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT,
+        () -> target.clusterChanges().split("world", 2),
+        "'world' is a federation");
     assertThat(even.snapshots()).isEmpty();
   }
 

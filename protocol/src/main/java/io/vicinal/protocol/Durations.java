@@ -31,7 +31,7 @@ public final class Durations {
   private static VicinalException refusal(String what, String text, @Nullable Throwable cause) {
     return new VicinalException(
         ErrorCode.INVALID_ARGUMENT,
-        what + " is '" + text + "'; expected a duration such as P7D or PT12H",
+        what + " is '" + text + "'; expected a duration such as P7D, PT12H or PT0.5S",
         cause);
   }
 }

@@ -45,6 +45,8 @@ public record FederationMemberDocument(
     return new FederationMember(
         cluster,
         collection,
-        timeout == null ? FederationMember.DEFAULT_TIMEOUT : Durations.parse("timeout", timeout));
+        timeout == null
+            ? FederationMember.DEFAULT_TIMEOUT
+            : Durations.parse("timeout of member " + cluster + "/" + collection, timeout));
   }
 }

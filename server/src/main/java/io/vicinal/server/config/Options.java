@@ -197,9 +197,9 @@ public final class Options {
           "cluster.replicas",
           ValueType.replicas(),
           "0",
-          "How many nodes have each shard of a new collection; 0 for all of them. With three"
-              + " replicas a shard goes on when one of them is gone. An even number bears no more"
-              + " than the one below it.");
+          "How many nodes have each shard of a new collection; 0 for all of them, as is any number"
+              + " above theirs. With three replicas a shard goes on when one of them is gone. An"
+              + " even number bears no more than the one below it.");
 
   /** The failure domain of this node. */
   public static final Option<String> CLUSTER_ZONE =

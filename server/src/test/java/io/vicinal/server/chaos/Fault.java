@@ -86,7 +86,7 @@ record Fault(Kind kind, List<Integer> nodes, Duration length, boolean patient) {
                 + option
                 + "' in this trial; expected some of "
                 + String.join(",", known)
-                + (possible.size() < values().length ? ", or --processes for the others" : ""));
+                + (possible.size() < values().length ? "; with --processes there are more" : ""));
       }
       return possible.get(known.indexOf(option));
     }
