@@ -42,6 +42,7 @@ public final class NeighborStream implements AutoCloseable {
   private final Connection connection;
   private final ReadCall call;
   private final ClientStreamListener writer;
+  private final SendWindow window;
   private final VectorSchemaRoot queries;
   private final long[] ends = new long[MAX_UNANSWERED];
   private int unanswered;
@@ -50,10 +51,15 @@ public final class NeighborStream implements AutoCloseable {
   private boolean closed;
 
   private NeighborStream(
-      Connection connection, ReadCall call, ClientStreamListener writer, VectorSchemaRoot queries) {
+      Connection connection,
+      ReadCall call,
+      ClientStreamListener writer,
+      SendWindow window,
+      VectorSchemaRoot queries) {
     this.connection = connection;
     this.call = call;
     this.writer = writer;
+    this.window = window;
     this.queries = queries;
   }
 
@@ -61,16 +67,18 @@ public final class NeighborStream implements AutoCloseable {
     VectorSchemaRoot queries =
         VectorSchemaRoot.create(NearestColumns.queries(dimension), connection.allocator());
     FlightCommand command = FlightCommand.of(search);
+    SendWindow window = new SendWindow();
     ReadCall call = null;
     try {
       ExchangeReaderWriter exchange =
           connection
               .client()
               .doExchange(
-                  FlightDescriptor.command(Json.write(command)), connection.streamOptions());
+                  FlightDescriptor.command(Json.write(command)),
+                  window.with(connection.streamOptions()));
       call = new ReadCall(connection, exchange.getReader());
       exchange.getWriter().start(queries);
-      return new NeighborStream(connection, call, exchange.getWriter(), queries);
+      return new NeighborStream(connection, call, exchange.getWriter(), window, queries);
     } catch (RuntimeException e) {
       queries.close();
       if (call != null) {
@@ -101,7 +109,7 @@ public final class NeighborStream implements AutoCloseable {
     }
     try {
       BatchLoading.load(batch, queries, connection.allocator());
-      call.send(writer);
+      call.send(writer, window);
     } finally {
       queries.clear();
     }

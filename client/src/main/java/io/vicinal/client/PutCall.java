@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.arrow.flight.FlightClient.ClientStreamListener;
@@ -36,9 +35,6 @@ import org.jspecify.annotations.Nullable;
  * while it owes something, and an interrupted thread leaves.
  */
 final class PutCall<A> {
-  /** Between looks at whether gRPC takes more: it offers no event for it to a DoPut client. */
-  private static final long READY_POLL_NANOS = 50_000;
-
   private final Connection connection;
   private final VectorSchemaRoot root;
   private final int maxInFlight;
@@ -47,6 +43,7 @@ final class PutCall<A> {
   private final Function<byte[], Optional<A>> answers;
 
   private final SilenceWatch.Stream silence;
+  private final SendWindow window = new SendWindow();
   private final Object sending = new Object();
   private final Object state = new Object();
   private final ArrayDeque<CompletableFuture<A>> pending = new ArrayDeque<>();
@@ -77,7 +74,11 @@ final class PutCall<A> {
       call.stream =
           connection
               .client()
-              .startPut(target, root, call.new Acknowledgements(), connection.streamOptions());
+              .startPut(
+                  target,
+                  root,
+                  call.new Acknowledgements(),
+                  call.window.with(connection.streamOptions()));
       return call;
     } catch (RuntimeException e) {
       call.silence.close();
@@ -203,19 +204,13 @@ final class PutCall<A> {
 
   private void put(Optional<TransactionId> transaction) {
     try {
-      // putNext spins until gRPC takes more; waiting here first keeps the processor free.
-      while (!stream().isReady() && !isOver()) {
-        LockSupport.parkNanos(READY_POLL_NANOS);
-        if (Thread.currentThread().isInterrupted()) {
-          throw connection.error(new InterruptedException(), Effect.WRITE);
-        }
-      }
+      window.await(stream()::isReady);
       if (transaction.isPresent()) {
         stream().putNext(metadata(transaction.get()));
       } else {
         stream().putNext();
       }
-    } catch (RuntimeException e) {
+    } catch (InterruptedException | RuntimeException e) {
       fail(connection.error(e, Effect.WRITE));
       synchronized (state) {
         throwIfFailed();
@@ -303,6 +298,7 @@ final class PutCall<A> {
       silence.rest();
       state.notifyAll();
     }
+    window.end();
     failed.forEach(future -> future.completeExceptionally(first));
   }
 

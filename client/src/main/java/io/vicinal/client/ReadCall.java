@@ -2,7 +2,6 @@ package io.vicinal.client;
 
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteErrors.Effect;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.apache.arrow.flight.FlightClient.ClientStreamListener;
 import org.apache.arrow.flight.FlightStream;
@@ -12,11 +11,6 @@ import org.apache.arrow.flight.FlightStream;
  * or when the thread is interrupted. For one thread at a time.
  */
 final class ReadCall implements AutoCloseable {
-  /** Between looks at whether gRPC takes more: it offers no event for it to a client. */
-  private static final long READY_POLL_NANOS = 50_000;
-
-  private static final long READY_WAIT_NANOS = 1_000_000_000;
-
   private final Connection connection;
   private final FlightStream stream;
   private final SilenceWatch.Stream silence;
@@ -51,22 +45,19 @@ final class ReadCall implements AutoCloseable {
   }
 
   /**
-   * Sends the batch in a writer's root, as soon as the network takes it. Flight itself spins until
-   * then, and only Flight knows when the node ended the call: a while spent here first keeps the
-   * processor free and answers interrupts.
+   * Sends the batch in a writer's root, as soon as the network takes it.
    *
+   * @param window of this call
    * @throws VicinalException what ended the call, or the wait
    */
-  void send(ClientStreamListener writer) {
+  void send(ClientStreamListener writer, SendWindow window) {
     boolean unused =
         await(
             () -> {
-              long begun = System.nanoTime();
-              while (!writer.isReady() && System.nanoTime() - begun < READY_WAIT_NANOS) {
-                LockSupport.parkNanos(READY_POLL_NANOS);
-                if (Thread.currentThread().isInterrupted()) {
-                  throw error(new InterruptedException());
-                }
+              try {
+                window.await(writer::isReady);
+              } catch (InterruptedException e) {
+                throw error(e);
               }
               writer.putNext();
               return true;
