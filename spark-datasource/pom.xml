@@ -55,6 +55,15 @@
     <dependency>
       <groupId>io.vicinal</groupId>
       <artifactId>vicinal-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.vicinal</groupId>
+      <artifactId>vicinal-simd</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -79,7 +88,7 @@
     <plugins>
       <!--
         Users add one jar. What Spark has as well stays out: arrow-vector and arrow-memory, whose
-        classes are Spark's own columns, Jackson and SLF4J. The rest moves to a package of ours, so
+        classes are Spark's own columns, Jackson, zstd and SLF4J. The rest moves to a package of ours, so
         that no version of it meets another one in an executor.
       -->
       <plugin>
@@ -104,6 +113,7 @@
                   <exclude>com.fasterxml.jackson.core:*</exclude>
                   <exclude>com.fasterxml.jackson.datatype:*</exclude>
                   <exclude>com.google.flatbuffers:*</exclude>
+                  <exclude>com.github.luben:zstd-jni</exclude>
                   <exclude>commons-codec:*</exclude>
                   <exclude>org.slf4j:*</exclude>
                   <exclude>io.netty:netty-tcnative-*</exclude>
@@ -135,6 +145,10 @@
                   </excludes>
                 </relocation>
                 <relocation>
+                  <pattern>org.roaringbitmap</pattern>
+                  <shadedPattern>${shaded}.roaringbitmap</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>io.perfmark</pattern>
                   <shadedPattern>${shaded}.perfmark</shadedPattern>
                 </relocation>
@@ -157,7 +171,7 @@
                     <exclude>META-INF/services/reactor.**</exclude>
                     <exclude>**/*.proto</exclude>
                     <exclude>module-info.class</exclude>
-                    <exclude>META-INF/versions/*/module-info.class</exclude>
+                    <exclude>META-INF/versions/**</exclude>
                   </excludes>
                 </filter>
               </filters>

@@ -46,16 +46,22 @@ def node(tmp_path_factory):
 
 
 @pytest.fixture(scope="session")
-def spark(node, tmp_path_factory):
-    """A session whose catalog `vec` is the node."""
+def jar():
+    """The connector, as users get it."""
     others = ("-tests", "-sources", "-shaded")  # the last is left by a build that was stopped
     jars = [jar for jar in (ROOT / "spark-datasource" / "target").glob("vicinal-spark-*.jar")
             if not any(other in jar.name for other in others)]
     assert len(jars) == 1, f"expected one packaged jar, found {jars}"
+    return jars[0]
+
+
+@pytest.fixture(scope="session")
+def spark(jar, node, tmp_path_factory):
+    """A session whose catalog `vec` is the node."""
     # PySpark starts a JVM of its own, with nothing of ours but the jar.
     os.environ["PYSPARK_PYTHON"] = sys.executable
     os.environ["PYSPARK_SUBMIT_ARGS"] = (
-        f"--jars {jars[0]} --driver-memory 1g --conf spark.driver.host=127.0.0.1 pyspark-shell")
+        f"--jars {jar} --driver-memory 1g --conf spark.driver.host=127.0.0.1 pyspark-shell")
     session = (
         SparkSession.builder.master("local[2]")
         .config("spark.ui.enabled", "false")

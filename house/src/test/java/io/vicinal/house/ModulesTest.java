@@ -41,7 +41,7 @@ class ModulesTest {
               "flink-connector", Set.of("api", "arrow", "core", "protocol", "client", "embedding")),
           Map.entry(
               "spark-datasource",
-              Set.of("api", "arrow", "core", "protocol", "client", "embedding")));
+              Set.of("api", "arrow", "core", "simd", "protocol", "client", "embedding")));
 
   @Test
   void usesOnlyWhatIsDrawn() {

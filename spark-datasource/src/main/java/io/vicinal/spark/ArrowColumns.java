@@ -1,6 +1,9 @@
 package io.vicinal.spark;
 
+import io.vicinal.api.CollectionSchema;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.complex.FixedSizeListVector;
@@ -18,8 +21,16 @@ final class ArrowColumns {
         Arrays.stream(names).map(name -> wrap(root, name)).toArray(ColumnVector[]::new));
   }
 
+  /**
+   * The fields that are to be asked for to have some columns; the id and the distance come anyway.
+   */
+  static List<String> fields(List<String> columns) {
+    Set<String> given = Set.of(CollectionSchema.ID, KeyColumn.NAME, DistanceColumn.NAME);
+    return columns.stream().filter(name -> !given.contains(name)).toList();
+  }
+
   private static ColumnVector wrap(VectorSchemaRoot root, String name) {
-    FieldVector column = root.getVector(name);
+    FieldVector column = root.getVector(name.equals(KeyColumn.NAME) ? CollectionSchema.ID : name);
     if (column == null) {
       throw new IllegalStateException(
           "a batch without column '" + name + "': its columns are " + root.getSchema());

@@ -1,6 +1,5 @@
 package io.vicinal.spark;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.client.NeighborStream;
 import io.vicinal.client.RemoteCollection;
 import java.io.Serializable;
@@ -55,11 +54,7 @@ record NearestTask(NearestSearch search, Layout layout, NearestMetrics metrics)
     }
     RemoteCollection collection =
         Connections.to(search.connection()).collection(search.collection());
-    List<String> fields =
-        layout.targetNames().stream()
-            .filter(name -> !name.equals(CollectionSchema.ID))
-            .filter(name -> !name.equals(DistanceColumn.NAME))
-            .toList();
+    List<String> fields = ArrowColumns.fields(layout.targetNames());
     NeighborStream stream = collection.nearest(search.toOptions(fields));
     TaskContext context = TaskContext.get();
     if (context != null) {

@@ -55,7 +55,7 @@ final class RecordWriter implements DataWriter<InternalRow> {
     if (writer != null) {
       writer.close();
     }
-    return new VicinalWrite.RecordsWritten(rows);
+    return new DirectWrite.RecordsWritten(rows);
   }
 
   @Override

@@ -7,7 +7,7 @@ import org.apache.spark.sql.connector.write.DataWriterFactory;
 import org.apache.spark.sql.types.StructType;
 
 /**
- * Opens the writers of an append on executors.
+ * Opens the writers of a {@link DirectWrite} on executors.
  *
  * @param connection the node
  * @param collection what is written to

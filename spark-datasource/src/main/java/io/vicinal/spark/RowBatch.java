@@ -20,7 +20,7 @@ import org.apache.spark.sql.types.StructType;
 /** Spark's rows as a batch of upserts, in memory that is filled again and again. */
 final class RowBatch implements AutoCloseable {
   /** Batches stay well below the size of the messages that a node takes. */
-  private static final long MAX_BYTES = 8L << 20;
+  static final long MAX_BYTES = 8L << 20;
 
   private final VectorSchemaRoot root;
   private final TinyIntVector operations;
@@ -98,6 +98,10 @@ final class RowBatch implements AutoCloseable {
 
   int rows() {
     return rows;
+  }
+
+  long bytes() {
+    return bytes;
   }
 
   boolean isFull() {

@@ -8,8 +8,10 @@ import io.vicinal.api.ListType;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorField;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.apache.spark.sql.connector.catalog.Column;
 import org.apache.spark.sql.types.ArrayType;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
@@ -91,5 +93,12 @@ final class SparkTypes {
   private static boolean isSame(DataType type, DataType expected) {
     // A string with a collation is another type: the store compares by code point only.
     return type.equals(expected);
+  }
+
+  /** Columns as a table declares them. */
+  static Column[] columns(StructType columns) {
+    return Arrays.stream(columns.fields())
+        .map(column -> Column.create(column.name(), column.dataType(), column.nullable()))
+        .toArray(Column[]::new);
   }
 }

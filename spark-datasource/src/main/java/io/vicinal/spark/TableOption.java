@@ -2,6 +2,8 @@ package io.vicinal.spark;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,12 @@ enum TableOption {
   COLLECTION("collection", null),
   /** The longest time, in seconds, of a request, and of silence while an answer is owed. */
   REQUEST_TIMEOUT("request-timeout-seconds", "30"),
+  /** Whether the append of a batch job is one transaction, or visible batch by batch. */
+  WRITE_MODE("write-mode", "atomic"),
+  /** The rows, in MiB, that a task gathers before it builds segments of them. */
+  WRITE_BUFFER("write-buffer-megabytes", "128"),
+  /** How many hours what a task has staged waits for the commit of its job. */
+  WRITE_KEEP("write-keep-hours", "24"),
   /** The most rows in a batch that is written. */
   WRITE_BATCH_ROWS("write-batch-rows", "2048"),
   /** The most batches that are written ahead of their acknowledgement, for each task. */
@@ -70,6 +78,20 @@ enum TableOption {
    */
   Optional<Integer> findPositive(CaseInsensitiveStringMap options, int most) {
     return find(options).map(text -> positive(text, most));
+  }
+
+  /**
+   * The value, in lower case.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION} if it is none of the choices
+   */
+  String choose(CaseInsensitiveStringMap options, List<String> choices) {
+    String text = require(options, choices.get(0));
+    String choice = text.trim().toLowerCase(Locale.ROOT);
+    if (!choices.contains(choice)) {
+      throw invalid("option '" + key + "' is '" + text + "'; expected one of " + choices);
+    }
+    return choice;
   }
 
   private int positive(String text, int most) {

@@ -3,18 +3,23 @@ package io.vicinal.spark;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import org.apache.spark.sql.catalyst.analysis.NoSuchNamespaceException;
 import org.apache.spark.sql.catalyst.analysis.NoSuchTableException;
 import org.apache.spark.sql.catalyst.analysis.TableAlreadyExistsException;
+import org.apache.spark.sql.catalyst.util.DateTimeUtils;
 import org.apache.spark.sql.connector.catalog.Identifier;
 import org.apache.spark.sql.connector.catalog.NamespaceChange;
+import org.apache.spark.sql.connector.catalog.ProcedureCatalog;
 import org.apache.spark.sql.connector.catalog.SupportsNamespaces;
 import org.apache.spark.sql.connector.catalog.Table;
 import org.apache.spark.sql.connector.catalog.TableCatalog;
 import org.apache.spark.sql.connector.catalog.TableChange;
 import org.apache.spark.sql.connector.catalog.TableInfo;
+import org.apache.spark.sql.connector.catalog.procedures.UnboundProcedure;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>All tables are in the one namespace {@value #NAMESPACE}, which may be left out: {@code vec.t}
  * is {@code vec.default.t}. Thread safe once initialized.
  */
-public final class VicinalCatalog implements TableCatalog, SupportsNamespaces {
+public final class VicinalCatalog implements TableCatalog, SupportsNamespaces, ProcedureCatalog {
   /** The only namespace. */
   public static final String NAMESPACE = "default";
 
@@ -79,6 +84,27 @@ public final class VicinalCatalog implements TableCatalog, SupportsNamespaces {
 
   @Override
   public Table loadTable(Identifier table) throws NoSuchTableException {
+    String[] namespace = table.namespace();
+    if (isNamespace(namespace) || !table.name().equalsIgnoreCase(SnapshotsTable.NAME)) {
+      return find(table);
+    }
+    int last = namespace.length - 1;
+    return new SnapshotsTable(find(Identifier.of(Arrays.copyOf(namespace, last), namespace[last])));
+  }
+
+  /** {@code VERSION AS OF}: the snapshot of a name, or the newest up to a sequence number. */
+  @Override
+  public Table loadTable(Identifier table, String version) throws NoSuchTableException {
+    return find(table).at(version);
+  }
+
+  /** {@code TIMESTAMP AS OF}: the newest snapshot that there was then. */
+  @Override
+  public Table loadTable(Identifier table, long micros) throws NoSuchTableException {
+    return find(table).at(DateTimeUtils.microsToInstant(micros).toString());
+  }
+
+  private VicinalTable find(Identifier table) throws NoSuchTableException {
     if (!isNamespace(table.namespace())) {
       throw new NoSuchTableException(table);
     }
@@ -197,7 +223,30 @@ public final class VicinalCatalog implements TableCatalog, SupportsNamespaces {
     throw oneNamespace("DROP NAMESPACE " + String.join(".", namespace));
   }
 
-  private Table load(Identifier table) {
+  @Override
+  public Identifier[] listProcedures(String[] namespace) {
+    return Arrays.equals(namespace, new String[] {SystemProcedure.NAMESPACE})
+        ? Arrays.stream(SystemProcedure.Kind.values())
+            .map(kind -> Identifier.of(namespace, kind.sqlName()))
+            .toArray(Identifier[]::new)
+        : new Identifier[0];
+  }
+
+  @Override
+  public UnboundProcedure loadProcedure(Identifier procedure) {
+    List<String> known = new ArrayList<>();
+    for (SystemProcedure.Kind kind : SystemProcedure.Kind.values()) {
+      String full = SystemProcedure.NAMESPACE + "." + kind.sqlName();
+      if (full.equalsIgnoreCase(procedure.toString())) {
+        return new SystemProcedure(kind, initialized(connection));
+      }
+      known.add(full);
+    }
+    throw new VicinalException(
+        ErrorCode.INVALID_ARGUMENT, "no procedure " + procedure + "; expected one of " + known);
+  }
+
+  private VicinalTable load(Identifier table) {
     String shown = initialized(name) + "." + NAMESPACE + "." + table.name();
     return VicinalTable.load(shown, table.name(), initialized(connection), options);
   }

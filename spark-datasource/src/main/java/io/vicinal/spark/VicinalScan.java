@@ -1,6 +1,5 @@
 package io.vicinal.spark;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Projection;
 import io.vicinal.api.ScanRequest;
@@ -47,10 +46,7 @@ record VicinalScan(
 
   @Override
   public String description() {
-    return "Vicinal collection "
-        + table.collection()
-        + " at "
-        + table.connection().uri()
+    return table.description()
         + ", filter: "
         + filter.map(FilterText::toSql).orElse("none")
         + (limit.isPresent() ? ", limit of each shard: " + limit.getAsLong() : "");
@@ -99,11 +95,7 @@ record VicinalScan(
 
   /** The fields that the columns need. */
   Projection projection() {
-    return Projection.of(
-        Arrays.stream(columns.fieldNames())
-            .filter(name -> !name.equals(CollectionSchema.ID))
-            .filter(name -> !name.equals(DistanceColumn.NAME))
-            .toArray(String[]::new));
+    return Projection.of(ArrowColumns.fields(List.of(columns.fieldNames())).toArray(String[]::new));
   }
 
   private long rowBytes() {

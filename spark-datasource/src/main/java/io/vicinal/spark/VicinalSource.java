@@ -16,7 +16,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  *     .option("uri", "grpc://127.0.0.1:8741").option("collection", "glosses").load()
  * }</pre>
  *
- * <p>It reads and appends to collections that exist; a catalog creates them.
+ * <p>It reads and writes collections that exist; a catalog creates them.
  */
 public final class VicinalSource implements TableProvider, DataSourceRegister {
   /** The name of the format. */

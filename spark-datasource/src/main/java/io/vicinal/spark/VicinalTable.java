@@ -1,12 +1,16 @@
 package io.vicinal.spark;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.CommitMode;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.spark.sql.connector.catalog.Column;
@@ -14,12 +18,16 @@ import org.apache.spark.sql.connector.catalog.MetadataColumn;
 import org.apache.spark.sql.connector.catalog.SupportsDeleteV2;
 import org.apache.spark.sql.connector.catalog.SupportsMetadataColumns;
 import org.apache.spark.sql.connector.catalog.SupportsRead;
+import org.apache.spark.sql.connector.catalog.SupportsRowLevelOperations;
 import org.apache.spark.sql.connector.catalog.SupportsWrite;
 import org.apache.spark.sql.connector.catalog.TableCapability;
 import org.apache.spark.sql.connector.expressions.filter.Predicate;
 import org.apache.spark.sql.connector.read.ScanBuilder;
 import org.apache.spark.sql.connector.write.LogicalWriteInfo;
+import org.apache.spark.sql.connector.write.RowLevelOperationBuilder;
+import org.apache.spark.sql.connector.write.RowLevelOperationInfo;
 import org.apache.spark.sql.connector.write.WriteBuilder;
+import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /**
@@ -37,18 +45,21 @@ record VicinalTable(
     String collection,
     CollectionSpec spec,
     CaseInsensitiveStringMap defaults)
-    implements SupportsRead, SupportsWrite, SupportsDeleteV2, SupportsMetadataColumns {
+    implements SupportsRead,
+        SupportsWrite,
+        SupportsDeleteV2,
+        SupportsRowLevelOperations,
+        SupportsMetadataColumns {
 
   @Override
   public Column[] columns() {
-    return Arrays.stream(SparkTypes.table(spec.schema()).fields())
-        .map(column -> Column.create(column.name(), column.dataType(), column.nullable()))
-        .toArray(Column[]::new);
+    return SparkTypes.columns(SparkTypes.table(spec.schema()));
   }
 
   @Override
   public MetadataColumn[] metadataColumns() {
-    return new MetadataColumn[] {new DistanceColumn()};
+    DataType key = SparkTypes.table(spec.schema()).apply(CollectionSchema.ID).dataType();
+    return new MetadataColumn[] {new DistanceColumn(), new KeyColumn(key)};
   }
 
   @Override
@@ -56,11 +67,13 @@ record VicinalTable(
     return TableProperties.of(spec);
   }
 
-  /** TRUNCATE is among them so that an overwrite is refused in words that say what to do. */
   @Override
   public Set<TableCapability> capabilities() {
     return Set.of(
-        TableCapability.BATCH_READ, TableCapability.BATCH_WRITE, TableCapability.TRUNCATE);
+        TableCapability.BATCH_READ,
+        TableCapability.BATCH_WRITE,
+        TableCapability.STREAMING_WRITE,
+        TableCapability.TRUNCATE);
   }
 
   @Override
@@ -70,7 +83,16 @@ record VicinalTable(
 
   @Override
   public WriteBuilder newWriteBuilder(LogicalWriteInfo info) {
-    return new VicinalWriteBuilder(this, info, merged(info.options()));
+    return new VicinalWriteBuilder(this, info, writeSettings(info));
+  }
+
+  @Override
+  public RowLevelOperationBuilder newRowLevelOperationBuilder(RowLevelOperationInfo info) {
+    return () -> new RowChanges(this, info.command());
+  }
+
+  WriteSettings writeSettings(LogicalWriteInfo info) {
+    return WriteSettings.of(merged(info.options()));
   }
 
   @Override
@@ -92,7 +114,30 @@ record VicinalTable(
                             + "' where "
                             + Arrays.toString(predicates)
                             + "; expected a condition that the store can evaluate"));
-    RecordDeletion.run(open(), condition);
+    if (condition.filter().isEmpty()) {
+      new Commit(open(), List.of(), CommitMode.REPLACE).ofJob();
+    } else {
+      RecordDeletion.run(open(), condition);
+    }
+  }
+
+  /**
+   * The table of a snapshot, which stays the same one however many are made.
+   *
+   * @param wanted its name, a sequence number or a moment; see {@link SnapshotAddress}
+   */
+  VicinalTable at(String wanted) {
+    String snapshot = new SnapshotAddress(collection, wanted).choose(open().snapshots()).name();
+    return load(
+        new SnapshotAddress(name, snapshot).toString(),
+        new SnapshotAddress(collection, snapshot).toString(),
+        connection,
+        defaults);
+  }
+
+  /** How plans name it. */
+  String description() {
+    return "Vicinal collection " + collection + " at " + connection.uri();
   }
 
   /** The collection, over this JVM's connection. */

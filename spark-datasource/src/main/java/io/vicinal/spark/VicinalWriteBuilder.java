@@ -1,38 +1,39 @@
 package io.vicinal.spark;
 
-import io.vicinal.api.ErrorCode;
-import io.vicinal.api.VicinalException;
+import io.vicinal.api.CommitMode;
 import org.apache.spark.sql.connector.write.LogicalWriteInfo;
 import org.apache.spark.sql.connector.write.SupportsTruncate;
 import org.apache.spark.sql.connector.write.Write;
 import org.apache.spark.sql.connector.write.WriteBuilder;
-import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+import org.apache.spark.sql.internal.connector.SupportsStreamingUpdateAsAppend;
 
-/** Builds an append, and refuses what would have to replace the records of a collection. */
-final class VicinalWriteBuilder implements SupportsTruncate {
+/**
+ * Builds an append or an overwrite. The updates of a stream are appends, for a record replaces that
+ * of its id.
+ */
+final class VicinalWriteBuilder implements SupportsTruncate, SupportsStreamingUpdateAsAppend {
   private final VicinalTable table;
   private final LogicalWriteInfo info;
-  private final CaseInsensitiveStringMap options;
+  private final WriteSettings settings;
+  private CommitMode mode = CommitMode.APPEND;
 
-  VicinalWriteBuilder(VicinalTable table, LogicalWriteInfo info, CaseInsensitiveStringMap options) {
+  VicinalWriteBuilder(VicinalTable table, LogicalWriteInfo info, WriteSettings settings) {
     this.table = table;
     this.info = info;
-    this.options = options;
+    this.settings = settings;
   }
 
-  /** Refused: what was removed could not be brought back if the write failed. */
   @Override
   public WriteBuilder truncate() {
-    throw new VicinalException(
-        ErrorCode.INVALID_ARGUMENT,
-        "overwriting collection '"
-            + table.collection()
-            + "' is not supported: its records cannot be replaced in one step; append (records of"
-            + " the same id are replaced), or run DELETE FROM or DROP TABLE first");
+    mode = CommitMode.REPLACE;
+    return this;
   }
 
   @Override
   public Write build() {
-    return new VicinalWrite(table, WriteSettings.of(options), info.schema());
+    AtomicWrite atomic = new AtomicWrite(table, settings, info.schema(), mode, info.queryId());
+    return settings.isDirect() && mode == CommitMode.APPEND
+        ? new DirectWrite(table, settings, info.schema(), atomic)
+        : atomic;
   }
 }

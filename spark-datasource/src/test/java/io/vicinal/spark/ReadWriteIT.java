@@ -76,6 +76,7 @@ final class ReadWriteIT {
     spark
         .sql(rows.formatted("1f", "CAST(NULL AS STRING)", 3000))
         .write()
+        .option("write-mode", "direct")
         .option("write-batch-rows", "100")
         .option("write-in-flight", "2")
         .mode("append")

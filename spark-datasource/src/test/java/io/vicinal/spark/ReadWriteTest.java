@@ -116,6 +116,8 @@ final class ReadWriteTest {
         .containsExactly(
             record,
             new VectorRecord(RecordId.of(2), Map.of("v", DenseVector.of(2)), Map.of("n", 6)));
+    assertThatThrownBy(() -> spark.sql("UPDATE vec.default.sparse SET n = 0"))
+        .hasMessageContaining("would lose the vectors of [words]");
   }
 
   @Test
@@ -224,58 +226,9 @@ final class ReadWriteTest {
     spark.sql("DELETE FROM vec.default.shrinking WHERE even AND id < 50");
     assertThat(spark.rows("SELECT count(*) FROM vec.default.shrinking").toString())
         .isEqualTo("[[75]]");
-    assertThatThrownBy(
-            () -> spark.sql("DELETE FROM vec.default.shrinking WHERE id % 3 = 0").collectAsList())
-        .hasMessageContaining("Cannot delete");
     spark.sql("DELETE FROM vec.default.shrinking");
     assertThat(spark.rows("SELECT count(*) FROM vec.default.shrinking").toString())
         .isEqualTo("[[0]]");
-  }
-
-  @Test
-  void namesTheConditionThatItCannotDeleteBy() {
-    spark.sql(
-        "CREATE TABLE vec.default.staying TBLPROPERTIES ('vector.v.dimension' = '1') AS SELECT"
-            + " id, array(1f) AS v, string(id) AS s FROM range(4)");
-    Map<String, String> refused =
-        Map.of(
-            "length(s) = 1", "length(s",
-            "id % 3 = 0", "% 3",
-            "id = 1 AND upper(s) = '1'", "upper(s");
-    refused.forEach(
-        (condition, named) ->
-            assertThatThrownBy(
-                    () ->
-                        spark
-                            .sql("DELETE FROM vec.default.staying WHERE " + condition)
-                            .collectAsList())
-                .hasMessageContaining("Cannot delete from")
-                .satisfies(
-                    e ->
-                        assertThat(e.getMessage())
-                            .contains("staying")
-                            .containsIgnoringCase(named)));
-    assertThat(spark.rows("SELECT count(*) FROM vec.default.staying").toString())
-        .isEqualTo("[[4]]");
-  }
-
-  @Test
-  void refusesToOverwrite() {
-    assertThatThrownBy(
-            () -> spark.sql("INSERT OVERWRITE vec.default.plain SELECT * FROM plain_rows"))
-        .hasStackTraceContaining("overwriting collection 'plain' is not supported");
-    assertThatThrownBy(
-            () ->
-                spark
-                    .session()
-                    .table("plain_rows")
-                    .write()
-                    .mode("overwrite")
-                    .format("vicinal")
-                    .option("uri", spark.uri())
-                    .option("collection", "plain")
-                    .save())
-        .hasStackTraceContaining("overwriting collection 'plain' is not supported");
   }
 
   @ParameterizedTest
@@ -310,6 +263,7 @@ final class ReadWriteTest {
       delimiter = '|',
       value = {
         "write-batch-rows | 0 | option 'write-batch-rows' is '0'; expected a whole number from 1",
+        "write-mode | bulk | option 'write-mode' is 'bulk'; expected one of [atomic, direct]",
         "write-in-flight | many | option 'write-in-flight' is 'many'; expected a whole number",
       })
   void refusesOptionsOutOfRange(String option, String value, String message) {

@@ -22,7 +22,9 @@ final class ShadedJarIT {
       List<String> strangers =
           names(jar).stream()
               .filter(name -> name.endsWith(".class"))
-              .filter(name -> !name.matches("io/vicinal/(api|arrow|protocol|client|spark)/.*"))
+              .filter(
+                  name ->
+                      !name.matches("io/vicinal/(api|arrow|core|simd|protocol|client|spark)/.*"))
               .toList();
       assertThat(strangers).isEmpty();
       assertThat(names(jar))
@@ -39,6 +41,8 @@ final class ShadedJarIT {
           .contains(VicinalSource.class.getName());
       assertThat(read(jar, SERVICES + "org.apache.spark.sql.SparkSessionExtensionsProvider"))
           .contains(VicinalSparkExtensions.class.getName());
+      assertThat(read(jar, SERVICES + "io.vicinal.core.distance.KernelProvider"))
+          .contains("io.vicinal.simd.VectorKernelProvider");
       assertThat(read(jar, SERVICES + "io.vicinal.spark.shaded.grpc.NameResolverProvider"))
           .contains("io.vicinal.spark.shaded.grpc.internal.DnsNameResolverProvider");
     }

@@ -6,31 +6,38 @@ import org.apache.spark.sql.connector.write.DataWriterFactory;
 import org.apache.spark.sql.connector.write.PhysicalWriteInfo;
 import org.apache.spark.sql.connector.write.Write;
 import org.apache.spark.sql.connector.write.WriterCommitMessage;
+import org.apache.spark.sql.connector.write.streaming.StreamingWrite;
 import org.apache.spark.sql.types.StructType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An append: inserts records, and replaces those of the same id. A batch of records is durable and
- * visible when the node acknowledges it, not when the job commits: a job that fails leaves what it
- * wrote so far, and running it again writes the same records over them.
+ * An append without a transaction: inserts records, and replaces those of the same id. A batch of
+ * records is durable and visible when the node acknowledges it, not when the job commits: a job
+ * that fails leaves what it wrote so far, and running it again writes the same records over them.
  *
  * @param table what is written to
  * @param settings how
  * @param columns the columns of the rows that come
+ * @param atomic the same write for a stream, whose epochs are always transactions
  */
-record VicinalWrite(VicinalTable table, WriteSettings settings, StructType columns)
+record DirectWrite(VicinalTable table, WriteSettings settings, StructType columns, Write atomic)
     implements Write, BatchWrite {
-  private static final Logger logger = LoggerFactory.getLogger(VicinalWrite.class);
+  private static final Logger logger = LoggerFactory.getLogger(DirectWrite.class);
 
   @Override
   public String description() {
-    return "Vicinal collection " + table.collection() + " at " + table.connection().uri();
+    return table.description() + ", batch by batch";
   }
 
   @Override
   public BatchWrite toBatch() {
     return this;
+  }
+
+  @Override
+  public StreamingWrite toStreaming() {
+    return atomic.toStreaming();
   }
 
   @Override

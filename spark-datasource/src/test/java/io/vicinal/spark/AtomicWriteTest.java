@@ -1,0 +1,184 @@
+package io.vicinal.spark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.vicinal.api.Attribute;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.CommitMode;
+import io.vicinal.api.IdType;
+import io.vicinal.api.Metric;
+import io.vicinal.api.ScalarType;
+import io.vicinal.api.VectorField;
+import io.vicinal.client.RemoteCollection;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.streaming.Trigger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Jobs and epochs as transactions. */
+@ExtendWith(SparkFixture.Extension.class)
+final class AtomicWriteTest {
+  /** More than the tasks of a job leave to the node. */
+  private static final int MANY = StagingWriter.MOST_PLAIN_ROWS + 1000;
+
+  private final SparkFixture spark;
+
+  AtomicWriteTest(SparkFixture spark) {
+    this.spark = spark;
+  }
+
+  /** The other tasks of a job that failed may still be ending. */
+  @AfterEach
+  void holdsNoMemoryOfBatches() {
+    await().until(() -> Connections.allocatedBytes() == 0);
+  }
+
+  @Test
+  void aJobThatFailsLeavesNothing() {
+    NumberedRows table = NumberedRows.create(spark, "failing");
+    table.append(table.rows(0, 10, "1"));
+    Dataset<Row> failing = table.rows(0, 100, "if(id = 99, raise_error('the last row'), 2)");
+
+    for (String mode : List.of("append", "overwrite")) {
+      assertThatThrownBy(() -> failing.write().mode(mode).insertInto(table.toString()))
+          .hasStackTraceContaining("the last row");
+    }
+
+    assertThat(table.census()).isEqualTo("[[1,10]]");
+  }
+
+  @Test
+  void overwritesInOneStepAlsoWithWhatItReadsItself() {
+    NumberedRows table = NumberedRows.create(spark, "overwritten");
+    table.append(table.rows(0, 100, "1"));
+
+    spark.sql("INSERT OVERWRITE " + table + " SELECT id, v, n + 1 FROM " + table + " WHERE id < 7");
+    assertThat(table.census()).isEqualTo("[[2,7]]");
+
+    spark.sql("INSERT OVERWRITE " + table + " SELECT * FROM " + table + " WHERE false");
+    assertThat(table.census()).isEqualTo("[]");
+  }
+
+  @Test
+  void tasksWithManyRowsBuildSegmentsThatAreSearchedAtOnce() {
+    NumberedRows table = NumberedRows.create(spark, "loaded");
+    table.append(table.rows(0, 10, "1"));
+
+    table.append(table.rows(5, 5 + MANY, "2"));
+
+    assertThat(table.census()).isEqualTo("[[1,5], [2," + MANY + "]]");
+    // Only sealed segments have a size, and so few rows seal none.
+    assertThat(spark.database().collection("loaded").statistics().bytes()).isPositive();
+    String nearest =
+        "SELECT t.id FROM (SELECT array(777.2f, 1f) AS q) JOIN "
+            + table
+            + " t APPROX NEAREST 1 BY DISTANCE vector_l2_distance(q, t.v)";
+    assertThat(spark.rows(nearest)).hasToString("[[777]]");
+  }
+
+  @Test
+  void ofRowsWithOneIdTheLastWinsAlsoAcrossSegments() {
+    spark.sql(
+        "CREATE TABLE vec.repeated (id STRING, v ARRAY<FLOAT>, n BIGINT, tags ARRAY<STRING>)"
+            + " TBLPROPERTIES ('vector.v.dimension' = '1', 'shards' = '2')");
+
+    // Three buffers of a MiB, and the same ten ids in each.
+    spark.sql(
+        "INSERT INTO vec.repeated WITH ('write-buffer-megabytes' = 1) SELECT string(id % 10),"
+            + " array(1f), id, array(repeat('x', 10000), string(id)) FROM range(0, 300, 1, 1)");
+
+    assertThat(spark.rows("SELECT count(*), min(n), min(tags[1]) FROM vec.repeated"))
+        .hasToString("[[10,290,290]]");
+  }
+
+  @Test
+  void theLargestVersionWinsWithinASegment() {
+    CollectionSchema schema =
+        new CollectionSchema(
+                IdType.INT64,
+                List.of(VectorField.of("v", 1, Metric.DOT)),
+                List.of(new Attribute("n", ScalarType.INT64)))
+            .withVersionField("n");
+    spark.database().createCollection(CollectionSpec.of("versioned", schema));
+
+    spark.sql(
+        "INSERT INTO vec.versioned SELECT id % 2, array(1f), -abs(id - 100) FROM range(0, "
+            + MANY
+            + ", 1, 1)");
+
+    assertThat(new NumberedRows(spark, "versioned").content()).isEqualTo("[[0,0], [1,-1]]");
+  }
+
+  @Test
+  void jobsThatCommitAtOnceAreAllApplied() {
+    NumberedRows table = NumberedRows.create(spark, "crowded");
+    RemoteCollection collection = spark.database().collection("crowded");
+    table.append(table.rows(0, 1, "1"));
+    long before = committedByJobs(collection);
+
+    List<Thread> jobs =
+        IntStream.range(0, 24)
+            .mapToObj(
+                job -> new Thread(new Commit(collection, List.of(), CommitMode.REPLACE)::ofJob))
+            .toList();
+    jobs.forEach(Thread::start);
+
+    await().forever().until(() -> jobs.stream().noneMatch(Thread::isAlive));
+    assertThat(committedByJobs(collection) - before).isEqualTo(jobs.size());
+  }
+
+  private static long committedByJobs(RemoteCollection collection) {
+    return IntStream.range(0, Commit.SHARED_WRITERS)
+        .mapToLong(writer -> collection.lastCommitted("spark-" + writer))
+        .sum();
+  }
+
+  @Test
+  void anEpochThatIsReplayedChangesNothing(@TempDir Path folder) throws Exception {
+    NumberedRows table = NumberedRows.create(spark, "streamed");
+    arrive(table.rows(0, 10, "1"), folder);
+    stream(table, folder);
+    spark.sql("DELETE FROM " + table + " WHERE id < 4");
+
+    // As if the driver had died between the commit of the epoch and its own note of that.
+    forgetCommit(folder, 0);
+    arrive(table.rows(10, 15, "2"), folder);
+    stream(table, folder);
+
+    assertThat(table.census()).isEqualTo("[[1,6], [2,5]]");
+  }
+
+  private static void arrive(Dataset<Row> rows, Path folder) {
+    rows.write().mode("append").parquet(folder.resolve("source").toString());
+  }
+
+  private void stream(NumberedRows table, Path folder) throws Exception {
+    spark
+        .session()
+        .readStream()
+        .schema("id BIGINT, v ARRAY<FLOAT>, n BIGINT")
+        .parquet(folder.resolve("source").toString())
+        .writeStream()
+        .option("checkpointLocation", folder.resolve("checkpoint").toString())
+        .trigger(Trigger.AvailableNow())
+        .toTable(table.toString())
+        .awaitTermination();
+  }
+
+  private static void forgetCommit(Path folder, int epoch) throws IOException {
+    Path commits = folder.resolve("checkpoint/commits");
+    Files.delete(commits.resolve("" + epoch));
+    Files.deleteIfExists(commits.resolve("." + epoch + ".crc"));
+  }
+}
