@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Transactions in two phases on a collection of a node. Calls are repeated as the connection's
- * policy says.
+ * policy says, and also after an unknown outcome: each of them bears that.
  */
 public final class RemoteStaging implements Staging {
   private static final Logger logger = LoggerFactory.getLogger(RemoteStaging.class);
@@ -182,7 +182,10 @@ public final class RemoteStaging implements Staging {
 
   private <T> T action(String type, Object document, Class<T> answer) {
     byte[] body = Json.write(document);
+    RetryPolicy policy = connection.options().retry().on(RetryPolicy.UnknownOutcome.RETRY);
     return Json.read(
-        connection.attempt(Effect.WRITE, () -> connection.action(type, body)), answer, "answer");
+        connection.attempt(Effect.WRITE, policy, () -> connection.action(type, body)),
+        answer,
+        "answer");
   }
 }
