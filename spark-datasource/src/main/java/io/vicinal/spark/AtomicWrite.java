@@ -57,7 +57,7 @@ record AtomicWrite(
     return createBatchWriterFactory(info);
   }
 
-  /** The slower of two attempts is then aborted, and discards what it has staged. */
+  /** One attempt of a task is let finish; the others are aborted, and discard their parts. */
   @Override
   public boolean useCommitCoordinator() {
     return true;

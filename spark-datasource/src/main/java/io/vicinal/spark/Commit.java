@@ -52,12 +52,26 @@ record Commit(RemoteCollection collection, List<StagedPart> parts, CommitMode mo
     }
   }
 
-  /** Commits the parts of an epoch, or discards them if it was committed before. */
+  /**
+   * Commits the parts of an epoch, or discards them if it is the one that was committed last.
+   *
+   * @throws VicinalException {@link ErrorCode#CONDITION_FAILED} if a later one was: its rows may be
+   *     new ones, and would be dropped as a replay
+   */
   void ofEpoch(String queryId, long epoch) {
-    if (!changesNothing()) {
-      // Epochs count from 0, transactions from 1.
-      commit(collection.staging().claim("spark-stream-" + queryId), epoch + 1);
+    if (changesNothing()) {
+      return;
     }
+    WriterClaim claim = collection.staging().claim("spark-stream-" + queryId);
+    // Epochs count from 0, transactions from 1.
+    long lastEpoch = collection.lastCommitted(claim.writer()) - 1;
+    if (epoch < lastEpoch) {
+      throw new VicinalException(
+          ErrorCode.CONDITION_FAILED,
+          ("epoch " + epoch + " of query " + queryId + " comes to collection '" + collection.name())
+              + ("' after epoch " + lastEpoch + "; expected its latest checkpoint, or a new one"));
+    }
+    commit(claim, epoch + 1);
   }
 
   private boolean changesNothing() {

@@ -9,7 +9,9 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.WriteBatches;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import org.apache.arrow.memory.ArrowBuf;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.TinyIntVector;
@@ -102,6 +104,14 @@ final class RowBatch implements AutoCloseable {
 
   long bytes() {
     return bytes;
+  }
+
+  /** Of its buffers, which have room for more, and for nulls. */
+  long allocatedBytes() {
+    return root.getFieldVectors().stream()
+        .flatMap(column -> Arrays.stream(column.getBuffers(false)))
+        .mapToLong(ArrowBuf::capacity)
+        .sum();
   }
 
   boolean isFull() {

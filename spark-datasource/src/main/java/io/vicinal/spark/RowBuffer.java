@@ -15,6 +15,7 @@ final class RowBuffer {
   private final List<RowBatch> batches = new ArrayList<>();
   private int count;
   private long bytes;
+  private long inFullBatches;
 
   RowBuffer(Supplier<RowBatch> newBatch) {
     this.newBatch = newBatch;
@@ -22,7 +23,11 @@ final class RowBuffer {
 
   /** See {@link RowBatch#add}. */
   void add(InternalRow row) {
-    if (batches.isEmpty() || last().isFull()) {
+    if (batches.isEmpty()) {
+      batches.add(newBatch.get());
+    } else if (last().isFull()) {
+      last().finish();
+      inFullBatches += last().allocatedBytes();
       batches.add(newBatch.get());
     }
     long before = last().bytes();
@@ -39,6 +44,12 @@ final class RowBuffer {
     return count;
   }
 
+  /** The memory that they take; that of the last batch is taken for what its rows need. */
+  long memory() {
+    return batches.isEmpty() ? 0 : inFullBatches + last().bytes();
+  }
+
+  /** Of their values. */
   long bytes() {
     return bytes;
   }
@@ -54,5 +65,6 @@ final class RowBuffer {
     batches.clear();
     count = 0;
     bytes = 0;
+    inFullBatches = 0;
   }
 }

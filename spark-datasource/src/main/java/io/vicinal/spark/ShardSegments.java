@@ -21,15 +21,17 @@ import java.util.function.Consumer;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
-import org.apache.arrow.vector.util.TransferPair;
+import org.apache.spark.sql.types.StructType;
+import org.apache.spark.sql.vectorized.ColumnarBatch;
 
 /**
  * Builds sealed segments of some upserts, one for each shard that they have records of. Of rows
  * with the same id it keeps the one that a node would.
  *
+ * @param columns of the table
  * @param allocator for the rows of one segment at a time
  */
-record ShardSegments(CollectionSpec spec, BufferAllocator allocator) {
+record ShardSegments(CollectionSpec spec, StructType columns, BufferAllocator allocator) {
   private record Row(VectorSchemaRoot batch, int index) {}
 
   /**
@@ -89,18 +91,11 @@ record ShardSegments(CollectionSpec spec, BufferAllocator allocator) {
   }
 
   private void add(VectorSchemaRoot batch, List<Integer> indexes, SegmentBuilder builder) {
-    try (VectorSchemaRoot chosen = VectorSchemaRoot.create(batch.getSchema(), allocator)) {
-      for (FieldVector column : batch.getFieldVectors()) {
-        FieldVector target = chosen.getVector(column.getName());
-        target.setInitialCapacity(indexes.size());
-        target.allocateNew();
-        TransferPair copy = column.makeTransferPair(target);
-        for (int i = 0; i < indexes.size(); i++) {
-          copy.copyValueSafe(indexes.get(i), i);
-        }
-      }
-      chosen.setRowCount(indexes.size());
-      builder.add(chosen);
+    ColumnarBatch source = ArrowColumns.batch(batch, columns.fieldNames());
+    source.setNumRows(batch.getRowCount());
+    try (RowBatch chosen = RowBatch.create(spec.schema(), columns, indexes.size(), allocator)) {
+      indexes.forEach(index -> chosen.add(source.getRow(index)));
+      builder.add(chosen.finish());
     }
   }
 

@@ -1,12 +1,14 @@
 package io.vicinal.spark;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteCollection;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +63,7 @@ final class StagingWriter implements DeltaWriter<InternalRow> {
   @Override
   public void insert(InternalRow row) {
     rows.add(row);
-    if (rows.bytes() >= settings.bufferBytes() || rows.count() >= RowBuffer.MAX_ROWS) {
+    if (rows.memory() >= settings.bufferBytes() || rows.count() >= RowBuffer.MAX_ROWS) {
       stageSegments();
     }
   }
@@ -70,9 +72,18 @@ final class StagingWriter implements DeltaWriter<InternalRow> {
   public void update(InternalRow metadata, InternalRow id, InternalRow row) {
     // First, since it refuses a row without an id.
     insert(row);
-    if (!id(id, 0).equals(id(row, columns.fieldIndex(CollectionSchema.ID)))) {
-      delete(metadata, id);
+    RecordId before = id(id, 0);
+    RecordId after = id(row, columns.fieldIndex(CollectionSchema.ID));
+    if (before.equals(after)) {
+      return;
     }
+    if (collection.schema().versionField().isPresent()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_RECORD,
+          ("record " + before + " is to get the id " + after + ", where a later version would")
+              + " leave nothing of it; expected ids that stay, as there is a version field");
+    }
+    delete(metadata, id);
   }
 
   @Override
@@ -110,7 +121,7 @@ final class StagingWriter implements DeltaWriter<InternalRow> {
   }
 
   private void stageSegments() {
-    new ShardSegments(collection.spec(), collection.allocator())
+    new ShardSegments(collection.spec(), columns, collection.allocator())
         .build(
             rows.batches(),
             segment -> {

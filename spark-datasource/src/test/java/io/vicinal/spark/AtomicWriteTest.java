@@ -90,16 +90,21 @@ final class AtomicWriteTest {
   @Test
   void ofRowsWithOneIdTheLastWinsAlsoAcrossSegments() {
     spark.sql(
-        "CREATE TABLE vec.repeated (id STRING, v ARRAY<FLOAT>, n BIGINT, tags ARRAY<STRING>)"
+        "CREATE TABLE vec.repeated (id STRING, v ARRAY<FLOAT>, n BIGINT, tags ARRAY<STRING>,"
+            + " times ARRAY<TIMESTAMP>, absent DATE)"
             + " TBLPROPERTIES ('vector.v.dimension' = '1', 'shards' = '2')");
 
     // Three buffers of a MiB, and the same ten ids in each.
     spark.sql(
         "INSERT INTO vec.repeated WITH ('write-buffer-megabytes' = 1) SELECT string(id % 10),"
-            + " array(1f), id, array(repeat('x', 10000), string(id)) FROM range(0, 300, 1, 1)");
+            + " array(1f), id, array(repeat('x', 10000), string(id)),"
+            + " array(timestamp_micros(id)), NULL FROM range(0, 300, 1, 1)");
 
-    assertThat(spark.rows("SELECT count(*), min(n), min(tags[1]) FROM vec.repeated"))
-        .hasToString("[[10,290,290]]");
+    assertThat(
+            spark.rows(
+                "SELECT count(*), min(n), min(tags[1]), unix_micros(max(times[0])),"
+                    + " count(absent) FROM vec.repeated"))
+        .hasToString("[[10,290,290,299,0]]");
   }
 
   @Test
@@ -118,6 +123,8 @@ final class AtomicWriteTest {
             + ", 1, 1)");
 
     assertThat(new NumberedRows(spark, "versioned").content()).isEqualTo("[[0,0], [1,-1]]");
+    assertThatThrownBy(() -> spark.sql("UPDATE vec.versioned SET id = 0 WHERE id = 1"))
+        .hasStackTraceContaining("record 1 is to get the id 0");
   }
 
   @Test
@@ -157,6 +164,18 @@ final class AtomicWriteTest {
     stream(table, folder);
 
     assertThat(table.census()).isEqualTo("[[1,6], [2,5]]");
+  }
+
+  @Test
+  void aCheckpointThatWasTakenBackIsRefused() {
+    NumberedRows.create(spark, "rewound");
+    Commit commit =
+        new Commit(spark.database().collection("rewound"), List.of(), CommitMode.REPLACE);
+    commit.ofEpoch("query", 7);
+    commit.ofEpoch("query", 7);
+
+    assertThatThrownBy(() -> commit.ofEpoch("query", 6))
+        .hasMessageContaining("epoch 6 of query query comes to collection 'rewound' after epoch 7");
   }
 
   private static void arrive(Dataset<Row> rows, Path folder) {
