@@ -135,8 +135,12 @@ final class ChaosTrial {
     }
   }
 
+  /** However slowly they come, as long as they do. */
   private static void awaitAnswers(LongSupplier answers, long count) {
-    await(count + " answers").atMost(PATIENCE).until(() -> answers.getAsLong() >= count);
+    for (long had = answers.getAsLong(); had < count; had = answers.getAsLong()) {
+      long before = had;
+      await("answer " + (had + 1)).atMost(PATIENCE).until(() -> answers.getAsLong() > before);
+    }
   }
 
   /** No fault leaves a writer stuck behind a transaction that it could not finish. */

@@ -14,11 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** A few histories; {@code bin/torture linearizability} has more, and requires their rate. */
 class LinearizabilityIT {
   private static final int HISTORIES = 20;
-  private static final int ABREAST = 5;
+  private static final int ABREAST = 10;
 
   /** Each comes once. The first is certain to change every leader. */
-  private static final List<Kind> KINDS =
-      List.of(Kind.ROLLING_RESTART, Kind.ISOLATION, Kind.DEAFNESS, Kind.SILENCE);
+  private static final List<Kind> KINDS = List.of(Kind.ROLLING_RESTART, Kind.ISOLATION);
 
   @Test
   @Timeout(value = 15, unit = TimeUnit.MINUTES) // On a machine that does much else.

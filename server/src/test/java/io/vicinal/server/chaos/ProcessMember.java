@@ -1,5 +1,8 @@
 package io.vicinal.server.chaos;
 
+import static org.awaitility.Awaitility.await;
+
+import io.vicinal.api.VicinalException;
 import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.client.RetryPolicy;
@@ -12,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +28,7 @@ final class ProcessMember implements Member {
   /** Clients give up so soon that a fault costs each a few calls. */
   private static final Duration CLIENT_PATIENCE = Duration.ofSeconds(5);
 
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final int HEALTH_MILLIS = 2000;
 
   private final Network network;
@@ -132,7 +137,11 @@ final class ProcessMember implements Member {
 
   @Override
   public RemoteDatabase connect() {
-    return connect(CLIENT_PATIENCE);
+    // The first call of a node that has just started may take longer than the client waits.
+    return await(this + " answers")
+        .atMost(PATIENCE)
+        .ignoreException(VicinalException.class)
+        .until(() -> connect(CLIENT_PATIENCE), Objects::nonNull);
   }
 
   private RemoteDatabase connect(Duration patience) {
@@ -143,7 +152,7 @@ final class ProcessMember implements Member {
 
   @Override
   public RemoteDatabase connectPatiently() {
-    return connect(Duration.ofMinutes(1));
+    return connect(PATIENCE);
   }
 
   private String address() {
