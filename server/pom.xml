@@ -149,6 +149,35 @@
       </resource>
     </resources>
     <plugins>
+      <!-- The eighty clients of the histories would starve the nodes of a test beside them. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>integration-test</id>
+            <configuration>
+              <excludes>
+                <exclude>**/LinearizabilityIT.java</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+          <execution>
+            <id>histories</id>
+            <phase>integration-test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <skip>${skipITs}</skip>
+              <argLine>-Xmx${vicinal.test.heap} ${vicinal.unit.flags} ${vicinal.jvm.flags}</argLine>
+              <includes>
+                <include>**/LinearizabilityIT.java</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- What bin/vicinal runs: target/vicinal-server-*.jar and target/lib. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
