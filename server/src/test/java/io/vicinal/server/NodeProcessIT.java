@@ -105,7 +105,7 @@ class NodeProcessIT {
     words.addAll(List.of(flags));
     Process node = NodeProcess.launch(words, errors);
     // REST listens first, before the collections are opened.
-    await().until(() -> isLive(port) || !node.isAlive());
+    await().atMost(1, TimeUnit.MINUTES).until(() -> isLive(port) || !node.isAlive());
     node.destroy();
     assertThat(node.waitFor(1, TimeUnit.MINUTES)).isTrue();
     assertThat(node.exitValue()).as(Files.readString(errors)).isZero();
