@@ -5,6 +5,10 @@ import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.spark.columns.SparkTypes;
+import io.vicinal.spark.join.NearestPlan;
+import io.vicinal.spark.join.NearestSearch;
+import io.vicinal.spark.join.NearestTarget;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.expressions.Expression;
@@ -159,7 +163,7 @@ public final class KnnJoin {
                         "column '"
                             + options.targetVector
                             + "' of the targets is no vector field; expected one of "
-                            + target.scan().table().spec().schema().vectorFields().stream()
+                            + target.scan().collection().schema().vectorFields().stream()
                                 .map(VectorField::name)
                                 .toList()));
     LogicalPlan queryPlan = queries.queryExecution().analyzed();

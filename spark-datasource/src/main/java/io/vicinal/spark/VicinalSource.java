@@ -1,5 +1,9 @@
 package io.vicinal.spark;
 
+import io.vicinal.spark.columns.SparkTypes;
+import io.vicinal.spark.connection.ConnectionSettings;
+import io.vicinal.spark.connection.TableOption;
+import io.vicinal.spark.table.VicinalTable;
 import java.util.Map;
 import org.apache.spark.sql.connector.catalog.Table;
 import org.apache.spark.sql.connector.catalog.TableProvider;
@@ -32,7 +36,7 @@ public final class VicinalSource implements TableProvider, DataSourceRegister {
 
   @Override
   public StructType inferSchema(CaseInsensitiveStringMap options) {
-    return SparkTypes.table(load(options).spec().schema());
+    return SparkTypes.table(load(options).collection().schema());
   }
 
   @Override

@@ -1,5 +1,9 @@
 package io.vicinal.spark;
 
+import io.vicinal.spark.interop.Functions;
+import io.vicinal.spark.join.NearestByRule;
+import io.vicinal.spark.join.NearestPruning;
+import io.vicinal.spark.join.NearestStrategy;
 import org.apache.spark.sql.SparkSessionExtensions;
 import org.apache.spark.sql.SparkSessionExtensionsProvider;
 import scala.runtime.BoxedUnit;

@@ -3,6 +3,7 @@ package io.vicinal.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vicinal.spark.connection.Connections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -2,6 +2,7 @@ package io.vicinal.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.spark.join.NearestSettings;
 import java.util.List;
 import org.apache.spark.sql.Row;
 

@@ -2,6 +2,7 @@ package io.vicinal.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.spark.connection.Connections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;

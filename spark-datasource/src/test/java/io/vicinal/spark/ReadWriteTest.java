@@ -18,6 +18,8 @@ import io.vicinal.api.SparseVector;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.spark.connection.ConnectionSettings;
+import io.vicinal.spark.connection.Connections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;

@@ -5,6 +5,8 @@ import io.vicinal.server.Node;
 import io.vicinal.server.config.LogFormat;
 import io.vicinal.server.config.LogLevel;
 import io.vicinal.server.config.NodeConfiguration;
+import io.vicinal.spark.connection.ConnectionSettings;
+import io.vicinal.spark.connection.Connections;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -14,6 +14,8 @@ import io.vicinal.api.Quantization.Scheme;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.Storage;
 import io.vicinal.api.VectorField;
+import io.vicinal.spark.columns.SparkTypes;
+import io.vicinal.spark.table.TableProperties;
 import java.util.List;
 import java.util.Map;
 import org.apache.spark.sql.Row;

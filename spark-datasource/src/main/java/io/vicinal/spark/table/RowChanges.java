@@ -1,0 +1,63 @@
+package io.vicinal.spark.table;
+
+import io.vicinal.api.CommitMode;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.SparseField;
+import io.vicinal.api.VicinalException;
+import io.vicinal.spark.columns.KeyColumn;
+import io.vicinal.spark.write.AtomicWrite;
+import java.util.List;
+import org.apache.spark.sql.connector.expressions.Expressions;
+import org.apache.spark.sql.connector.expressions.NamedReference;
+import org.apache.spark.sql.connector.read.ScanBuilder;
+import org.apache.spark.sql.connector.write.DeltaWrite;
+import org.apache.spark.sql.connector.write.DeltaWriteBuilder;
+import org.apache.spark.sql.connector.write.LogicalWriteInfo;
+import org.apache.spark.sql.connector.write.SupportsDelta;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+
+/**
+ * UPDATE, MERGE, and a DELETE whose condition is left to Spark: it reads the records, and writes
+ * what changes in one commit.
+ */
+record RowChanges(VicinalTable table, Command command) implements SupportsDelta {
+  RowChanges {
+    List<String> sparse =
+        table.collection().schema().sparseFields().stream().map(SparseField::name).toList();
+    if (command != Command.DELETE && !sparse.isEmpty()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          command
+              + " of collection '"
+              + table.collection().name()
+              + "' would lose the vectors of "
+              + sparse
+              + ", which its table has no columns for; expected one without sparse fields");
+    }
+  }
+
+  @Override
+  public NamedReference[] rowId() {
+    return new NamedReference[] {Expressions.column(KeyColumn.NAME)};
+  }
+
+  @Override
+  public ScanBuilder newScanBuilder(CaseInsensitiveStringMap options) {
+    return table.newScanBuilder(options);
+  }
+
+  @Override
+  public DeltaWriteBuilder newWriteBuilder(LogicalWriteInfo info) {
+    return new DeltaWriteBuilder() {
+      @Override
+      public DeltaWrite build() {
+        return new AtomicWrite(
+            table.collection(),
+            table.writeSettings(info),
+            info.schema(),
+            CommitMode.APPEND,
+            info.queryId());
+      }
+    };
+  }
+}

@@ -1,0 +1,161 @@
+package io.vicinal.spark.table;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CommitMode;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.SnapshotAddress;
+import io.vicinal.api.VicinalException;
+import io.vicinal.spark.columns.DistanceColumn;
+import io.vicinal.spark.columns.KeyColumn;
+import io.vicinal.spark.columns.SparkTypes;
+import io.vicinal.spark.connection.CollectionHandle;
+import io.vicinal.spark.connection.ConnectionSettings;
+import io.vicinal.spark.read.PredicateTranslation;
+import io.vicinal.spark.read.VicinalScanBuilder;
+import io.vicinal.spark.write.Commit;
+import io.vicinal.spark.write.RecordDeletion;
+import io.vicinal.spark.write.VicinalWriteBuilder;
+import io.vicinal.spark.write.WriteSettings;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.spark.sql.connector.catalog.Column;
+import org.apache.spark.sql.connector.catalog.MetadataColumn;
+import org.apache.spark.sql.connector.catalog.SupportsDeleteV2;
+import org.apache.spark.sql.connector.catalog.SupportsMetadataColumns;
+import org.apache.spark.sql.connector.catalog.SupportsRead;
+import org.apache.spark.sql.connector.catalog.SupportsRowLevelOperations;
+import org.apache.spark.sql.connector.catalog.SupportsWrite;
+import org.apache.spark.sql.connector.catalog.TableCapability;
+import org.apache.spark.sql.connector.expressions.filter.Predicate;
+import org.apache.spark.sql.connector.read.ScanBuilder;
+import org.apache.spark.sql.connector.write.LogicalWriteInfo;
+import org.apache.spark.sql.connector.write.RowLevelOperationBuilder;
+import org.apache.spark.sql.connector.write.RowLevelOperationInfo;
+import org.apache.spark.sql.connector.write.WriteBuilder;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+
+/**
+ * A collection as a table.
+ *
+ * @param name how Spark shows it
+ * @param collection the collection or the snapshot
+ * @param defaults options that a read or write may override
+ */
+public record VicinalTable(
+    String name, CollectionHandle collection, CaseInsensitiveStringMap defaults)
+    implements SupportsRead,
+        SupportsWrite,
+        SupportsDeleteV2,
+        SupportsRowLevelOperations,
+        SupportsMetadataColumns {
+
+  @Override
+  public Column[] columns() {
+    return SparkTypes.columns(SparkTypes.table(collection.schema()));
+  }
+
+  @Override
+  public MetadataColumn[] metadataColumns() {
+    DataType key = SparkTypes.table(collection.schema()).apply(CollectionSchema.ID).dataType();
+    return new MetadataColumn[] {new DistanceColumn(), new KeyColumn(key)};
+  }
+
+  @Override
+  public Map<String, String> properties() {
+    return TableProperties.of(collection.spec());
+  }
+
+  @Override
+  public Set<TableCapability> capabilities() {
+    return Set.of(
+        TableCapability.BATCH_READ,
+        TableCapability.BATCH_WRITE,
+        TableCapability.STREAMING_WRITE,
+        TableCapability.TRUNCATE);
+  }
+
+  @Override
+  public ScanBuilder newScanBuilder(CaseInsensitiveStringMap options) {
+    return new VicinalScanBuilder(collection, merged(options));
+  }
+
+  @Override
+  public WriteBuilder newWriteBuilder(LogicalWriteInfo info) {
+    return new VicinalWriteBuilder(collection, info, writeSettings(info));
+  }
+
+  @Override
+  public RowLevelOperationBuilder newRowLevelOperationBuilder(RowLevelOperationInfo info) {
+    return () -> new RowChanges(this, info.command());
+  }
+
+  WriteSettings writeSettings(LogicalWriteInfo info) {
+    return WriteSettings.of(merged(info.options()));
+  }
+
+  @Override
+  public boolean canDeleteWhere(Predicate[] predicates) {
+    return new PredicateTranslation(collection.schema()).translateAll(predicates).isPresent();
+  }
+
+  @Override
+  public void deleteWhere(Predicate[] predicates) {
+    PredicateTranslation.Translated condition =
+        new PredicateTranslation(collection.schema())
+            .translateAll(predicates)
+            .orElseThrow(
+                () ->
+                    new VicinalException(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "DELETE from collection '"
+                            + collection.name()
+                            + "' where "
+                            + Arrays.toString(predicates)
+                            + "; expected a condition that the store can evaluate"));
+    if (condition.filter().isEmpty()) {
+      new Commit(collection.open(), List.of(), CommitMode.REPLACE).ofJob();
+    } else {
+      RecordDeletion.run(collection.open(), condition);
+    }
+  }
+
+  /**
+   * The table of a snapshot, which stays the same one however many are made.
+   *
+   * @param wanted its name, a sequence number or a moment; see {@link SnapshotAddress}
+   */
+  public VicinalTable at(String wanted) {
+    String snapshot =
+        new SnapshotAddress(collection.name(), wanted).choose(collection.open().snapshots()).name();
+    return load(
+        new SnapshotAddress(name, snapshot).toString(),
+        new SnapshotAddress(collection.name(), snapshot).toString(),
+        collection.connection(),
+        defaults);
+  }
+
+  private CaseInsensitiveStringMap merged(CaseInsensitiveStringMap overriding) {
+    Map<String, String> all = new HashMap<>(defaults);
+    all.putAll(overriding);
+    return new CaseInsensitiveStringMap(all);
+  }
+
+  /** The table of a collection that exists. */
+  public static VicinalTable load(
+      String name,
+      String collection,
+      ConnectionSettings connection,
+      CaseInsensitiveStringMap defaults) {
+    return new VicinalTable(name, CollectionHandle.find(connection, collection), defaults);
+  }
+
+  /** Without the options, among which is a key: Spark logs tables and what holds them. */
+  @Override
+  public String toString() {
+    return name;
+  }
+}

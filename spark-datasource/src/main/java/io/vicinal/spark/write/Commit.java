@@ -1,0 +1,90 @@
+package io.vicinal.spark.write;
+
+import io.vicinal.api.CommitMode;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.StagedPart;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.WriteResult;
+import io.vicinal.api.WriterClaim;
+import io.vicinal.client.RemoteCollection;
+import java.util.List;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes staged parts visible, all at once.
+ *
+ * <p>A collection remembers each writer for ever, and only so many. So batch jobs share a few ids,
+ * each for the moment of its commit, and a stream has one of its own, whose numbers are its epochs.
+ *
+ * @param parts in the order in which they are applied
+ * @param mode whether the other records stay
+ */
+public record Commit(RemoteCollection collection, List<StagedPart> parts, CommitMode mode) {
+  private static final Logger logger = LoggerFactory.getLogger(Commit.class);
+
+  public static final int SHARED_WRITERS = 16;
+  private static final int ATTEMPTS = 32;
+
+  /**
+   * Commits the parts of a batch job.
+   *
+   * @throws VicinalException {@link ErrorCode#UNKNOWN_OUTCOME} if all of them may be visible; after
+   *     any other, none is
+   */
+  public void ofJob() {
+    if (changesNothing()) {
+      return;
+    }
+    for (int attempt = 1; ; attempt++) {
+      String writer = "spark-" + Math.floorMod(UUID.randomUUID().hashCode(), SHARED_WRITERS);
+      WriterClaim claim = collection.staging().claim(writer);
+      try {
+        commit(claim, collection.lastCommitted(writer) + 1);
+        return;
+      } catch (VicinalException e) {
+        // Another job has claimed the same writer since, and this commit had no effect.
+        if (e.code() != ErrorCode.WRITER_REPLACED || attempt == ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /**
+   * Commits the parts of an epoch, or discards them if it is the one that was committed last.
+   *
+   * @throws VicinalException {@link ErrorCode#CONDITION_FAILED} if a later one was: its rows may be
+   *     new ones, and would be dropped as a replay
+   */
+  public void ofEpoch(String queryId, long epoch) {
+    if (changesNothing()) {
+      return;
+    }
+    WriterClaim claim = collection.staging().claim("spark-stream-" + queryId);
+    // Epochs count from 0, transactions from 1.
+    long lastEpoch = collection.lastCommitted(claim.writer()) - 1;
+    if (epoch < lastEpoch) {
+      throw new VicinalException(
+          ErrorCode.CONDITION_FAILED,
+          ("epoch " + epoch + " of query " + queryId + " comes to collection '" + collection.name())
+              + ("' after epoch " + lastEpoch + "; expected its latest checkpoint, or a new one"));
+    }
+    commit(claim, epoch + 1);
+  }
+
+  private boolean changesNothing() {
+    return parts.isEmpty() && mode == CommitMode.APPEND;
+  }
+
+  private void commit(WriterClaim claim, long number) {
+    WriteResult result = collection.staging().commit(claim, number, parts, mode);
+    logger.info(
+        "transaction {} of {} on collection {}: {}",
+        number,
+        claim.writer(),
+        collection.name(),
+        result);
+  }
+}

@@ -1,0 +1,70 @@
+package io.vicinal.spark.write;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.spark.sql.catalyst.InternalRow;
+
+/** Rows of a task that wait to be staged, in their order and outside of the heap. */
+final class RowBuffer {
+  /** However short they are: the graph of their segment is on the heap. */
+  static final int MAX_ROWS = 1 << 20;
+
+  private final Supplier<RowBatch> newBatch;
+  private final List<RowBatch> batches = new ArrayList<>();
+  private int count;
+  private long bytes;
+  private long inFullBatches;
+
+  RowBuffer(Supplier<RowBatch> newBatch) {
+    this.newBatch = newBatch;
+  }
+
+  /** See {@link RowBatch#add}. */
+  void add(InternalRow row) {
+    if (batches.isEmpty()) {
+      batches.add(newBatch.get());
+    } else if (last().isFull()) {
+      last().finish();
+      inFullBatches += last().allocatedBytes();
+      batches.add(newBatch.get());
+    }
+    long before = last().bytes();
+    last().add(row);
+    bytes += last().bytes() - before;
+    count++;
+  }
+
+  private RowBatch last() {
+    return batches.get(batches.size() - 1);
+  }
+
+  int count() {
+    return count;
+  }
+
+  /** The memory that they take; that of the last batch is taken for what its rows need. */
+  long memory() {
+    return batches.isEmpty() ? 0 : inFullBatches + last().bytes();
+  }
+
+  /** Of their values. */
+  long bytes() {
+    return bytes;
+  }
+
+  /** The rows as upserts, until they are cleared. */
+  List<VectorSchemaRoot> batches() {
+    return batches.stream().map(RowBatch::finish).toList();
+  }
+
+  /** Forgets the rows, and frees their memory. */
+  void clear() {
+    batches.forEach(RowBatch::close);
+    batches.clear();
+    count = 0;
+    bytes = 0;
+    inFullBatches = 0;
+  }
+}

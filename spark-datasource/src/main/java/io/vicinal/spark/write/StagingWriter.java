@@ -1,0 +1,154 @@
+package io.vicinal.spark.write;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.IdType;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.StagedPart;
+import io.vicinal.api.Staging;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.VicinalException;
+import io.vicinal.client.RemoteCollection;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.connector.metric.CustomTaskMetric;
+import org.apache.spark.sql.connector.write.DeltaWriter;
+import org.apache.spark.sql.connector.write.WriterCommitMessage;
+import org.apache.spark.sql.types.StructType;
+
+/**
+ * Stages the rows of one attempt of a task. A few go as they are, and the commit indexes them. Of
+ * more, the task builds segments itself: a commit holds up the other writes of a shard while it
+ * indexes, and takes only so many bytes.
+ */
+public final class StagingWriter implements DeltaWriter<InternalRow> {
+  /** Of all tasks together, for the nodes to index: a few seconds. */
+  public static final int MOST_PLAIN_ROWS = 20_000;
+
+  /** The rest is for deletions. */
+  private static final long MOST_PLAIN_BYTES = Staging.MAX_CHANGE_BYTES / 8;
+
+  private final RemoteCollection collection;
+  private final WriteSettings settings;
+  private final StructType columns;
+  private final int tasks;
+  private final int deletionsInBatch;
+  private final RowBuffer rows;
+  private final List<Mutation> deletions = new ArrayList<>();
+  private final List<StagedPart> deletionParts = new ArrayList<>();
+  private final List<StagedPart> upsertParts = new ArrayList<>();
+  private long sealedBytes;
+  private long segments;
+
+  /** For one of so many tasks. */
+  StagingWriter(
+      RemoteCollection collection, WriteSettings settings, StructType columns, int tasks) {
+    CollectionSchema schema = collection.schema();
+    this.collection = collection;
+    this.settings = settings;
+    this.columns = columns;
+    this.tasks = tasks;
+    this.rows =
+        new RowBuffer(
+            () -> RowBatch.create(schema, columns, settings.batchRows(), collection.allocator()));
+    // The row of a deletion has room for vectors, too.
+    long components = schema.vectorFields().stream().mapToLong(VectorField::dimension).sum();
+    this.deletionsInBatch =
+        (int)
+            Math.min(settings.batchRows(), 1 + RowBatch.MAX_BYTES / (1 + components * Float.BYTES));
+  }
+
+  @Override
+  public void insert(InternalRow row) {
+    rows.add(row);
+    if (rows.memory() >= settings.bufferBytes() || rows.count() >= RowBuffer.MAX_ROWS) {
+      stageSegments();
+    }
+  }
+
+  @Override
+  public void update(InternalRow metadata, InternalRow id, InternalRow row) {
+    // First, since it refuses a row without an id.
+    insert(row);
+    RecordId before = id(id, 0);
+    RecordId after = id(row, columns.fieldIndex(CollectionSchema.ID));
+    if (before.equals(after)) {
+      return;
+    }
+    if (collection.schema().versionField().isPresent()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_RECORD,
+          ("record " + before + " is to get the id " + after + ", where a later version would")
+              + " leave nothing of it; expected ids that stay, as there is a version field");
+    }
+    delete(metadata, id);
+  }
+
+  @Override
+  public void delete(InternalRow metadata, InternalRow id) {
+    deletions.add(new Mutation.Delete(id(id, 0)));
+    if (deletions.size() == deletionsInBatch) {
+      stageDeletions();
+    }
+  }
+
+  private RecordId id(InternalRow row, int ordinal) {
+    return collection.schema().idType() == IdType.INT64
+        ? RecordId.of(row.getLong(ordinal))
+        : RecordId.of(row.getUTF8String(ordinal).toString());
+  }
+
+  @Override
+  public WriterCommitMessage commit() {
+    if (!deletions.isEmpty()) {
+      stageDeletions();
+    }
+    if (rows.count() <= MOST_PLAIN_ROWS / tasks && rows.bytes() <= MOST_PLAIN_BYTES / tasks) {
+      rows.batches()
+          .forEach(
+              batch -> upsertParts.add(collection.staging().stageBatch(batch, settings.keepFor())));
+    } else {
+      stageSegments();
+    }
+    return TaskParts.of(deletionParts, upsertParts);
+  }
+
+  private void stageDeletions() {
+    deletionParts.add(collection.staging().stage(deletions, settings.keepFor()));
+    deletions.clear();
+  }
+
+  private void stageSegments() {
+    new ShardSegments(collection.spec(), columns, collection.allocator())
+        .build(
+            rows.batches(),
+            segment -> {
+              upsertParts.add(collection.staging().stageSegment(segment, settings.keepFor()));
+              segments++;
+            });
+    sealedBytes += rows.bytes();
+    rows.clear();
+  }
+
+  /** Spark asks before the commit, so that the last segments are not among them. */
+  @Override
+  public CustomTaskMetric[] currentMetricsValues() {
+    return WriteMetrics.values(sealedBytes + rows.bytes(), segments);
+  }
+
+  @Override
+  public void abort() {
+    List<StagedPart> all = new ArrayList<>(deletionParts);
+    all.addAll(upsertParts);
+    if (!all.isEmpty()) {
+      collection.staging().discard(all);
+    }
+  }
+
+  @Override
+  public void close() {
+    rows.clear();
+  }
+}

@@ -1,0 +1,41 @@
+package io.vicinal.spark.write;
+
+import io.vicinal.api.Staging;
+import io.vicinal.spark.connection.TableOption;
+import java.io.Serializable;
+import java.time.Duration;
+import java.util.List;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+
+/**
+ * How records are written.
+ *
+ * @param isDirect whether the appends of batch jobs are {@link DirectWrite}s
+ * @param batchRows the most rows in a batch
+ * @param inFlight the most batches of a task of a direct write without acknowledgement
+ * @param bufferBytes of the rows that a task gathers before it builds segments of them
+ * @param keepFor how long what a task has staged waits for the commit of its job
+ */
+public record WriteSettings(
+    boolean isDirect, int batchRows, int inFlight, long bufferBytes, Duration keepFor)
+    implements Serializable {
+  private static final long serialVersionUID = 1L;
+
+  private static final int MAX_BATCH_ROWS = 1 << 17;
+  private static final int MAX_IN_FLIGHT = 8;
+
+  /** Half of what a segment may have: its indexes come on top. */
+  private static final int MAX_BUFFER_MEGABYTES = 2048;
+
+  public static WriteSettings of(CaseInsensitiveStringMap options) {
+    int mostHours = (int) Staging.MAX_KEEP.toHours();
+    long megabytes =
+        TableOption.WRITE_BUFFER.findPositive(options, MAX_BUFFER_MEGABYTES).orElseThrow();
+    return new WriteSettings(
+        TableOption.WRITE_MODE.choose(options, List.of("atomic", "direct")).equals("direct"),
+        TableOption.WRITE_BATCH_ROWS.findPositive(options, MAX_BATCH_ROWS).orElseThrow(),
+        TableOption.WRITE_IN_FLIGHT.findPositive(options, MAX_IN_FLIGHT).orElseThrow(),
+        megabytes << 20,
+        Duration.ofHours(TableOption.WRITE_KEEP.findPositive(options, mostHours).orElseThrow()));
+  }
+}
