@@ -16,14 +16,12 @@ import io.vicinal.client.RemoteCollection;
 import io.vicinal.spark.connection.Connections;
 import io.vicinal.spark.write.Commit;
 import io.vicinal.spark.write.StagingWriter;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
-import org.apache.spark.sql.streaming.Trigger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -157,14 +155,14 @@ final class AtomicWriteTest {
   @Test
   void anEpochThatIsReplayedChangesNothing(@TempDir Path folder) throws Exception {
     NumberedRows table = NumberedRows.create(spark, "streamed");
-    arrive(table.rows(0, 10, "1"), folder);
-    stream(table, folder);
+    FileStream stream = new FileStream(table, folder);
+    stream.arrive(table.rows(0, 10, "1"));
+    stream.run(Map.of());
     spark.sql("DELETE FROM " + table + " WHERE id < 4");
 
-    // As if the driver had died between the commit of the epoch and its own note of that.
-    forgetCommit(folder, 0);
-    arrive(table.rows(10, 15, "2"), folder);
-    stream(table, folder);
+    stream.forgetCommit(0);
+    stream.arrive(table.rows(10, 15, "2"));
+    stream.run(Map.of());
 
     assertThat(table.census()).isEqualTo("[[1,6], [2,5]]");
   }
@@ -179,28 +177,5 @@ final class AtomicWriteTest {
 
     assertThatThrownBy(() -> commit.ofEpoch("query", 6))
         .hasMessageContaining("epoch 6 of query query comes to collection 'rewound' after epoch 7");
-  }
-
-  private static void arrive(Dataset<Row> rows, Path folder) {
-    rows.write().mode("append").parquet(folder.resolve("source").toString());
-  }
-
-  private void stream(NumberedRows table, Path folder) throws Exception {
-    spark
-        .session()
-        .readStream()
-        .schema("id BIGINT, v ARRAY<FLOAT>, n BIGINT")
-        .parquet(folder.resolve("source").toString())
-        .writeStream()
-        .option("checkpointLocation", folder.resolve("checkpoint").toString())
-        .trigger(Trigger.AvailableNow())
-        .toTable(table.toString())
-        .awaitTermination();
-  }
-
-  private static void forgetCommit(Path folder, int epoch) throws IOException {
-    Path commits = folder.resolve("checkpoint/commits");
-    Files.delete(commits.resolve("" + epoch));
-    Files.deleteIfExists(commits.resolve("." + epoch + ".crc"));
   }
 }

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -75,6 +76,14 @@ final class SparkFixture implements AutoCloseable {
 
   String uri() {
     return node.flightUri();
+  }
+
+  /** Gives the session one more catalog, under a name that no other test uses. */
+  void catalog(String name, String uri, Map<String, String> options) {
+    String setting = "spark.sql.catalog." + name;
+    session.conf().set(setting, VicinalCatalog.class.getName());
+    session.conf().set(setting + ".uri", uri);
+    options.forEach((option, value) -> session.conf().set(setting + "." + option, value));
   }
 
   RemoteDatabase database() {

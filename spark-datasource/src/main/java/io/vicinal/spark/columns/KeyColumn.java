@@ -1,5 +1,8 @@
 package io.vicinal.spark.columns;
 
+import io.vicinal.api.IdType;
+import io.vicinal.api.RecordId;
+import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.connector.catalog.MetadataColumn;
 import org.apache.spark.sql.types.DataType;
 
@@ -10,6 +13,17 @@ import org.apache.spark.sql.types.DataType;
 public record KeyColumn(DataType dataType) implements MetadataColumn {
   /** The name, which no attribute can have. */
   public static final String NAME = "_id";
+
+  /**
+   * The id in a column of a row, which is not null there.
+   *
+   * @throws io.vicinal.api.VicinalException if it is a string that is empty or too long
+   */
+  public static RecordId read(IdType type, InternalRow row, int ordinal) {
+    return type == IdType.INT64
+        ? RecordId.of(row.getLong(ordinal))
+        : RecordId.of(row.getUTF8String(ordinal).toString());
+  }
 
   @Override
   public String name() {

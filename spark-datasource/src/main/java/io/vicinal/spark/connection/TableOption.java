@@ -2,8 +2,11 @@ package io.vicinal.spark.connection;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Every option that this connector reads, under the name that users write. A catalog's options are
  * {@code spark.sql.catalog.NAME.OPTION}; tables in it inherit them, and a read or a write may
- * override them.
+ * override them. Case is ignored and hyphens may be left out, so that {@code onError}, in the style
+ * of Spark's own options, is {@code on-error}.
  */
 public enum TableOption {
   /** Where the node listens. */
@@ -32,6 +36,10 @@ public enum TableOption {
   WRITE_BATCH_ROWS("write-batch-rows", "2048"),
   /** The most batches that are written ahead of their acknowledgement, for each task. */
   WRITE_IN_FLIGHT("write-in-flight", "4"),
+  /** Whether a row that cannot be written fails the job, is left out, or is kept elsewhere. */
+  ON_ERROR("on-error", "fail"),
+  /** The folder in which such rows are kept. */
+  DEAD_LETTER_PATH("dead-letter-path", null),
   /** The most queries that a k-NN join sends at a time. */
   NEAREST_BATCH_ROWS("nearest-batch-rows", "256"),
   /** The width of the index search of a k-NN join; the field's own unless set. */
@@ -56,8 +64,29 @@ public enum TableOption {
 
   /** The value set, or the fallback. */
   Optional<String> find(CaseInsensitiveStringMap options) {
-    String set = options.get(key);
-    return set == null ? fallback() : Optional.of(set);
+    List<String> set =
+        spellings().stream().map(options::get).filter(Objects::nonNull).distinct().toList();
+    if (set.size() > 1) {
+      throw invalid("option '" + key + "' is set with and without hyphens; expected one value");
+    }
+    return set.stream().findFirst().or(this::fallback);
+  }
+
+  private List<String> spellings() {
+    return List.of(key, key.replace("-", ""));
+  }
+
+  /** The options of a table with those of a read or a write, which win however they are spelled. */
+  public static CaseInsensitiveStringMap merge(
+      CaseInsensitiveStringMap defaults, CaseInsensitiveStringMap overriding) {
+    Map<String, String> all = new HashMap<>(defaults);
+    for (TableOption option : values()) {
+      if (option.spellings().stream().anyMatch(overriding::containsKey)) {
+        option.spellings().forEach(all::remove);
+      }
+    }
+    all.putAll(overriding);
+    return new CaseInsensitiveStringMap(all);
   }
 
   /**

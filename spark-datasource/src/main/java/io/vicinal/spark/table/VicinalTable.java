@@ -10,6 +10,7 @@ import io.vicinal.spark.columns.KeyColumn;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.connection.ConnectionSettings;
+import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.read.PredicateTranslation;
 import io.vicinal.spark.read.VicinalScanBuilder;
 import io.vicinal.spark.write.Commit;
@@ -17,7 +18,6 @@ import io.vicinal.spark.write.RecordDeletion;
 import io.vicinal.spark.write.VicinalWriteBuilder;
 import io.vicinal.spark.write.WriteSettings;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -139,9 +139,7 @@ public record VicinalTable(
   }
 
   private CaseInsensitiveStringMap merged(CaseInsensitiveStringMap overriding) {
-    Map<String, String> all = new HashMap<>(defaults);
-    all.putAll(overriding);
-    return new CaseInsensitiveStringMap(all);
+    return TableOption.merge(defaults, overriding);
   }
 
   /** The table of a collection that exists. */

@@ -17,7 +17,7 @@ import org.apache.spark.sql.types.StructType;
  * A job, or an epoch of a stream, as one transaction: tasks stage their rows, and the driver
  * commits what the successful attempt of each has staged. Until then nobody sees any of it.
  *
- * @param table what is written to
+ * @param collection what is written to
  * @param settings how
  * @param columns the columns of the rows that come
  * @param mode whether the other records stay
@@ -38,12 +38,16 @@ public record AtomicWrite(
 
   @Override
   public DeltaBatchWrite toBatch() {
-    return this;
+    return sieve().aroundJob(this, queryId);
   }
 
   @Override
   public StreamingWrite toStreaming() {
-    return this;
+    return sieve().aroundStream(this, queryId);
+  }
+
+  private Sieve sieve() {
+    return Sieve.create(collection.name(), columns, settings.onError());
   }
 
   @Override

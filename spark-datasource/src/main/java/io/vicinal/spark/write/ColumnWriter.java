@@ -18,7 +18,7 @@ import org.apache.arrow.vector.complex.ListVector;
 import org.apache.spark.sql.catalyst.expressions.SpecializedGetters;
 import org.apache.spark.sql.catalyst.util.ArrayData;
 
-/** Writes values of Spark's rows and arrays, which are not null, into a column of a batch. */
+/** Writes values of Spark's rows and arrays, which neither are nor hold null, into a batch. */
 @FunctionalInterface
 interface ColumnWriter {
   /**
@@ -26,7 +26,6 @@ interface ColumnWriter {
    * ascending order.
    *
    * @return the bytes written
-   * @throws NullElementException if it is a list that holds a null
    */
   int write(SpecializedGetters source, int ordinal, int position);
 
@@ -102,9 +101,6 @@ interface ColumnWriter {
       int bytes = Integer.BYTES;
       int start = column.startNewValue(position);
       for (int i = 0; i < count; i++) {
-        if (array.isNullAt(i)) {
-          throw new NullElementException(i);
-        }
         bytes += elements.write(array, i, start + i);
       }
       column.endValue(position, count);

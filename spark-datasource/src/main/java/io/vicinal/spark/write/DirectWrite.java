@@ -2,6 +2,7 @@ package io.vicinal.spark.write;
 
 import io.vicinal.spark.connection.CollectionHandle;
 import java.util.Arrays;
+import org.apache.spark.sql.connector.metric.CustomMetric;
 import org.apache.spark.sql.connector.write.BatchWrite;
 import org.apache.spark.sql.connector.write.DataWriterFactory;
 import org.apache.spark.sql.connector.write.PhysicalWriteInfo;
@@ -17,13 +18,13 @@ import org.slf4j.LoggerFactory;
  * records is durable and visible when the node acknowledges it, not when the job commits: a job
  * that fails leaves what it wrote so far, and running it again writes the same records over them.
  *
- * @param table what is written to
+ * @param collection what is written to
  * @param settings how
  * @param columns the columns of the rows that come
  * @param atomic the same write for a stream, whose epochs are always transactions
  */
 record DirectWrite(
-    CollectionHandle collection, WriteSettings settings, StructType columns, Write atomic)
+    CollectionHandle collection, WriteSettings settings, StructType columns, AtomicWrite atomic)
     implements Write, BatchWrite {
   private static final Logger logger = LoggerFactory.getLogger(DirectWrite.class);
 
@@ -34,7 +35,13 @@ record DirectWrite(
 
   @Override
   public BatchWrite toBatch() {
-    return this;
+    return Sieve.create(collection.name(), columns, settings.onError())
+        .aroundJob(this, atomic.queryId());
+  }
+
+  @Override
+  public CustomMetric[] supportedCustomMetrics() {
+    return new CustomMetric[] {new RefusedRows()};
   }
 
   @Override

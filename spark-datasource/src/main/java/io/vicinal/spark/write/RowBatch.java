@@ -2,10 +2,7 @@ package io.vicinal.spark.write;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.api.ErrorCode;
-import io.vicinal.api.IdType;
 import io.vicinal.api.VectorField;
-import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.spark.columns.VectorWriter;
@@ -17,6 +14,7 @@ import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.TinyIntVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.arrow.vector.complex.FixedSizeListVector;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.types.StructType;
 
@@ -27,34 +25,32 @@ final class RowBatch implements AutoCloseable {
 
   private final VectorSchemaRoot root;
   private final TinyIntVector operations;
-  private final CollectionSchema schema;
+  private final RowCheck check;
   private final ColumnWriter id;
   private final int idOrdinal;
-  private final List<VectorWriter> vectors = new ArrayList<>();
+  private final List<FixedSizeListVector> vectors = new ArrayList<>();
   private final List<Column> attributes = new ArrayList<>();
   private final int maxRows;
   private int rows;
   private long bytes;
 
-  private record Column(String name, int ordinal, FieldVector vector, ColumnWriter writer) {}
+  private record Column(int ordinal, FieldVector vector, ColumnWriter writer) {}
 
   private RowBatch(
       VectorSchemaRoot root, CollectionSchema schema, StructType columns, int maxRows) {
     this.root = root;
-    this.schema = schema;
+    this.check = new RowCheck(schema, columns);
     this.maxRows = maxRows;
     this.operations = (TinyIntVector) root.getVector(WriteBatches.OPERATION);
     this.id = ColumnWriter.ofId(schema.idType(), root.getVector(CollectionSchema.ID));
     this.idOrdinal = columns.fieldIndex(CollectionSchema.ID);
     for (VectorField field : schema.vectorFields()) {
-      int ordinal = columns.fieldIndex(field.name());
-      vectors.add(new VectorWriter(field, ordinal, root.getVector(field.name())));
+      vectors.add((FixedSizeListVector) root.getVector(field.name()));
     }
     for (Attribute attribute : schema.attributes()) {
       FieldVector vector = root.getVector(attribute.name());
       attributes.add(
           new Column(
-              attribute.name(),
               columns.fieldIndex(attribute.name()),
               vector,
               ColumnWriter.of(attribute.type(), vector)));
@@ -78,19 +74,16 @@ final class RowBatch implements AutoCloseable {
   }
 
   /**
-   * Adds a row.
+   * Adds a row, or nothing of it.
    *
-   * @throws VicinalException {@link ErrorCode#INVALID_RECORD} or {@link ErrorCode#INVALID_VECTOR},
-   *     naming the record and the column
+   * @throws RefusedRowException if the collection cannot hold it
    */
   void add(InternalRow row) {
-    if (row.isNullAt(idOrdinal)) {
-      throw new VicinalException(
-          ErrorCode.INVALID_RECORD, "a row has no id: column 'id' is null; expected a key");
-    }
+    float[][] components = check.admit(row);
     bytes += id.write(row, idOrdinal, rows);
-    for (VectorWriter vector : vectors) {
-      bytes += vector.write(row, rows, () -> owner(row));
+    for (int i = 0; i < components.length; i++) {
+      VectorWriter.set(vectors.get(i), rows, components[i]);
+      bytes += (long) components[i].length * Float.BYTES;
     }
     for (Column column : attributes) {
       bytes += write(column, row);
@@ -143,25 +136,6 @@ final class RowBatch implements AutoCloseable {
       column.vector().setNull(rows);
       return 0;
     }
-    try {
-      return column.writer().write(row, column.ordinal(), rows);
-    } catch (NullElementException e) {
-      throw new VicinalException(
-          ErrorCode.INVALID_RECORD,
-          owner(row)
-              + ", attribute '"
-              + column.name()
-              + "': element "
-              + e.index()
-              + " of the list is null; expected lists without nulls",
-          e);
-    }
-  }
-
-  private String owner(InternalRow row) {
-    return "record "
-        + (schema.idType() == IdType.INT64
-            ? Long.toString(row.getLong(idOrdinal))
-            : row.getUTF8String(idOrdinal).toString());
+    return column.writer().write(row, column.ordinal(), rows);
   }
 }

@@ -2,7 +2,6 @@ package io.vicinal.spark.write;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
-import io.vicinal.api.IdType;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.StagedPart;
@@ -10,6 +9,7 @@ import io.vicinal.api.Staging;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteCollection;
+import io.vicinal.spark.columns.KeyColumn;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.sql.catalyst.InternalRow;
@@ -70,7 +70,7 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
 
   @Override
   public void update(InternalRow metadata, InternalRow id, InternalRow row) {
-    // First, since it refuses a row without an id.
+    // First, so that a row that is refused leaves its record as it is.
     insert(row);
     RecordId before = id(id, 0);
     RecordId after = id(row, columns.fieldIndex(CollectionSchema.ID));
@@ -95,9 +95,7 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
   }
 
   private RecordId id(InternalRow row, int ordinal) {
-    return collection.schema().idType() == IdType.INT64
-        ? RecordId.of(row.getLong(ordinal))
-        : RecordId.of(row.getUTF8String(ordinal).toString());
+    return KeyColumn.read(collection.schema().idType(), row, ordinal);
   }
 
   @Override

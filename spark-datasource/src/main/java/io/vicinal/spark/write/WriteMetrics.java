@@ -12,14 +12,14 @@ final class WriteMetrics {
   private WriteMetrics() {}
 
   static CustomMetric[] all() {
-    return new CustomMetric[] {new Bytes(), new Segments()};
+    return new CustomMetric[] {new Bytes(), new Segments(), new RefusedRows()};
   }
 
   static CustomTaskMetric[] values(long bytes, long segments) {
     return new CustomTaskMetric[] {new Value(BYTES, bytes), new Value(SEGMENTS, segments)};
   }
 
-  private record Value(String name, long value) implements CustomTaskMetric {}
+  record Value(String name, long value) implements CustomTaskMetric {}
 
   /** The size of the records. Spark creates it by reflection. */
   public static final class Bytes extends CustomSumMetric {

@@ -15,9 +15,15 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * @param inFlight the most batches of a task of a direct write without acknowledgement
  * @param bufferBytes of the rows that a task gathers before it builds segments of them
  * @param keepFor how long what a task has staged waits for the commit of its job
+ * @param onError what becomes of rows that are refused
  */
 public record WriteSettings(
-    boolean isDirect, int batchRows, int inFlight, long bufferBytes, Duration keepFor)
+    boolean isDirect,
+    int batchRows,
+    int inFlight,
+    long bufferBytes,
+    Duration keepFor,
+    OnError onError)
     implements Serializable {
   private static final long serialVersionUID = 1L;
 
@@ -36,6 +42,7 @@ public record WriteSettings(
         TableOption.WRITE_BATCH_ROWS.findPositive(options, MAX_BATCH_ROWS).orElseThrow(),
         TableOption.WRITE_IN_FLIGHT.findPositive(options, MAX_IN_FLIGHT).orElseThrow(),
         megabytes << 20,
-        Duration.ofHours(TableOption.WRITE_KEEP.findPositive(options, mostHours).orElseThrow()));
+        Duration.ofHours(TableOption.WRITE_KEEP.findPositive(options, mostHours).orElseThrow()),
+        OnError.of(options));
   }
 }
