@@ -31,6 +31,7 @@ import io.vicinal.protocol.Actions;
 import io.vicinal.protocol.CollectionDefinition;
 import io.vicinal.protocol.CollectionDescription;
 import io.vicinal.protocol.CollectionReference;
+import io.vicinal.protocol.CompactionDocument;
 import io.vicinal.protocol.FederationMemberDocument;
 import io.vicinal.protocol.FlightCommand;
 import io.vicinal.protocol.FlightCommand.NearestDocument;
@@ -42,6 +43,8 @@ import io.vicinal.protocol.NewSnapshot;
 import io.vicinal.protocol.ReadDocument;
 import io.vicinal.protocol.ScanDocument;
 import io.vicinal.protocol.SearchOptions;
+import io.vicinal.protocol.ShardList;
+import io.vicinal.protocol.ShardList.ShardDescription;
 import io.vicinal.protocol.SnapshotCreation;
 import io.vicinal.protocol.SnapshotDocument;
 import io.vicinal.protocol.SnapshotList;
@@ -270,6 +273,29 @@ public final class RemoteCollection implements VectorCollection {
   @Override
   public void deleteSnapshot(String snapshot) {
     action(Effect.WRITE, Actions.DELETE_SNAPSHOT, new SnapshotReference(name(), snapshot));
+  }
+
+  /**
+   * The shards, in the order of their numbers, each with the segments of one replica.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} of a federation
+   */
+  public List<ShardDescription> shards() {
+    return Json.read(action(Effect.NONE, Actions.LIST_SHARDS), ShardList.class, "answer").shards();
+  }
+
+  /**
+   * Merges small segments and those with many deleted rows, however long it takes. Of each shard
+   * one replica does so now, that of the node if it has one; the others do in their own time.
+   *
+   * @return how many merges were made
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} of a snapshot or a federation
+   */
+  public int compact() {
+    byte[] body = Json.write(new CollectionReference(name()));
+    byte[] answer =
+        connection.attempt(Effect.NONE, () -> connection.longAction(Actions.COMPACT, body));
+    return Json.read(answer, CompactionDocument.class, "answer").merges();
   }
 
   /** Transactions in two phases, and bulk commits of segments. */

@@ -13,6 +13,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
+import io.vicinal.api.ShardContents;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.TransactionId;
@@ -139,6 +140,11 @@ final class FollowingCollection extends ShardedCollection {
   @Override
   public CollectionStatistics statistics() {
     return call(ShardedCollection::statistics);
+  }
+
+  @Override
+  public List<ShardContents> contents() {
+    return call(ShardedCollection::contents);
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
+import io.vicinal.api.ShardContents;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.TransactionId;
@@ -383,6 +384,11 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
     long applied = each.stream().mapToLong(CollectionStatistics::sequenceNumber).sum();
     return CollectionStatistics.total(
         each, shown.map(Snapshot::sequenceNumber).orElse(succession.sequenceBase() + applied));
+  }
+
+  /** What one replica of each shard holds, in the order of the shards. */
+  public List<ShardContents> contents() {
+    return read(readers -> readers.stream().map(ShardReader::contents).toList());
   }
 
   @Override

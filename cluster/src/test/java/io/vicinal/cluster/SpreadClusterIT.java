@@ -62,6 +62,10 @@ class SpreadClusterIT {
     for (String node : NODES) {
       assertThat(Points.all(points(node))).hasSize(100);
       assertThat(points(node).statistics().records()).isEqualTo(100);
+      assertThat(points(node).contents())
+          .hasSize(SHARDS)
+          .isEqualTo(points("a").contents())
+          .allMatch(shard -> shard.segments().get(0).records() > 0);
     }
     assertThat(NODES.stream().mapToInt(this::shardsOn).sum()).isEqualTo(SHARDS);
     assertThat(NODES).allMatch(node -> shardsOn(node) <= 3);

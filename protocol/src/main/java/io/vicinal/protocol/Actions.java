@@ -40,6 +40,12 @@ public final class Actions {
   /** {@link CollectionReference} to {@link CollectionReference}. */
   public static final String FLUSH = "flush";
 
+  /** {@link CollectionReference} to {@link CompactionDocument}. */
+  public static final String COMPACT = "compact";
+
+  /** {@link CollectionReference} to {@link ShardList}. */
+  public static final String LIST_SHARDS = "list-shards";
+
   /** {@link SnapshotCreation} to {@link SnapshotDocument}. */
   public static final String CREATE_SNAPSHOT = "create-snapshot";
 

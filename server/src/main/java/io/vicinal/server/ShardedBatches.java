@@ -1,19 +1,27 @@
 package io.vicinal.server;
 
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.ScanRequest;
+import io.vicinal.api.ShardContents;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
+import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
-import io.vicinal.cluster.ClusterChanges;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.ShardedStaging;
+import io.vicinal.core.catalog.ClusterNode;
+import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.core.engine.BatchScan;
+import io.vicinal.protocol.ShardList;
+import io.vicinal.protocol.ShardList.ShardDescription;
 import io.vicinal.server.flight.BatchCollection;
 import io.vicinal.server.flight.BatchDatabase;
 import io.vicinal.server.flight.BatchSource;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
@@ -37,10 +45,10 @@ final class ShardedBatches implements BatchDatabase {
 
   @Override
   public BatchCollection collection(String name) {
-    return new Batches(database.collection(name), database.clusterChanges());
+    return new Batches(database.collection(name), database);
   }
 
-  private record Batches(ShardedCollection sharded, ClusterChanges cluster)
+  private record Batches(ShardedCollection sharded, ShardedDatabase cluster)
       implements BatchCollection {
     @Override
     public VectorCollection collection() {
@@ -59,7 +67,7 @@ final class ShardedBatches implements BatchDatabase {
 
     @Override
     public int firstShards() {
-      return cluster.shardsBeforeSplits(sharded.spec());
+      return cluster.clusterChanges().shardsBeforeSplits(sharded.spec());
     }
 
     @Override
@@ -86,6 +94,28 @@ final class ShardedBatches implements BatchDatabase {
     @Override
     public ShardedStaging staging() {
       return sharded.staging();
+    }
+
+    @Override
+    public ShardList describeShards() {
+      List<ShardContents> contents = sharded.contents();
+      List<ShardNodes> placed = cluster.shardNodes().getOrDefault(sharded.spec().name(), List.of());
+      if (!placed.isEmpty() && placed.size() != contents.size()) {
+        throw new VicinalException(
+            ErrorCode.UNAVAILABLE, "collection '" + sharded.name() + "' is being split; ask again");
+      }
+      List<String> everywhere = cluster.nodes().stream().map(ClusterNode::name).toList();
+      List<ShardDescription> shards = new ArrayList<>();
+      for (int shard = 0; shard < contents.size(); shard++) {
+        List<String> nodes = placed.isEmpty() ? everywhere : placed.get(shard).replicas();
+        shards.add(new ShardDescription(shard, nodes, contents.get(shard)));
+      }
+      return new ShardList(shards);
+    }
+
+    @Override
+    public int compact() {
+      return sharded.compact();
     }
   }
 

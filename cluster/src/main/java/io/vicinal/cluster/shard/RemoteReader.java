@@ -7,6 +7,7 @@ import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
+import io.vicinal.api.ShardContents;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.filter.Filter;
@@ -167,6 +168,11 @@ final class RemoteReader implements ShardReader {
   @Override
   public CollectionStatistics statistics() {
     return askNow(Operation.STATISTICS, null).message().as(CollectionStatistics.class);
+  }
+
+  @Override
+  public ShardContents contents() {
+    return askNow(Operation.CONTENTS, null).message().as(ShardContents.class);
   }
 
   @Override

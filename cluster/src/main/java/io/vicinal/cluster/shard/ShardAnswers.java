@@ -84,6 +84,7 @@ public final class ShardAnswers implements AutoCloseable {
                   call.arguments(ScanDocument.class).toRequest(), memory.allocator()));
       case COMMITS -> ShardMessage.of(shard.commits(), ShardMessage.NOTHING);
       case STATISTICS -> ShardMessage.of(reader.statistics(), ShardMessage.NOTHING);
+      case CONTENTS -> ShardMessage.of(reader.contents(), ShardMessage.NOTHING);
       case LAST_COMMITTED -> {
         long number = reader.lastCommitted(call.arguments(ShardCall.Committer.class).writer());
         yield ShardMessage.of(new ShardAnswer.LastCommitted(number), ShardMessage.NOTHING);

@@ -50,6 +50,8 @@ record ShardCall(
     COMMITS,
     /** For the counts. */
     STATISTICS,
+    /** For its {@code ShardContents}. Older releases refuse it. */
+    CONTENTS,
     /** For the number of the last transaction of a {@link Committer}. */
     LAST_COMMITTED,
     /** For the {@link ShardSnapshots}. */
@@ -66,6 +68,7 @@ record ShardCall(
       return this == NEAREST
           || this == RECORDS
           || this == STATISTICS
+          || this == CONTENTS
           || this == COMMITS
           || this == LAST_COMMITTED
           || this == SNAPSHOTS;

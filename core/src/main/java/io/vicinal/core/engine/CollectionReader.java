@@ -11,6 +11,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
+import io.vicinal.api.ShardContents;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
@@ -20,7 +21,6 @@ import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.core.filter.RowFilter;
 import io.vicinal.core.hnsw.HnswIndex;
-import io.vicinal.core.segment.SealedSegment;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -178,9 +178,7 @@ public final class CollectionReader implements ShardReader {
       long bytes = 0;
       Map<String, FieldStatistics> fields = new LinkedHashMap<>();
       for (SegmentView segment : view.segments()) {
-        if (segment.segment() instanceof SealedSegment sealed) {
-          bytes += sealed.descriptor().bytes();
-        }
+        bytes += segment.bytes();
         for (VectorField field : schema.vectorFields()) {
           HnswIndex index = segment.segment().index(field.name());
           fields.merge(field.name(), index.statistics(field.effort()), FieldStatistics::plus);
@@ -193,6 +191,16 @@ public final class CollectionReader implements ShardReader {
           bytes,
           view.sequenceNumber(),
           fields);
+    }
+  }
+
+  @Override
+  public ShardContents contents() {
+    try (EngineView view = views.get()) {
+      return new ShardContents(
+          view.sequenceNumber(),
+          view.segments().stream().map(SegmentView::statistics).toList(),
+          view.ledger().writers().numbers());
     }
   }
 

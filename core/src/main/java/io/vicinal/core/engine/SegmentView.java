@@ -1,6 +1,8 @@
 package io.vicinal.core.engine;
 
+import io.vicinal.api.SegmentStatistics;
 import io.vicinal.core.segment.Rows;
+import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.Segment;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -20,6 +22,20 @@ record SegmentView(Segment segment, Rows rows, RoaringBitmap deleted) {
   /** Whether a row, which is one of {@link #rows}, exists. */
   boolean isLive(int row) {
     return !deleted.contains(row);
+  }
+
+  /** The size of its files; 0 unless it is sealed. */
+  long bytes() {
+    return segment instanceof SealedSegment sealed ? sealed.descriptor().bytes() : 0;
+  }
+
+  SegmentStatistics statistics() {
+    return new SegmentStatistics(
+        segment.id(),
+        segment instanceof SealedSegment,
+        liveRows(),
+        deleted.getCardinality(),
+        bytes());
   }
 
   SegmentView with(Segment otherSegment, Rows otherRows) {

@@ -5,6 +5,7 @@ import io.vicinal.api.Projection;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
+import io.vicinal.api.ShardContents;
 import io.vicinal.api.VectorRecord;
 import java.util.List;
 import org.apache.arrow.memory.BufferAllocator;
@@ -30,6 +31,9 @@ public interface ShardReader extends ShardSearcher {
 
   /** Counts, as of now. */
   CollectionStatistics statistics();
+
+  /** Its segments and writers, as of now. */
+  ShardContents contents();
 
   /** The number of the last transaction of a writer, as of now; 0 if there is none. */
   long lastCommitted(String writer);

@@ -8,6 +8,7 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.cluster.ShardedStaging;
 import io.vicinal.core.access.Role;
 import io.vicinal.protocol.CommitDocument;
+import io.vicinal.protocol.ShardList;
 import io.vicinal.server.flight.BatchCollection;
 import io.vicinal.server.flight.BatchSource;
 import org.apache.arrow.memory.BufferAllocator;
@@ -61,6 +62,17 @@ record GuardedBatches(BatchCollection inner, Caller caller) implements BatchColl
   public BatchSource scanSplit(
       int shard, int before, ScanRequest request, BufferAllocator allocator) {
     return inner.scanSplit(shard, before, request, allocator);
+  }
+
+  @Override
+  public ShardList describeShards() {
+    return inner.describeShards();
+  }
+
+  @Override
+  public int compact() {
+    requireWritable();
+    return inner.compact();
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.ShardedStaging;
 import io.vicinal.protocol.CommitDocument;
+import io.vicinal.protocol.ShardList;
 import java.util.List;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -81,9 +82,32 @@ public interface BatchCollection {
    *     its own
    */
   default ShardedStaging staging() {
-    throw new VicinalException(
+    throw withoutShards("stages nothing");
+  }
+
+  /**
+   * Its shards, with the segments of one replica of each.
+   *
+   * @throws VicinalException as {@link #staging} does
+   */
+  default ShardList describeShards() {
+    throw withoutShards("has no segments to show");
+  }
+
+  /**
+   * Merges small segments and those with many deleted rows, in one replica of each shard.
+   *
+   * @return how many merges were made
+   * @throws VicinalException as {@link #staging} does
+   */
+  default int compact() {
+    throw withoutShards("has no segments to merge");
+  }
+
+  private VicinalException withoutShards(String lack) {
+    return new VicinalException(
         ErrorCode.INVALID_ARGUMENT,
-        "collection '" + collection().name() + "' stages nothing; expected one in shards");
+        "collection '" + collection().name() + "' " + lack + "; expected one in shards");
   }
 
   /** Commits staged parts. */

@@ -13,6 +13,7 @@ import io.vicinal.protocol.CollectionDocument;
 import io.vicinal.protocol.CollectionList;
 import io.vicinal.protocol.CollectionReference;
 import io.vicinal.protocol.CommitDocument;
+import io.vicinal.protocol.CompactionDocument;
 import io.vicinal.protocol.FederationDocument;
 import io.vicinal.protocol.Json;
 import io.vicinal.protocol.PartsReference;
@@ -43,6 +44,8 @@ final class FlightActions {
           new ActionType(Actions.COMMIT_PARTS, "Applies staged parts, all or none."),
           new ActionType(Actions.DISCARD_PARTS, "Frees the space of staged parts."),
           new ActionType(Actions.FLUSH, "Seals what a collection has in memory."),
+          new ActionType(Actions.COMPACT, "Merges small segments, and drops deleted rows."),
+          new ActionType(Actions.LIST_SHARDS, "Shows the shards of a collection, with segments."),
           new ActionType(Actions.CREATE_SNAPSHOT, "Keeps the records of a collection as they are."),
           new ActionType(Actions.LIST_SNAPSHOTS, "Shows the snapshots of a collection."),
           new ActionType(Actions.VERIFY_SNAPSHOT, "Reads every file of a snapshot."),
@@ -94,13 +97,10 @@ final class FlightActions {
         database.collection(reference.collection()).flush();
         yield reference;
       }
-      case Actions.CREATE_SNAPSHOT -> {
-        SnapshotCreation wanted = Json.read(body, SnapshotCreation.class, "body");
-        yield SnapshotDocument.of(
-            database
-                .collection(wanted.collection())
-                .createSnapshot(wanted.snapshot().name(), wanted.snapshot().duration()));
-      }
+      case Actions.COMPACT -> new CompactionDocument(batches(body).compact());
+      case Actions.LIST_SHARDS -> batches(body).describeShards();
+      case Actions.CREATE_SNAPSHOT ->
+          createSnapshot(Json.read(body, SnapshotCreation.class, "body"));
       case Actions.LIST_SNAPSHOTS ->
           SnapshotList.of(database.collection(reference(body).collection()).snapshots());
       case Actions.VERIFY_SNAPSHOT -> {
@@ -147,6 +147,17 @@ final class FlightActions {
         .staging()
         .discard(wanted.parts().stream().map(StagedPart::new).toList());
     return wanted;
+  }
+
+  private SnapshotDocument createSnapshot(SnapshotCreation wanted) {
+    return SnapshotDocument.of(
+        database
+            .collection(wanted.collection())
+            .createSnapshot(wanted.snapshot().name(), wanted.snapshot().duration()));
+  }
+
+  private BatchCollection batches(byte[] body) {
+    return batches.collection(reference(body).collection());
   }
 
   private static CollectionReference reference(byte[] body) {

@@ -7,6 +7,7 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.WriteResult;
 import io.vicinal.cluster.ShardedStaging;
 import io.vicinal.protocol.CommitDocument;
+import io.vicinal.protocol.ShardList;
 import io.vicinal.server.flight.BatchCollection;
 import io.vicinal.server.flight.BatchSource;
 import java.util.function.Supplier;
@@ -51,6 +52,16 @@ final class MeasuredBatches implements BatchCollection {
   @Override
   public WriteResult commit(TransactionId transaction, VectorSchemaRoot batch) {
     return written(() -> inner.commit(transaction, batch));
+  }
+
+  @Override
+  public ShardList describeShards() {
+    return inner.describeShards();
+  }
+
+  @Override
+  public int compact() {
+    return inner.compact();
   }
 
   @Override

@@ -92,6 +92,8 @@ class AccessTest {
       assertRefused(ErrorCode.FORBIDDEN, () -> database.collection("films"), "'films'");
       assertRefused(ErrorCode.FORBIDDEN, () -> database.dropCollection("books"), "role admin");
       assertRefused(ErrorCode.FORBIDDEN, books::flush, "role write");
+      assertRefused(ErrorCode.FORBIDDEN, database.collection("books")::compact, "role write");
+      assertThat(database.collection("books").shards()).hasSize(1);
       Staging staging = database.collection("books").staging();
       assertRefused(ErrorCode.FORBIDDEN, () -> staging.claim("w"), "role write");
       assertRefused(

@@ -1,0 +1,31 @@
+package io.vicinal.protocol;
+
+import io.vicinal.api.ShardContents;
+import java.util.List;
+
+/**
+ * The shards of a collection: the answer to {@link Actions#LIST_SHARDS}.
+ *
+ * @param shards in the order of their numbers
+ */
+public record ShardList(List<ShardDescription> shards) {
+  /** Copies the list. */
+  public ShardList {
+    shards = Required.elements(shards, "shards");
+  }
+
+  /**
+   * A shard.
+   *
+   * @param shard its number, from 0
+   * @param nodes the names of those that have a replica; none for a node alone
+   * @param contents of one replica: that of the node which was asked, if it has one
+   */
+  public record ShardDescription(int shard, List<String> nodes, ShardContents contents) {
+    /** Refuses a document that lacks something. */
+    public ShardDescription {
+      nodes = Required.elements(nodes, "nodes");
+      contents = Required.present(contents, "contents");
+    }
+  }
+}
