@@ -5,14 +5,14 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.connection.Connections;
-import io.vicinal.spark.table.SnapshotsTable;
-import io.vicinal.spark.table.SystemProcedure;
+import io.vicinal.spark.table.Metadata;
+import io.vicinal.spark.table.MetadataTable;
+import io.vicinal.spark.table.SystemProcedures;
 import io.vicinal.spark.table.TableProperties;
 import io.vicinal.spark.table.VicinalTable;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.spark.sql.catalyst.analysis.NoSuchNamespaceException;
 import org.apache.spark.sql.catalyst.analysis.NoSuchTableException;
 import org.apache.spark.sql.catalyst.analysis.TableAlreadyExistsException;
@@ -91,11 +91,13 @@ public final class VicinalCatalog implements TableCatalog, SupportsNamespaces, P
   @Override
   public Table loadTable(Identifier table) throws NoSuchTableException {
     String[] namespace = table.namespace();
-    if (isNamespace(namespace) || !table.name().equalsIgnoreCase(SnapshotsTable.NAME)) {
+    Optional<Metadata> metadata = Metadata.named(table.name());
+    if (isNamespace(namespace) || metadata.isEmpty()) {
       return find(table);
     }
     int last = namespace.length - 1;
-    return new SnapshotsTable(find(Identifier.of(Arrays.copyOf(namespace, last), namespace[last])));
+    Identifier described = Identifier.of(Arrays.copyOf(namespace, last), namespace[last]);
+    return new MetadataTable(find(described), metadata.get());
   }
 
   /** {@code VERSION AS OF}: the snapshot of a name, or the newest up to a sequence number. */
@@ -231,25 +233,14 @@ public final class VicinalCatalog implements TableCatalog, SupportsNamespaces, P
 
   @Override
   public Identifier[] listProcedures(String[] namespace) {
-    return Arrays.equals(namespace, new String[] {SystemProcedure.NAMESPACE})
-        ? Arrays.stream(SystemProcedure.Kind.values())
-            .map(kind -> Identifier.of(namespace, kind.sqlName()))
-            .toArray(Identifier[]::new)
+    return Arrays.equals(namespace, new String[] {SystemProcedures.NAMESPACE})
+        ? new SystemProcedures(initialized(connection)).names().toArray(Identifier[]::new)
         : new Identifier[0];
   }
 
   @Override
   public UnboundProcedure loadProcedure(Identifier procedure) {
-    List<String> known = new ArrayList<>();
-    for (SystemProcedure.Kind kind : SystemProcedure.Kind.values()) {
-      String full = SystemProcedure.NAMESPACE + "." + kind.sqlName();
-      if (full.equalsIgnoreCase(procedure.toString())) {
-        return new SystemProcedure(kind, initialized(connection));
-      }
-      known.add(full);
-    }
-    throw new VicinalException(
-        ErrorCode.INVALID_ARGUMENT, "no procedure " + procedure + "; expected one of " + known);
+    return new SystemProcedures(initialized(connection)).named(procedure);
   }
 
   private VicinalTable load(Identifier table) {

@@ -3,8 +3,10 @@ package io.vicinal.spark.table;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
+import io.vicinal.client.RemoteCollection;
 import io.vicinal.spark.columns.DistanceColumn;
 import io.vicinal.spark.columns.KeyColumn;
 import io.vicinal.spark.columns.SparkTypes;
@@ -20,6 +22,7 @@ import io.vicinal.spark.write.WriteSettings;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.spark.sql.connector.catalog.Column;
 import org.apache.spark.sql.connector.catalog.MetadataColumn;
@@ -129,13 +132,23 @@ public record VicinalTable(
    * @param wanted its name, a sequence number or a moment; see {@link SnapshotAddress}
    */
   public VicinalTable at(String wanted) {
-    String snapshot =
-        new SnapshotAddress(collection.name(), wanted).choose(collection.open().snapshots()).name();
+    String snapshot = choose(new SnapshotAddress(collection.name(), wanted)).name();
     return load(
         new SnapshotAddress(name, snapshot).toString(),
         new SnapshotAddress(collection.name(), snapshot).toString(),
         collection.connection(),
         defaults);
+  }
+
+  /** Unless the node knows the name, the one that is meant may have just been made by another. */
+  private Snapshot choose(SnapshotAddress address) {
+    RemoteCollection remote = collection.open();
+    Optional<Snapshot> named = address.named(remote.snapshots());
+    if (named.isPresent()) {
+      return named.get();
+    }
+    remote.awaitLatest();
+    return address.choose(remote.snapshots());
   }
 
   private CaseInsensitiveStringMap merged(CaseInsensitiveStringMap overriding) {

@@ -1,0 +1,40 @@
+package io.vicinal.spark.table;
+
+import io.vicinal.client.RemoteCollection;
+import io.vicinal.spark.columns.SparkTypes;
+import java.util.Set;
+import org.apache.spark.sql.connector.catalog.Column;
+import org.apache.spark.sql.connector.catalog.SupportsRead;
+import org.apache.spark.sql.connector.catalog.TableCapability;
+import org.apache.spark.sql.connector.read.Scan;
+import org.apache.spark.sql.connector.read.ScanBuilder;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+
+/** A table about a collection, as {@code TABLE.snapshots}. The driver reads it. */
+public record MetadataTable(VicinalTable table, Metadata kind) implements SupportsRead {
+  @Override
+  public String name() {
+    return table.name() + "." + kind.sqlName();
+  }
+
+  @Override
+  public Column[] columns() {
+    return SparkTypes.columns(kind.columns());
+  }
+
+  @Override
+  public Set<TableCapability> capabilities() {
+    return Set.of(TableCapability.BATCH_READ);
+  }
+
+  @Override
+  public ScanBuilder newScanBuilder(CaseInsensitiveStringMap options) {
+    return this::scan;
+  }
+
+  private Scan scan() {
+    RemoteCollection collection = table.collection().open();
+    collection.awaitLatest();
+    return kind.read(collection);
+  }
+}

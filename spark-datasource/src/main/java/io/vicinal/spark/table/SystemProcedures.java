@@ -1,0 +1,131 @@
+package io.vicinal.spark.table;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Existing;
+import io.vicinal.api.Snapshot;
+import io.vicinal.api.SnapshotAddress;
+import io.vicinal.api.VicinalException;
+import io.vicinal.client.RemoteCollection;
+import io.vicinal.protocol.Durations;
+import io.vicinal.spark.connection.ConnectionSettings;
+import io.vicinal.spark.connection.Connections;
+import io.vicinal.spark.read.LocalRows;
+import io.vicinal.spark.table.SystemProcedure.Arguments;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.apache.spark.sql.RowFactory;
+import org.apache.spark.sql.connector.catalog.Identifier;
+import org.apache.spark.sql.connector.catalog.procedures.ProcedureParameter;
+import org.apache.spark.sql.connector.catalog.procedures.UnboundProcedure;
+import org.apache.spark.sql.connector.read.Scan;
+import org.apache.spark.sql.types.StructType;
+
+/** The procedures of a catalog. Thread safe. */
+public final class SystemProcedures {
+  /** Where they are. */
+  public static final String NAMESPACE = "system";
+
+  private static final ProcedureParameter COLLECTION = SystemProcedure.text("collection");
+  private static final ProcedureParameter SNAPSHOT = SystemProcedure.text("snapshot");
+  private static final ProcedureParameter KEEP_FOR = SystemProcedure.optionalText("keep_for");
+  private static final ProcedureParameter NEW_COLLECTION =
+      SystemProcedure.optionalText("new_collection");
+
+  private final ConnectionSettings connection;
+
+  /** Those of the catalog of a node. */
+  public SystemProcedures(ConnectionSettings connection) {
+    this.connection = connection;
+  }
+
+  private List<SystemProcedure> all() {
+    return List.of(
+        new SystemProcedure(
+            "create_snapshot",
+            "keeps the records as they are, for a duration in ISO 8601 or for ever",
+            List.of(COLLECTION, SNAPSHOT, KEEP_FOR),
+            this::createSnapshot),
+        new SystemProcedure(
+            "delete_snapshot",
+            "deletes a snapshot",
+            List.of(COLLECTION, SNAPSHOT),
+            this::deleteSnapshot),
+        new SystemProcedure(
+            "restore_snapshot",
+            "takes a collection back to a snapshot, or makes a new collection of it",
+            List.of(COLLECTION, SNAPSHOT, NEW_COLLECTION),
+            this::restoreSnapshot),
+        new SystemProcedure(
+            "flush", "seals what a collection has in memory", List.of(COLLECTION), this::flush),
+        new SystemProcedure(
+            "compact",
+            "merges small segments, and those with many deleted rows",
+            List.of(COLLECTION),
+            this::compact));
+  }
+
+  /** Their names. */
+  public List<Identifier> names() {
+    return all().stream().map(SystemProcedures::identifier).toList();
+  }
+
+  /**
+   * The procedure of a name.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT}, naming those that there are
+   */
+  public UnboundProcedure named(Identifier name) {
+    return all().stream()
+        .filter(procedure -> identifier(procedure).toString().equalsIgnoreCase(name.toString()))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new VicinalException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "no procedure " + name + "; expected one of " + names()));
+  }
+
+  private static Identifier identifier(SystemProcedure procedure) {
+    return Identifier.of(new String[] {NAMESPACE}, procedure.name());
+  }
+
+  private List<Scan> createSnapshot(Arguments arguments) {
+    Optional<Duration> keepFor =
+        arguments.findText(KEEP_FOR).map(text -> Durations.parse(KEEP_FOR.name(), text));
+    Snapshot made = collection(arguments).createSnapshot(arguments.text(SNAPSHOT), keepFor);
+    return List.of(Metadata.snapshots(List.of(made)));
+  }
+
+  private List<Scan> deleteSnapshot(Arguments arguments) {
+    collection(arguments).deleteSnapshot(arguments.text(SNAPSHOT));
+    return List.of();
+  }
+
+  private List<Scan> restoreSnapshot(Arguments arguments) {
+    String collection = arguments.text(COLLECTION);
+    Optional<String> beside = arguments.findText(NEW_COLLECTION);
+    Connections.to(connection)
+        .restoreCollection(
+            new SnapshotAddress(collection, arguments.text(SNAPSHOT)).toString(),
+            beside.orElse(collection),
+            beside.isPresent() ? Existing.KEPT : Existing.REPLACED);
+    return List.of();
+  }
+
+  private List<Scan> flush(Arguments arguments) {
+    collection(arguments).flush();
+    return List.of();
+  }
+
+  private List<Scan> compact(Arguments arguments) {
+    int merges = collection(arguments).compact();
+    return List.of(
+        LocalRows.of(
+            StructType.fromDDL("merges INT NOT NULL"), List.of(RowFactory.create(merges))));
+  }
+
+  private RemoteCollection collection(Arguments arguments) {
+    return Connections.to(connection).collection(arguments.text(COLLECTION));
+  }
+}
