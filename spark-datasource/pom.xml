@@ -61,6 +61,12 @@
       <artifactId>vicinal-simd</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- The model of the function embed, which users add themselves. -->
+    <dependency>
+      <groupId>io.vicinal</groupId>
+      <artifactId>vicinal-embedding</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>

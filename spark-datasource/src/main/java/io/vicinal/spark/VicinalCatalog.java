@@ -5,6 +5,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.connection.Connections;
+import io.vicinal.spark.functions.SystemFunctions;
 import io.vicinal.spark.table.Metadata;
 import io.vicinal.spark.table.MetadataTable;
 import io.vicinal.spark.table.SystemProcedures;
@@ -13,10 +14,12 @@ import io.vicinal.spark.table.VicinalTable;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.spark.sql.catalyst.analysis.NoSuchFunctionException;
 import org.apache.spark.sql.catalyst.analysis.NoSuchNamespaceException;
 import org.apache.spark.sql.catalyst.analysis.NoSuchTableException;
 import org.apache.spark.sql.catalyst.analysis.TableAlreadyExistsException;
 import org.apache.spark.sql.catalyst.util.DateTimeUtils;
+import org.apache.spark.sql.connector.catalog.FunctionCatalog;
 import org.apache.spark.sql.connector.catalog.Identifier;
 import org.apache.spark.sql.connector.catalog.NamespaceChange;
 import org.apache.spark.sql.connector.catalog.ProcedureCatalog;
@@ -25,6 +28,7 @@ import org.apache.spark.sql.connector.catalog.Table;
 import org.apache.spark.sql.connector.catalog.TableCatalog;
 import org.apache.spark.sql.connector.catalog.TableChange;
 import org.apache.spark.sql.connector.catalog.TableInfo;
+import org.apache.spark.sql.connector.catalog.functions.UnboundFunction;
 import org.apache.spark.sql.connector.catalog.procedures.UnboundProcedure;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  * <p>All tables are in the one namespace {@value #NAMESPACE}, which may be left out: {@code vec.t}
  * is {@code vec.default.t}. Thread safe once initialized.
  */
-public final class VicinalCatalog implements TableCatalog, SupportsNamespaces, ProcedureCatalog {
+public final class VicinalCatalog
+    implements TableCatalog, SupportsNamespaces, ProcedureCatalog, FunctionCatalog {
   /** The only namespace. */
   public static final String NAMESPACE = "default";
 
@@ -241,6 +246,29 @@ public final class VicinalCatalog implements TableCatalog, SupportsNamespaces, P
   @Override
   public UnboundProcedure loadProcedure(Identifier procedure) {
     return new SystemProcedures(initialized(connection)).named(procedure);
+  }
+
+  @Override
+  public Identifier[] listFunctions(String[] namespace) throws NoSuchNamespaceException {
+    if (!hasFunctions(namespace)) {
+      throw new NoSuchNamespaceException(namespace);
+    }
+    return SystemFunctions.names().stream()
+        .map(function -> Identifier.of(namespace, function))
+        .toArray(Identifier[]::new);
+  }
+
+  @Override
+  public UnboundFunction loadFunction(Identifier function) throws NoSuchFunctionException {
+    return SystemFunctions.named(function.name())
+        .filter(found -> hasFunctions(function.namespace()))
+        .orElseThrow(() -> new NoSuchFunctionException(function));
+  }
+
+  /** They are beside the procedures, and also beside the tables, where their names are shorter. */
+  private static boolean hasFunctions(String[] namespace) {
+    return isNamespace(namespace)
+        || (namespace.length == 1 && namespace[0].equalsIgnoreCase(SystemProcedures.NAMESPACE));
   }
 
   private VicinalTable load(Identifier table) {

@@ -1,0 +1,28 @@
+package io.vicinal.spark.functions;
+
+import io.vicinal.api.Metric;
+import java.util.Optional;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.objects.StaticInvoke;
+
+/**
+ * A call of a {@link DistanceFunction} in a plan. Smaller is nearer, and the arguments may change
+ * places.
+ *
+ * @param metric what it computes
+ * @param left its first argument, an array of floats
+ * @param right its second
+ */
+public record DistanceCall(Metric metric, Expression left, Expression right) {
+  /** The call that an analyzed or optimized expression is, if it is one. */
+  public static Optional<DistanceCall> of(Expression expression) {
+    if (expression instanceof StaticInvoke call
+        && call.scalarFunction().isDefined()
+        && call.scalarFunction().get() instanceof DistanceFunction function) {
+      return Optional.of(
+          new DistanceCall(
+              function.metric(), call.arguments().apply(0), call.arguments().apply(1)));
+    }
+    return Optional.empty();
+  }
+}
