@@ -20,6 +20,7 @@ import io.vicinal.core.segment.Rows;
 import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.segment.SegmentWriter;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -31,8 +32,8 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  * records are in memory until they are sealed. For one thread.
  */
 public final class SegmentBuilder implements AutoCloseable {
-  /** A database gives the segment a number of its own. */
-  private static final long ID = 1;
+  /** The number of every segment that is built. A database gives it one of its own. */
+  public static final long ID = 1;
 
   private final CollectionSpec spec;
   private final BufferAllocator allocator;
@@ -74,8 +75,19 @@ public final class SegmentBuilder implements AutoCloseable {
    *     segment has, or one of another shard than the first
    */
   public void add(VectorSchemaRoot batch) {
-    records.admit(batch);
-    rows.addRecords(batch, 0);
+    CheckedBatch checked = CheckedBatch.of(batch, spec.schema());
+    add(checked, checked.all());
+  }
+
+  /**
+   * Adds some records of a batch, whose others may be of other shards or have the same ids.
+   *
+   * @param chosen the numbers of their rows
+   * @throws VicinalException as {@link #add(VectorSchemaRoot)} does
+   */
+  public void add(CheckedBatch batch, BitSet chosen) {
+    records.admit(batch, chosen);
+    rows.addRecords(batch.rows(), chosen, 0);
   }
 
   /**

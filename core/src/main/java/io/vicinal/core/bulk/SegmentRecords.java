@@ -6,9 +6,9 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.WriteBatches;
-import io.vicinal.core.engine.BatchValidator;
 import io.vicinal.core.segment.KeyShards;
 import io.vicinal.core.segment.Keys;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Set;
 import org.apache.arrow.vector.TinyIntVector;
@@ -22,23 +22,27 @@ final class SegmentRecords {
   private static final int NO_SHARD = -1;
 
   private final CollectionSpec spec;
-  private final BatchValidator validator;
   private final Set<RecordId> ids = new HashSet<>();
   private int shard = NO_SHARD;
 
   SegmentRecords(CollectionSpec spec) {
     this.spec = spec;
-    this.validator = new BatchValidator(spec.schema());
   }
 
-  /** Takes note of the records of a write batch, or refuses all of them. */
-  void admit(VectorSchemaRoot batch) {
-    validator.validate(batch);
+  /** Takes note of some records of a write batch, or refuses all of them. */
+  void admit(CheckedBatch checked, BitSet rows) {
+    if (!checked.schema().equals(spec.schema()) || rows.length() > checked.rows().getRowCount()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "rows beyond the end of a batch, or a batch of another schema; expected rows of one that"
+              + (" was checked for collection '" + spec.name() + "'"));
+    }
+    VectorSchemaRoot batch = checked.rows();
     TinyIntVector operations = (TinyIntVector) batch.getVector(WriteBatches.OPERATION);
     boolean isConditional = WriteBatches.isConditional(batch);
     Set<RecordId> added = new HashSet<>();
     int expected = shard;
-    for (int row = 0; row < batch.getRowCount(); row++) {
+    for (int row = rows.nextSetBit(0); row >= 0; row = rows.nextSetBit(row + 1)) {
       RecordId id = Keys.id(batch.getVector(CollectionSchema.ID), row);
       int found = KeyShards.of(Keys.of(id), spec.shards());
       if (isConditional || operations.get(row) != WriteBatches.UPSERT) {

@@ -77,7 +77,8 @@ final class SegmentVerification {
             "a row has no " + SegmentSchema.SEQUENCE);
         try (VectorSchemaRoot batch =
             WriteBatches.of(spec.schema()).conform(chunk.columns().removeVector(0), allocator)) {
-          records.admit(batch);
+          CheckedBatch checked = CheckedBatch.of(batch, spec.schema());
+          records.admit(checked, checked.all());
         }
       }
       return records;

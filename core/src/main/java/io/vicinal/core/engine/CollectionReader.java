@@ -162,7 +162,7 @@ public final class CollectionReader implements ShardReader {
     EngineView view = views.get();
     try {
       return new ViewScan(
-          view,
+          view::close,
           new RowSelection(view.segments(), filter, request.limit()),
           VectorSchemaRoot.create(columns, allocator),
           allocator);
@@ -212,6 +212,10 @@ public final class CollectionReader implements ShardReader {
   }
 
   private Optional<RowFilter> bind(Optional<Filter> filter) {
+    return bind(filter, schema);
+  }
+
+  static Optional<RowFilter> bind(Optional<Filter> filter, CollectionSchema schema) {
     return filter.map(condition -> RowFilter.of(FilterBinding.bind(condition, schema)));
   }
 

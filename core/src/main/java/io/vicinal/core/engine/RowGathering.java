@@ -5,6 +5,7 @@ import io.vicinal.core.segment.ChunkBuilder;
 import io.vicinal.core.segment.RowChunk;
 import io.vicinal.core.segment.SegmentSchema;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -41,6 +42,15 @@ public final class RowGathering implements AutoCloseable {
         add(batch, row, end, sequenceNumber);
       }
       row = end;
+    }
+  }
+
+  /** Adds some rows of a batch, which are records. */
+  public void addRecords(VectorSchemaRoot batch, BitSet rows, long sequenceNumber) {
+    for (int from = rows.nextSetBit(0); from >= 0; ) {
+      int end = rows.nextClearBit(from);
+      add(batch, from, end, sequenceNumber);
+      from = rows.nextSetBit(end);
     }
   }
 

@@ -14,16 +14,16 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  * stays alive as long as somebody uses it, be it after the scan.
  */
 final class ViewScan implements BatchScan {
-  private final EngineView view;
+  private final Runnable release;
   private final RowSelection selection;
   private final BufferAllocator allocator;
   private final VectorSchemaRoot root;
   private boolean closed;
 
-  /** A scan that takes over one use of the view. */
+  /** A scan that takes over one use of what it reads, which {@code release} ends. */
   ViewScan(
-      EngineView view, RowSelection selection, VectorSchemaRoot root, BufferAllocator allocator) {
-    this.view = view;
+      Runnable release, RowSelection selection, VectorSchemaRoot root, BufferAllocator allocator) {
+    this.release = release;
     this.selection = selection;
     this.root = root;
     this.allocator = allocator;
@@ -57,7 +57,7 @@ final class ViewScan implements BatchScan {
     if (!closed) {
       closed = true;
       root.close();
-      view.close();
+      release.run();
     }
   }
 

@@ -61,7 +61,8 @@ public final class Keys {
             ((VarCharVector) ids).get(row), ((VarCharVector) others).get(other));
   }
 
-  private static long hash(byte[] bytes) {
+  /** The key of a string id, from its UTF-8 bytes. */
+  public static long hash(byte[] bytes) {
     long hash = FNV_OFFSET;
     for (byte b : bytes) {
       hash = (hash ^ (b & 0xff)) * FNV_PRIME;

@@ -1,0 +1,95 @@
+package io.vicinal.core.engine;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.ScanRequest;
+import io.vicinal.api.SearchRequest;
+import io.vicinal.api.SearchResult;
+import io.vicinal.arrow.ArrowSchemas;
+import io.vicinal.core.filter.RowFilter;
+import io.vicinal.core.ledger.Ledger;
+import io.vicinal.core.log.LogPosition;
+import io.vicinal.core.segment.Rows;
+import io.vicinal.core.segment.SealedSegment;
+import io.vicinal.core.segment.SegmentFiles;
+import java.util.List;
+import java.util.Optional;
+import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.arrow.vector.types.pojo.Schema;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Reads of a sealed segment that belongs to no collection, and of which no row is deleted. Several
+ * are searched as the shards of a collection are. Thread safe; it is closed once, after the last
+ * search.
+ */
+public final class SegmentReader implements AutoCloseable {
+  /** Room for the rows that passed about sixty filters. */
+  private static final long FILTER_BYTES_PER_ROW = 8;
+
+  private final EngineView view;
+  private final CollectionReader reader;
+
+  private SegmentReader(List<SegmentView> segments, CollectionSchema schema) {
+    this.view = EngineView.of(LogPosition.START, Ledger.NONE, segments, () -> {});
+    FilterMemory filters = new FilterMemory(view.liveRows() * FILTER_BYTES_PER_ROW);
+    this.reader = new CollectionReader(schema, view::shared, search -> {}, filters.open());
+  }
+
+  /** A reader that takes over the caller's use of a segment. */
+  public static SegmentReader of(SealedSegment segment, CollectionSchema schema) {
+    try {
+      return new SegmentReader(
+          List.of(new SegmentView(segment, segment.rows(), new RoaringBitmap())), schema);
+    } finally {
+      segment.release();
+    }
+  }
+
+  /**
+   * Searches on the calling thread, as {@link io.vicinal.api.VectorCollection#searchEach} does.
+   *
+   * @param segments of that schema, no two of which have the same id in them; there may be none
+   * @throws io.vicinal.api.VicinalException if the request or a query does not fit the schema
+   */
+  public static List<SearchResult> searchEach(
+      List<SegmentReader> segments,
+      CollectionSchema schema,
+      SearchRequest request,
+      List<DenseVector> queries) {
+    List<SegmentReader> some =
+        segments.isEmpty() ? List.of(new SegmentReader(List.of(), schema)) : segments;
+    List<CollectionReader> shards = some.stream().map(each -> each.reader).toList();
+    return BatchSearch.run(request, queries, schema, shards, Runnable::run);
+  }
+
+  /**
+   * Scans a segment, as {@link ShardReader#scanBatches} does a shard. It verifies and maps {@link
+   * SegmentFiles#ROWS}; the indexes need not be there.
+   *
+   * @throws io.vicinal.core.io.DamagedFileException if the rows are not those that were written
+   */
+  public static BatchScan scan(
+      SegmentFiles files, CollectionSchema schema, ScanRequest request, BufferAllocator allocator) {
+    Optional<RowFilter> filter = CollectionReader.bind(request.filter(), schema);
+    Schema columns = ArrowSchemas.records(schema, request.projection());
+    files.verify(SegmentFiles.ROWS);
+    Rows rows = files.rows(allocator);
+    try {
+      return new ViewScan(
+          rows::release,
+          new RowSelection(rows, filter, request.limit()),
+          VectorSchemaRoot.create(columns, allocator),
+          allocator);
+    } catch (RuntimeException | Error e) {
+      rows.release();
+      throw e;
+    }
+  }
+
+  @Override
+  public void close() {
+    view.close();
+  }
+}
