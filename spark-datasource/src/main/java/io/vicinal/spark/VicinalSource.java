@@ -3,14 +3,24 @@ package io.vicinal.spark;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.connection.TableOption;
+import io.vicinal.spark.directory.DirectoryTable;
+import io.vicinal.spark.directory.DirectoryWrite;
 import io.vicinal.spark.table.VicinalTable;
 import java.util.Map;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SQLContext;
+import org.apache.spark.sql.SaveMode;
+import org.apache.spark.sql.catalyst.util.CaseInsensitiveMap;
 import org.apache.spark.sql.connector.catalog.Table;
 import org.apache.spark.sql.connector.catalog.TableProvider;
 import org.apache.spark.sql.connector.expressions.Transform;
+import org.apache.spark.sql.sources.BaseRelation;
+import org.apache.spark.sql.sources.CreatableRelationProvider;
 import org.apache.spark.sql.sources.DataSourceRegister;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * The format {@value #NAME}, for collections that no catalog names:
@@ -20,9 +30,16 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  *     .option("uri", "grpc://127.0.0.1:8741").option("collection", "glosses").load()
  * }</pre>
  *
- * <p>It reads and writes collections that exist; a catalog creates them.
+ * <p>It reads and writes collections that exist; a catalog creates them. With a path it needs no
+ * node, and reads and writes a directory of segments:
+ *
+ * <pre>{@code
+ * rows.write().format("vicinal").option("vector.embedding.dimension", 384).save("hdfs:///glosses");
+ * spark.read().format("vicinal").load("hdfs:///glosses");
+ * }</pre>
  */
-public final class VicinalSource implements TableProvider, DataSourceRegister {
+public final class VicinalSource
+    implements TableProvider, CreatableRelationProvider, DataSourceRegister {
   /** The name of the format. */
   public static final String NAME = "vicinal";
 
@@ -36,13 +53,53 @@ public final class VicinalSource implements TableProvider, DataSourceRegister {
 
   @Override
   public StructType inferSchema(CaseInsensitiveStringMap options) {
-    return SparkTypes.table(load(options).collection().schema());
+    // Spark asks before a write, too, when a directory has none; and then takes that of the table.
+    return hasPath(options)
+        ? new StructType()
+        : SparkTypes.table(load(options).collection().schema());
   }
 
   @Override
   public Table getTable(
       StructType schema, Transform[] partitioning, Map<String, String> properties) {
-    return load(new CaseInsensitiveStringMap(properties));
+    CaseInsensitiveStringMap options = new CaseInsensitiveStringMap(properties);
+    return hasPath(options) ? new DirectoryTable(options) : load(options);
+  }
+
+  /**
+   * Writes a directory. Spark comes here because its table takes no writes: a table would be told
+   * neither the columns of the rows nor of the save modes {@code errorifexists} and {@code ignore}.
+   */
+  @Override
+  public BaseRelation createRelation(
+      SQLContext context,
+      SaveMode mode,
+      scala.collection.immutable.Map<String, String> parameters,
+      Dataset<Row> rows) {
+    // The names of properties have those of columns in them.
+    scala.collection.immutable.Map<String, String> spelled =
+        parameters instanceof CaseInsensitiveMap<String> lowered
+            ? lowered.originalMap()
+            : parameters;
+    DirectoryWrite.run(
+        rows, mode, new CaseInsensitiveStringMap(CollectionConverters.asJava(spelled)));
+    return new BaseRelation() {
+      @Override
+      public SQLContext sqlContext() {
+        return context;
+      }
+
+      @Override
+      public StructType schema() {
+        return rows.schema();
+      }
+    };
+  }
+
+  /** The session's catalog gives a path to each table that it has, also to one of a collection. */
+  private static boolean hasPath(CaseInsensitiveStringMap options) {
+    return options.containsKey(TableOption.PATH.key())
+        && !options.containsKey(TableOption.COLLECTION.key());
   }
 
   private static VicinalTable load(CaseInsensitiveStringMap options) {

@@ -119,7 +119,8 @@ final class AtomicWriteTest {
     spark.database().createCollection(CollectionSpec.of("versioned", schema));
 
     spark.sql(
-        "INSERT INTO vec.versioned SELECT id % 2, array(1f), -abs(id - 100) FROM range(0, "
+        "INSERT INTO vec.versioned SELECT id % 2, array(1f), if(id < 200, -abs(id - 100), NULL)"
+            + " FROM range(0, "
             + MANY
             + ", 1, 1)");
 

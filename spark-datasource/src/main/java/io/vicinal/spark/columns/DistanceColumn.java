@@ -1,7 +1,10 @@
 package io.vicinal.spark.columns;
 
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.NearestColumns;
 import io.vicinal.spark.interop.Seqs;
+import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.AttributeReference;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
@@ -10,6 +13,7 @@ import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.Metadata;
 import org.apache.spark.sql.types.MetadataBuilder;
+import org.apache.spark.sql.types.StructType;
 
 /**
  * The metadata column with the distance of a neighbour from its query. It has a value in k-NN joins
@@ -34,6 +38,20 @@ public final class DistanceColumn implements MetadataColumn {
   @Override
   public String comment() {
     return "distance from the query of a k-NN join; smaller is nearer, for every metric";
+  }
+
+  /**
+   * Refuses a scan that is to read it: one that no join has taken the place of.
+   *
+   * @param table for the message, as in {@code "collection 'glosses'"}
+   */
+  public static void refuseIn(StructType columns, String table) {
+    if (List.of(columns.fieldNames()).contains(NAME)) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          ("column '" + NAME + "' of " + table + " is the distance from the query of a k-NN join;")
+              + " expected a join that runs on the index (EXPLAIN shows VicinalNearestJoin)");
+    }
   }
 
   /** The column in the output of a join. Queries ask for it by name; a star leaves it out. */

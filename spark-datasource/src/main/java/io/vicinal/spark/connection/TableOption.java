@@ -24,6 +24,8 @@ public enum TableOption {
   API_KEY("api-key", null),
   /** The collection, where no catalog names it. */
   COLLECTION("collection", null),
+  /** The directory of segments that is read or written in the place of a collection. */
+  PATH("path", null),
   /** The longest time, in seconds, of a request, and of silence while an answer is owed. */
   REQUEST_TIMEOUT("request-timeout-seconds", "30"),
   /** Whether the append of a batch job is one transaction, or visible batch by batch. */
@@ -40,6 +42,14 @@ public enum TableOption {
   ON_ERROR("on-error", "fail"),
   /** The folder in which such rows are kept. */
   DEAD_LETTER_PATH("dead-letter-path", null),
+  /** Whether the rows of a write are shuffled, so that each task has those of one shard. */
+  DISTRIBUTION_MODE("distribution-mode", "none"),
+  /** How many tasks the rows of a write are shuffled to; as many as can run at once unless set. */
+  WRITE_TASKS("write-tasks", null),
+  /** How many threads of a task build a segment; the processors of the task unless set. */
+  WRITE_THREADS("write-threads", null),
+  /** The segments of directories, in MiB of their files, that an executor keeps open. */
+  SEGMENT_CACHE("segment-cache-megabytes", null),
   /** The most queries that a k-NN join sends at a time. */
   NEAREST_BATCH_ROWS("nearest-batch-rows", "256"),
   /** The width of the index search of a k-NN join; the field's own unless set. */

@@ -52,7 +52,7 @@ public final class PredicateTranslation {
    * @param left what stays in Spark
    * @param filter those that are done, together; none if every record passes
    */
-  record Divided(List<Predicate> done, List<Predicate> left, Optional<Filter> filter) {}
+  public record Divided(List<Predicate> done, List<Predicate> left, Optional<Filter> filter) {}
 
   /** The conjunction of all predicates, if the store can evaluate them together. */
   public Optional<Translated> translateAll(Predicate[] predicates) {
@@ -63,7 +63,7 @@ public final class PredicateTranslation {
   }
 
   /** What the store evaluates together, and what it does not. */
-  Divided divide(Predicate[] predicates) {
+  public Divided divide(Predicate[] predicates) {
     List<Predicate> done = new ArrayList<>();
     List<Predicate> left = new ArrayList<>();
     List<Translated> translations = new ArrayList<>();

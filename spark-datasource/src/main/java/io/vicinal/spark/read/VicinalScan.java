@@ -1,17 +1,13 @@
 package io.vicinal.spark.read;
 
-import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Projection;
 import io.vicinal.api.ScanRequest;
-import io.vicinal.api.VectorField;
-import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterText;
 import io.vicinal.client.ScanEndpoint;
 import io.vicinal.spark.columns.ArrowColumns;
 import io.vicinal.spark.columns.DistanceColumn;
 import io.vicinal.spark.connection.CollectionHandle;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -21,7 +17,6 @@ import org.apache.spark.sql.connector.read.PartitionReaderFactory;
 import org.apache.spark.sql.connector.read.Scan;
 import org.apache.spark.sql.connector.read.Statistics;
 import org.apache.spark.sql.connector.read.SupportsReportStatistics;
-import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
@@ -62,16 +57,7 @@ public record VicinalScan(
 
   @Override
   public InputPartition[] planInputPartitions() {
-    if (Arrays.asList(columns.fieldNames()).contains(DistanceColumn.NAME)) {
-      throw new VicinalException(
-          ErrorCode.INVALID_ARGUMENT,
-          "column '"
-              + DistanceColumn.NAME
-              + "' of collection '"
-              + collection.name()
-              + "' is the distance from the query of a k-NN join; expected a join that runs on the"
-              + " index (EXPLAIN shows VicinalNearestJoin)");
-    }
+    DistanceColumn.refuseIn(columns, "collection '" + collection.name() + "'");
     List<ScanEndpoint> endpoints =
         collection.open().planScan(new ScanRequest(filter, projection(), limit));
     return endpoints.stream().map(ScanPartition::new).toArray(InputPartition[]::new);
@@ -92,8 +78,7 @@ public record VicinalScan(
   public Statistics estimateStatistics() {
     long records = collection.open().statistics().records();
     long rows = limit.isPresent() ? Math.min(records, limit.getAsLong()) : records;
-    return new ScanStatistics(
-        filter.isPresent() ? OptionalLong.empty() : OptionalLong.of(rows), rows * rowBytes());
+    return ScanStatistics.of(rows, collection.schema(), columns, filter);
   }
 
   /** The fields that the columns need. */
@@ -101,28 +86,8 @@ public record VicinalScan(
     return Projection.of(ArrowColumns.fields(List.of(columns.fieldNames())).toArray(String[]::new));
   }
 
-  private long rowBytes() {
-    long bytes = Long.BYTES;
-    for (StructField column : columns.fields()) {
-      Optional<VectorField> vector = collection.schema().findVectorField(column.name());
-      bytes +=
-          vector.isPresent()
-              ? (long) vector.get().dimension() * Float.BYTES
-              : column.dataType().defaultSize();
-    }
-    return bytes;
-  }
-
   @Override
   public String toString() {
     return description();
-  }
-
-  /** What Spark plans joins by. */
-  private record ScanStatistics(OptionalLong numRows, long bytes) implements Statistics {
-    @Override
-    public OptionalLong sizeInBytes() {
-      return OptionalLong.of(bytes);
-    }
   }
 }

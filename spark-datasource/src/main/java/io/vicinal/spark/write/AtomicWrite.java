@@ -58,7 +58,12 @@ public record AtomicWrite(
   @Override
   public StagingWriters createBatchWriterFactory(PhysicalWriteInfo info) {
     return new StagingWriters(
-        collection.connection(), collection.name(), settings, columns, info.numPartitions());
+        collection.connection(),
+        collection.name(),
+        settings,
+        columns,
+        info.numPartitions(),
+        BuildProgress.begin());
   }
 
   @Override

@@ -70,7 +70,7 @@ record Sieve(String collection, StructType columns, OnError onError, @Nullable D
     }
     long refused = Arrays.stream(messages).mapToLong(task -> ((Sifted) task).refused()).sum();
     if (refused > 0) {
-      logger.warn("write {} to collection {} has left out {} rows", write, collection, refused);
+      logger.warn("write {} to {} has left out {} rows", write, collection, refused);
     }
   }
 

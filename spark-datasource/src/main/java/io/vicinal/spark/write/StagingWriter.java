@@ -34,6 +34,7 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
   private final WriteSettings settings;
   private final StructType columns;
   private final int tasks;
+  private final BuildProgress progress;
   private final int deletionsInBatch;
   private final RowBuffer rows;
   private final List<Mutation> deletions = new ArrayList<>();
@@ -44,12 +45,17 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
 
   /** For one of so many tasks. */
   StagingWriter(
-      RemoteCollection collection, WriteSettings settings, StructType columns, int tasks) {
+      RemoteCollection collection,
+      WriteSettings settings,
+      StructType columns,
+      int tasks,
+      BuildProgress progress) {
     CollectionSchema schema = collection.schema();
     this.collection = collection;
     this.settings = settings;
     this.columns = columns;
     this.tasks = tasks;
+    this.progress = progress;
     this.rows =
         new RowBuffer(
             () -> RowBatch.create(schema, columns, settings.batchRows(), collection.allocator()));
@@ -63,7 +69,7 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
   @Override
   public void insert(InternalRow row) {
     rows.add(row);
-    if (rows.memory() >= settings.bufferBytes() || rows.count() >= RowBuffer.MAX_ROWS) {
+    if (rows.isFull(settings.bufferBytes())) {
       stageSegments();
     }
   }
@@ -119,7 +125,7 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
   }
 
   private void stageSegments() {
-    new ShardSegments(collection.spec(), columns, collection.allocator())
+    new ShardSegments(collection.spec(), settings.bulk(), progress, collection.allocator())
         .build(
             rows.batches(),
             segment -> {

@@ -17,20 +17,22 @@ import org.apache.spark.sql.types.StructType;
  * @param settings how
  * @param columns the columns of the rows that come
  * @param tasks how many the job has
+ * @param progress of its segments
  */
 record StagingWriters(
     ConnectionSettings connection,
     String collection,
     WriteSettings settings,
     StructType columns,
-    int tasks)
+    int tasks,
+    BuildProgress progress)
     implements DeltaWriterFactory, StreamingDataWriterFactory {
   private static final long serialVersionUID = 1L;
 
   @Override
   public DeltaWriter<InternalRow> createWriter(int partition, long task) {
     return new StagingWriter(
-        Connections.to(connection).collection(collection), settings, columns, tasks);
+        Connections.to(connection).collection(collection), settings, columns, tasks, progress);
   }
 
   @Override

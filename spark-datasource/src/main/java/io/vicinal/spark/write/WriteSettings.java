@@ -16,6 +16,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * @param bufferBytes of the rows that a task gathers before it builds segments of them
  * @param keepFor how long what a task has staged waits for the commit of its job
  * @param onError what becomes of rows that are refused
+ * @param bulk how the work of building segments is spread
  */
 public record WriteSettings(
     boolean isDirect,
@@ -23,7 +24,8 @@ public record WriteSettings(
     int inFlight,
     long bufferBytes,
     Duration keepFor,
-    OnError onError)
+    OnError onError,
+    BulkSettings bulk)
     implements Serializable {
   private static final long serialVersionUID = 1L;
 
@@ -43,6 +45,7 @@ public record WriteSettings(
         TableOption.WRITE_IN_FLIGHT.findPositive(options, MAX_IN_FLIGHT).orElseThrow(),
         megabytes << 20,
         Duration.ofHours(TableOption.WRITE_KEEP.findPositive(options, mostHours).orElseThrow()),
-        OnError.of(options));
+        OnError.of(options),
+        BulkSettings.of(options));
   }
 }

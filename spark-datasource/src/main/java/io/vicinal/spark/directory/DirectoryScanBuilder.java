@@ -1,0 +1,53 @@
+package io.vicinal.spark.directory;
+
+import io.vicinal.api.filter.Filter;
+import io.vicinal.spark.columns.SparkTypes;
+import io.vicinal.spark.read.PredicateTranslation;
+import java.util.List;
+import java.util.Optional;
+import org.apache.spark.sql.connector.expressions.filter.Predicate;
+import org.apache.spark.sql.connector.read.Scan;
+import org.apache.spark.sql.connector.read.SupportsPushDownRequiredColumns;
+import org.apache.spark.sql.connector.read.SupportsPushDownV2Filters;
+import org.apache.spark.sql.types.StructType;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+
+/** Collects what of a query the readers of segments do themselves: columns and filters. */
+final class DirectoryScanBuilder
+    implements SupportsPushDownV2Filters, SupportsPushDownRequiredColumns {
+  private final DirectoryHandle directory;
+  private final CaseInsensitiveStringMap options;
+  private StructType columns;
+  private List<Predicate> pushed = List.of();
+  private Optional<Filter> filter = Optional.empty();
+
+  DirectoryScanBuilder(DirectoryHandle directory, CaseInsensitiveStringMap options) {
+    this.directory = directory;
+    this.options = options;
+    this.columns = SparkTypes.table(directory.schema());
+  }
+
+  @Override
+  public Predicate[] pushPredicates(Predicate[] predicates) {
+    PredicateTranslation.Divided divided =
+        new PredicateTranslation(directory.schema()).divide(predicates);
+    pushed = divided.done();
+    filter = divided.filter();
+    return divided.left().toArray(Predicate[]::new);
+  }
+
+  @Override
+  public Predicate[] pushedPredicates() {
+    return pushed.toArray(Predicate[]::new);
+  }
+
+  @Override
+  public void pruneColumns(StructType required) {
+    columns = required;
+  }
+
+  @Override
+  public Scan build() {
+    return new DirectoryScan(directory, columns, filter, options);
+  }
+}

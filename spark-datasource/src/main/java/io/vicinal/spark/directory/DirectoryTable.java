@@ -1,0 +1,73 @@
+package io.vicinal.spark.directory;
+
+import io.vicinal.spark.columns.DistanceColumn;
+import io.vicinal.spark.columns.SparkTypes;
+import io.vicinal.spark.connection.TableOption;
+import io.vicinal.spark.table.TableProperties;
+import java.util.Map;
+import java.util.Set;
+import org.apache.spark.sql.connector.catalog.Column;
+import org.apache.spark.sql.connector.catalog.MetadataColumn;
+import org.apache.spark.sql.connector.catalog.SupportsMetadataColumns;
+import org.apache.spark.sql.connector.catalog.SupportsRead;
+import org.apache.spark.sql.connector.catalog.TableCapability;
+import org.apache.spark.sql.connector.read.ScanBuilder;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A directory as a table, with the content that it has when its columns are first asked for. Before
+ * that it need not exist: Spark makes a table to learn how a write is done. Thread safe.
+ */
+public final class DirectoryTable implements SupportsRead, SupportsMetadataColumns {
+  private final CaseInsensitiveStringMap defaults;
+  private @Nullable DirectoryHandle found;
+
+  /** The table at the option {@code path}; a read may override the others. */
+  public DirectoryTable(CaseInsensitiveStringMap defaults) {
+    this.defaults = defaults;
+  }
+
+  @Override
+  public String name() {
+    return TableOption.PATH.require(defaults, "hdfs:///glosses");
+  }
+
+  @Override
+  public Set<TableCapability> capabilities() {
+    return Set.of(TableCapability.BATCH_READ);
+  }
+
+  @Override
+  public Column[] columns() {
+    return SparkTypes.columns(SparkTypes.table(directory().schema()));
+  }
+
+  @Override
+  public MetadataColumn[] metadataColumns() {
+    return new MetadataColumn[] {new DistanceColumn()};
+  }
+
+  @Override
+  public Map<String, String> properties() {
+    return TableProperties.of(directory().manifest().spec());
+  }
+
+  @Override
+  public ScanBuilder newScanBuilder(CaseInsensitiveStringMap options) {
+    return new DirectoryScanBuilder(directory(), TableOption.merge(defaults, options));
+  }
+
+  private synchronized DirectoryHandle directory() {
+    if (found == null) {
+      found = DirectoryHandle.find(HadoopDirectory.at(name(), defaults.asCaseSensitiveMap()));
+    }
+    return found;
+  }
+
+  /** Without the options, among which may be the keys of a file system. */
+  @Override
+  public String toString() {
+    return name();
+  }
+}

@@ -1,0 +1,202 @@
+package io.vicinal.spark.directory;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.core.bulk.SegmentBuilder;
+import io.vicinal.core.io.FileChecksum;
+import io.vicinal.core.io.FileSystemDirectory;
+import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.segment.SegmentDescriptor;
+import io.vicinal.core.segment.SegmentFiles;
+import io.vicinal.spark.connection.TableOption;
+import io.vicinal.spark.table.TableProperties;
+import io.vicinal.spark.write.SegmentJob;
+import io.vicinal.spark.write.WriteSettings;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SaveMode;
+import org.apache.spark.sql.execution.datasources.DataSourceUtils;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A job that writes a directory. Tasks put segments into a folder of the job, each under a name of
+ * its own; the driver publishes a manifest of those of the successful attempts. Until then nobody
+ * sees any of it.
+ */
+public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegment> {
+  private static final Logger logger = LoggerFactory.getLogger(DirectoryWrite.class);
+
+  /** A specification has one; nothing asks for it. */
+  private static final String NAME = "directory";
+
+  private final HadoopDirectory files;
+  private final CollectionSpec spec;
+  private final SaveMode mode;
+  private final UUID job = UUID.randomUUID();
+  private boolean mayBeVisible;
+
+  private DirectoryWrite(HadoopDirectory files, CollectionSpec spec, SaveMode mode) {
+    this.files = files;
+    this.spec = spec;
+    this.mode = mode;
+  }
+
+  /**
+   * Writes rows. On the driver.
+   *
+   * @param options the path, the properties of a table, and how to write
+   * @throws VicinalException {@link ErrorCode#UNKNOWN_OUTCOME} if the directory may have the rows;
+   *     after any other it has what it had
+   */
+  public static void run(Dataset<Row> rows, SaveMode mode, CaseInsensitiveStringMap options) {
+    refuseLayouts(options);
+    CollectionSpec spec = TableProperties.toSpec(NAME, rows.schema(), properties(options));
+    spec.checkNew();
+    WriteSettings settings = WriteSettings.of(options);
+    String path = TableOption.PATH.require(options, "hdfs:///glosses");
+    DirectoryWrite write =
+        new DirectoryWrite(HadoopDirectory.at(path, options.asCaseSensitiveMap()), spec, mode);
+    if (write.mayFollow(DirectoryHandle.editions(write.files))) {
+      SegmentJob.run(rows, spec, settings, write);
+    }
+  }
+
+  private static void refuseLayouts(CaseInsensitiveStringMap options) {
+    if (options.containsKey(DataSourceUtils.PARTITIONING_COLUMNS_KEY())
+        || options.containsKey(DataSourceUtils.CLUSTERING_COLUMNS_KEY())) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "a directory with partitionBy or clusterBy; expected neither: the option 'shards' spreads"
+              + " records by a hash of the id");
+    }
+  }
+
+  /** The other options are the connector's, or Hadoop's. */
+  private static Map<String, String> properties(CaseInsensitiveStringMap options) {
+    Map<String, String> properties = new HashMap<>(options.asCaseSensitiveMap());
+    properties.keySet().removeIf(key -> !key.matches("(?i)shards|(vector|attribute)\\..*"));
+    return properties;
+  }
+
+  /**
+   * Whether the save mode has it write where there are these editions.
+   *
+   * @throws VicinalException {@link ErrorCode#COLLECTION_EXISTS} if it calls that an error
+   */
+  private boolean mayFollow(List<Edition> editions) {
+    return editions.isEmpty()
+        || switch (mode) {
+          case Overwrite -> true;
+          case Ignore -> false;
+          case ErrorIfExists -> throw exists("expected a new path, or mode 'overwrite'");
+          case Append ->
+              throw exists(
+                  "nothing can be appended, for rows could not replace those of the same id;"
+                      + " expected mode 'overwrite' with all rows, which may be read from it");
+        };
+  }
+
+  private VicinalException exists(String advice) {
+    return new VicinalException(
+        ErrorCode.COLLECTION_EXISTS, "directory " + files + " has been written; " + advice);
+  }
+
+  @Override
+  public SegmentJob.Keeper<ShippedSegment> keeper() {
+    return new Upload(files, Edition.folder(job));
+  }
+
+  @Override
+  public void commit(List<ShippedSegment> segments) {
+    // Another job may have ended meanwhile.
+    List<Edition> before = DirectoryHandle.editions(files);
+    if (!mayFollow(before)) {
+      abort();
+      return;
+    }
+    long number = before.stream().mapToLong(Edition::number).max().orElse(0) + 1;
+    publish(new Edition(number, job), new DirectoryManifest(spec, segments));
+    tidy(() -> deleteAttempts(segments));
+    tidy(() -> before.forEach(this::delete));
+  }
+
+  private void publish(Edition edition, DirectoryManifest manifest) {
+    String draft = Edition.folder(job) + "/" + edition.manifest();
+    files.write(draft, manifest.encode());
+    mayBeVisible = true;
+    try {
+      files.rename(draft, edition.manifest());
+    } catch (VicinalException e) {
+      // An object store copies and then deletes; and an answer may be lost on the way.
+      throw new VicinalException(
+          ErrorCode.UNKNOWN_OUTCOME,
+          "directory " + files + " has all rows of the job or none: " + e.getMessage(),
+          e);
+    }
+  }
+
+  @Override
+  public void abort() {
+    if (!mayBeVisible) {
+      tidy(() -> files.delete(Edition.folder(job)));
+    }
+  }
+
+  @Override
+  public String toString() {
+    return files.toString();
+  }
+
+  private void deleteAttempts(List<ShippedSegment> published) {
+    Set<String> named = published.stream().map(ShippedSegment::folder).collect(Collectors.toSet());
+    files.list(Edition.folder(job)).stream()
+        .map(name -> Edition.folder(job) + "/" + name)
+        .filter(folder -> !named.contains(folder))
+        .forEach(files::delete);
+  }
+
+  /** The manifest last: as long as it is there, the next job will try again. */
+  private void delete(Edition replaced) {
+    files.delete(Edition.folder(replaced.job()));
+    files.delete(replaced.manifest());
+  }
+
+  /** What only frees space does not change the outcome of the job. */
+  private void tidy(Runnable deletion) {
+    try {
+      deletion.run();
+    } catch (VicinalException e) {
+      logger.warn("files that no reader needs stay in {}", files, e);
+    }
+  }
+
+  private record Upload(HadoopDirectory files, String jobFolder)
+      implements SegmentJob.Keeper<ShippedSegment> {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public ShippedSegment keep(Path segment, CollectionSchema schema) {
+      StorageDirectory local = FileSystemDirectory.open(segment);
+      StorageDirectory parent =
+          FileSystemDirectory.open(Objects.requireNonNull(segment.getParent()));
+      FileChecksum checksum = FileChecksum.of(local, SegmentDescriptor.FILE);
+      SegmentDescriptor descriptor =
+          SegmentFiles.open(parent, SegmentBuilder.ID, checksum, schema).descriptor();
+      String folder = jobFolder + "/" + descriptor.uuid();
+      local.list().forEach(file -> files.upload(segment.resolve(file), folder + "/" + file));
+      return ShippedSegment.of(folder, descriptor.rows(), descriptor.bytes(), checksum);
+    }
+  }
+}

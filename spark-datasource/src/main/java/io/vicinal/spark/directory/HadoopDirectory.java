@@ -1,0 +1,166 @@
+package io.vicinal.spark.directory;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.Serializable;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.file.Files;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.apache.hadoop.conf.Configuration;
+import org.apache.hadoop.fs.ChecksumFileSystem;
+import org.apache.hadoop.fs.FSDataOutputStream;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.StreamCapabilities;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.broadcast.Broadcast;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.util.SerializableConfiguration;
+
+/**
+ * The files below a path of a Hadoop file system, for the driver and for its tasks. Names may have
+ * slashes. A failure of the file system is a {@link ErrorCode#STORAGE_FAILURE} that names the file.
+ *
+ * @param root with scheme and authority
+ * @param configuration which is too large to be sent with each task
+ */
+record HadoopDirectory(Path root, Broadcast<SerializableConfiguration> configuration)
+    implements Serializable {
+  private static final long serialVersionUID = 1L;
+
+  private interface Operation<T> {
+    T on(FileSystem files, Path path) throws IOException;
+  }
+
+  private interface Content {
+    void writeTo(OutputStream output) throws IOException;
+  }
+
+  /**
+   * The directory at a path, which need not exist. On the driver.
+   *
+   * @param options of a read or a write, which Hadoop is given, too, as for Spark's own formats
+   */
+  static HadoopDirectory at(String path, Map<String, String> options) {
+    SparkSession session = SparkSession.active();
+    Configuration configuration = session.sessionState().newHadoopConf();
+    options.forEach(configuration::set);
+    Path root = call("find", new Path(path), configuration, FileSystem::makeQualified);
+    return new HadoopDirectory(
+        root,
+        JavaSparkContext.fromSparkContext(session.sparkContext())
+            .broadcast(new SerializableConfiguration(configuration)));
+  }
+
+  /** Where a file is, for messages. */
+  String location(String name) {
+    return new Path(root, name).toString();
+  }
+
+  /** The names in a folder, or with {@code "."} in the directory; none if it does not exist. */
+  List<String> list(String folder) {
+    return call(
+        "list",
+        folder,
+        (files, path) -> {
+          try {
+            return Arrays.stream(files.listStatus(path))
+                .map(status -> status.getPath().getName())
+                .toList();
+          } catch (FileNotFoundException e) {
+            return List.of();
+          }
+        });
+  }
+
+  ByteBuffer read(String name) {
+    return call(
+        "read",
+        name,
+        (files, path) -> {
+          try (InputStream input = files.open(path)) {
+            return ByteBuffer.wrap(input.readAllBytes());
+          }
+        });
+  }
+
+  void download(String name, java.nio.file.Path target) {
+    call(
+        "fetch",
+        name,
+        (files, path) -> {
+          try (InputStream input = files.open(path)) {
+            return Files.copy(input, target);
+          }
+        });
+  }
+
+  void upload(java.nio.file.Path source, String name) {
+    create(name, output -> Files.copy(source, output));
+  }
+
+  void write(String name, ByteBuffer content) {
+    create(name, output -> Channels.newChannel(output).write(content));
+  }
+
+  void rename(String from, String to) {
+    call("rename", from, (files, path) -> require(files.rename(path, new Path(root, to))));
+  }
+
+  /** Deletes a file, or a folder with all it holds; does nothing when there is none. */
+  void delete(String name) {
+    call("delete", name, (files, path) -> require(files.delete(path, true) || !files.exists(path)));
+  }
+
+  private static boolean require(boolean succeeded) throws IOException {
+    if (!succeeded) {
+      throw new IOException("the file system refused");
+    }
+    return true;
+  }
+
+  private void create(String name, Content content) {
+    call(
+        "write",
+        name,
+        (files, path) -> {
+          try (FSDataOutputStream output = files.create(path, false)) {
+            content.writeTo(output);
+            // Object stores cannot, and need not: what they have accepted is durable.
+            if (output.hasCapability(StreamCapabilities.HSYNC)) {
+              output.hsync();
+            }
+          }
+          return path;
+        });
+  }
+
+  private <T> T call(String verb, String name, Operation<T> operation) {
+    return call(verb, new Path(root, name), configuration.value().value(), operation);
+  }
+
+  private static <T> T call(
+      String verb, Path path, Configuration configuration, Operation<T> operation) {
+    try {
+      FileSystem files = path.getFileSystem(configuration);
+      // Our files have checksums of their own; Hadoop would put another file beside each.
+      return operation.on(
+          files instanceof ChecksumFileSystem summed ? summed.getRawFileSystem() : files, path);
+    } catch (IOException e) {
+      throw new VicinalException(
+          ErrorCode.STORAGE_FAILURE, "cannot " + verb + " " + path + ": " + e, e);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return root.toString();
+  }
+}

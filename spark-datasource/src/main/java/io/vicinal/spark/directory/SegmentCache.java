@@ -1,0 +1,117 @@
+package io.vicinal.spark.directory;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.core.engine.SegmentReader;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Open segments, which the tasks of an executor share. Those that no task uses are closed, the
+ * least recently asked for first, while all together are over the limit; those in use stay whatever
+ * they take.
+ *
+ * <p>Thread safe. The monitor guards the map and the counts. A segment is opened outside of it, by
+ * one task while the others that want it wait; after a failure the next one tries.
+ */
+final class SegmentCache {
+  private final Map<String, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+  private long used;
+
+  /** A use of a segment, which ends when it is closed. For one thread. */
+  final class Lease implements AutoCloseable {
+    private final Entry entry;
+    private final long limit;
+
+    private Lease(Entry entry, long limit) {
+      this.entry = entry;
+      this.limit = limit;
+    }
+
+    /** The segment; unless it is open, room is made and it is opened. */
+    SegmentReader open(Supplier<SegmentReader> opening) {
+      shrinkTo(limit);
+      return entry.open(opening);
+    }
+
+    @Override
+    public void close() {
+      release(entry, limit);
+    }
+  }
+
+  /**
+   * Begins a use of a segment, which is not closed from now on.
+   *
+   * @param key the same for the same files only
+   * @param bytes what it counts for
+   * @param limit for all segments, before this one is opened and when the lease ends
+   */
+  synchronized Lease lease(String key, long bytes, long limit) {
+    Entry entry = entries.get(key);
+    if (entry == null) {
+      entry = new Entry(bytes);
+      entries.put(key, entry);
+      used += bytes;
+    }
+    entry.users++;
+    return new Lease(entry, limit);
+  }
+
+  private synchronized void release(Entry entry, long limit) {
+    entry.users--;
+    shrinkTo(limit);
+  }
+
+  private synchronized void shrinkTo(long limit) {
+    Iterator<Entry> oldest = entries.values().iterator();
+    while (used > limit && oldest.hasNext()) {
+      Entry entry = oldest.next();
+      if (entry.users == 0) {
+        oldest.remove();
+        used -= entry.bytes;
+        entry.close();
+      }
+    }
+  }
+
+  private static final class Entry {
+    private final long bytes;
+    private final ReentrantLock lock = new ReentrantLock();
+    private int users;
+    private @Nullable SegmentReader reader;
+
+    Entry(long bytes) {
+      this.bytes = bytes;
+    }
+
+    SegmentReader open(Supplier<SegmentReader> opening) {
+      try {
+        lock.lockInterruptibly();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new VicinalException(
+            ErrorCode.UNAVAILABLE, "interrupted while another task fetches a segment", e);
+      }
+      try {
+        if (reader == null) {
+          reader = opening.get();
+        }
+        return reader;
+      } finally {
+        lock.unlock();
+      }
+    }
+
+    /** Without the lock: whoever opened it has passed the monitor since. */
+    void close() {
+      if (reader != null) {
+        reader.close();
+      }
+    }
+  }
+}

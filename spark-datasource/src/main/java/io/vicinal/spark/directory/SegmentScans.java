@@ -1,0 +1,83 @@
+package io.vicinal.spark.directory;
+
+import io.vicinal.api.Projection;
+import io.vicinal.api.ScanRequest;
+import io.vicinal.api.filter.FilterParser;
+import io.vicinal.core.engine.BatchScan;
+import io.vicinal.core.engine.SegmentReader;
+import io.vicinal.core.segment.SegmentFiles;
+import io.vicinal.spark.columns.ArrowColumns;
+import java.util.List;
+import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.memory.RootAllocator;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.connector.read.InputPartition;
+import org.apache.spark.sql.connector.read.PartitionReader;
+import org.apache.spark.sql.connector.read.PartitionReaderFactory;
+import org.apache.spark.sql.types.StructType;
+import org.apache.spark.sql.vectorized.ColumnarBatch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens the segments of a scan on executors. Only their rows are fetched, and not kept.
+ *
+ * @param columns what is read, in this order
+ * @param filter as text; null for all records
+ */
+record SegmentScans(SegmentSource source, StructType columns, @Nullable String filter)
+    implements PartitionReaderFactory {
+  private static final long serialVersionUID = 1L;
+
+  private static final BufferAllocator BATCHES = new RootAllocator();
+
+  record Partition(ShippedSegment segment) implements InputPartition {
+    private static final long serialVersionUID = 1L;
+  }
+
+  @Override
+  public boolean supportColumnarReads(InputPartition partition) {
+    return true;
+  }
+
+  @Override
+  public PartitionReader<ColumnarBatch> createColumnarReader(InputPartition partition) {
+    BatchScan scan =
+        source.fetch(
+            ((Partition) partition).segment(),
+            SegmentFiles.ROWS::equals,
+            copy -> SegmentReader.scan(copy.files(), copy.schema(), request(), BATCHES));
+    return new Batches(scan, ArrowColumns.batch(scan.root(), columns.fieldNames()));
+  }
+
+  @Override
+  public PartitionReader<InternalRow> createReader(InputPartition partition) {
+    throw new UnsupportedOperationException("scans are columnar");
+  }
+
+  private ScanRequest request() {
+    List<String> fields = ArrowColumns.fields(List.of(columns.fieldNames()));
+    ScanRequest all = ScanRequest.ALL.returning(Projection.of(fields.toArray(String[]::new)));
+    return filter == null ? all : all.where(FilterParser.parse(filter));
+  }
+
+  /** Shows the batches of a segment to Spark, where they lie in the mapped file. */
+  private record Batches(BatchScan scan, ColumnarBatch batch)
+      implements PartitionReader<ColumnarBatch> {
+    @Override
+    public boolean next() {
+      boolean loaded = scan.loadNext();
+      batch.setNumRows(scan.root().getRowCount());
+      return loaded;
+    }
+
+    @Override
+    public ColumnarBatch get() {
+      return batch;
+    }
+
+    @Override
+    public void close() {
+      scan.close();
+    }
+  }
+}

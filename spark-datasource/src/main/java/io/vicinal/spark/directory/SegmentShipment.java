@@ -1,0 +1,82 @@
+package io.vicinal.spark.directory;
+
+import io.vicinal.core.bulk.SegmentBuilder;
+import io.vicinal.core.engine.SegmentReader;
+import io.vicinal.core.segment.SealedSegment;
+import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.memory.RootAllocator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Some segments of a directory, for tasks to search. It is small: it has neither their files nor
+ * Hadoop's configuration in it, which is broadcast. Immutable.
+ */
+public final class SegmentShipment implements Serializable {
+  private static final long serialVersionUID = 1L;
+
+  private static final SegmentCache CACHE = new SegmentCache();
+  private static final BufferAllocator MAPPINGS = new RootAllocator();
+
+  /** An open segment takes about as much of the heap as its files are long. */
+  private static final int PARTS_OF_HEAP = 4;
+
+  private final SegmentSource source;
+  private final ShippedSegment[] segments;
+  private final @Nullable Integer cacheMegabytes;
+
+  SegmentShipment(
+      SegmentSource source, List<ShippedSegment> segments, @Nullable Integer cacheMegabytes) {
+    this.source = source;
+    this.segments = segments.toArray(ShippedSegment[]::new);
+    this.cacheMegabytes = cacheMegabytes;
+  }
+
+  /**
+   * Fetches, verifies and opens those of the segments that this JVM does not have open. They stay
+   * until the set is closed, and afterwards as far as the cache has room.
+   *
+   * @throws io.vicinal.api.VicinalException naming a file that is damaged or cannot be fetched
+   */
+  public SegmentSet open() {
+    List<SegmentCache.Lease> leases = new ArrayList<>();
+    try {
+      // All first, lest one that is here make room for one that is not.
+      for (ShippedSegment segment : segments) {
+        String key = source.files().location(segment.folder()) + " " + segment.descriptor();
+        leases.add(CACHE.lease(key, segment.bytes(), cacheBytes()));
+      }
+      List<SegmentReader> readers = new ArrayList<>();
+      for (ShippedSegment segment : segments) {
+        readers.add(leases.get(readers.size()).open(() -> fetch(segment)));
+      }
+      return new SegmentSet(source.spec().read().schema(), readers, leases);
+    } catch (RuntimeException | Error e) {
+      leases.forEach(SegmentCache.Lease::close);
+      throw e;
+    }
+  }
+
+  private long cacheBytes() {
+    return cacheMegabytes == null
+        ? Runtime.getRuntime().maxMemory() / PARTS_OF_HEAP
+        : (long) cacheMegabytes << 20;
+  }
+
+  private SegmentReader fetch(ShippedSegment segment) {
+    return source.fetch(
+        segment,
+        file -> true,
+        copy ->
+            SegmentReader.of(
+                SealedSegment.open(
+                    copy.parent(),
+                    SegmentBuilder.ID,
+                    segment.descriptor(),
+                    copy.schema(),
+                    MAPPINGS),
+                copy.schema()));
+  }
+}

@@ -1,0 +1,73 @@
+package io.vicinal.spark.directory;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.core.bulk.SegmentBuilder;
+import io.vicinal.core.io.DamagedFileException;
+import io.vicinal.core.io.FileSystemDirectory;
+import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.segment.SegmentDescriptor;
+import io.vicinal.core.segment.SegmentFiles;
+import io.vicinal.spark.connection.SerialSpec;
+import io.vicinal.spark.write.TemporaryFolder;
+import java.io.FileNotFoundException;
+import java.io.Serializable;
+import java.nio.file.Path;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** Brings the segments of a directory to the disk of an executor. */
+record SegmentSource(HadoopDirectory files, SerialSpec spec) implements Serializable {
+  private static final long serialVersionUID = 1L;
+
+  /**
+   * A segment on the local disk, whose descriptor is verified.
+   *
+   * @param parent has the folder of the segment of number {@link SegmentBuilder#ID}
+   * @param folder that folder
+   */
+  record Copy(StorageDirectory parent, Path folder, SegmentFiles files, CollectionSchema schema) {}
+
+  /**
+   * Fetches files of a segment, has them read or mapped, and deletes them. What is mapped stays
+   * readable, and its room on the disk is freed with the mapping: also if the executor is killed.
+   *
+   * @param wanted which files, beside the descriptor
+   * @throws VicinalException {@link ErrorCode#DAMAGED_FILE} naming the file in the directory
+   */
+  <T> T fetch(ShippedSegment segment, Predicate<String> wanted, Function<Copy, T> reading) {
+    CollectionSchema schema = spec.read().schema();
+    try (TemporaryFolder temporary = TemporaryFolder.create()) {
+      StorageDirectory parent = FileSystemDirectory.open(temporary.path());
+      Path folder =
+          Path.of(parent.subdirectory(SegmentDescriptor.directory(SegmentBuilder.ID)).location());
+      try {
+        download(segment, SegmentDescriptor.FILE, folder);
+        SegmentFiles copy =
+            SegmentFiles.open(parent, SegmentBuilder.ID, segment.descriptor(), schema);
+        copy.names().stream().filter(wanted).forEach(name -> download(segment, name, folder));
+        return reading.apply(new Copy(parent, folder, copy, schema));
+      } catch (DamagedFileException e) {
+        String original = e.file().replace(folder.toString(), files.location(segment.folder()));
+        throw new VicinalException(e.code(), "damaged file " + original + " " + e.what(), e);
+      }
+    }
+  }
+
+  private void download(ShippedSegment segment, String file, Path folder) {
+    String name = segment.folder() + "/" + file;
+    try {
+      files.download(name, folder.resolve(file));
+    } catch (VicinalException e) {
+      if (e.getCause() instanceof FileNotFoundException) {
+        throw new VicinalException(
+            ErrorCode.DAMAGED_FILE,
+            ("no file " + files.location(name) + "; expected all that the manifest names")
+                + " (if the directory was overwritten since it was loaded, load it again)",
+            e);
+      }
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,143 @@
+package io.vicinal.spark.write;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.spark.connection.SerialSpec;
+import io.vicinal.spark.interop.Seqs;
+import java.io.Serializable;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.api.java.UDF1;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.classic.SparkSession;
+import org.apache.spark.sql.connector.metric.CustomMetric;
+import org.apache.spark.sql.connector.write.BatchWrite;
+import org.apache.spark.sql.connector.write.DataWriter;
+import org.apache.spark.sql.connector.write.DataWriterFactory;
+import org.apache.spark.sql.connector.write.PhysicalWriteInfo;
+import org.apache.spark.sql.connector.write.WriterCommitMessage;
+import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructType;
+import scala.Option;
+
+/**
+ * A job that makes sealed segments of rows without a node. An id is in one of them, once: of rows
+ * with the same id the last of the last partition is kept, as in a write to a collection.
+ *
+ * <p>Rows are numbered, shuffled by shard and sorted by id, the latest first. So one task sees all
+ * rows of an id, one after the other, and in the same order in each attempt.
+ */
+public final class SegmentJob {
+  /** No field can have this name. */
+  private static final String POSITION = "_position";
+
+  private SegmentJob() {}
+
+  /** Keeps segments somewhere. It runs on executors, also in attempts that fail or are dropped. */
+  public interface Keeper<T extends Serializable> extends Serializable {
+    /** Copies the directory of a segment, which is deleted afterwards, and says where it is. */
+    T keep(Path segment, CollectionSchema schema);
+  }
+
+  /** Where the segments of a job go. It stays on the driver; plans show its {@code toString}. */
+  public interface Destination<T extends Serializable> {
+    /** For the tasks. */
+    Keeper<T> keeper();
+
+    /** Ends the job with what the successful attempt of each task has kept. */
+    void commit(List<T> segments);
+
+    /** Ends a job that has failed, also if it has failed in {@link #commit}. */
+    void abort();
+  }
+
+  /**
+   * Runs the job.
+   *
+   * @param rows with a column for each field of the schema
+   */
+  public static <T extends Serializable> void run(
+      Dataset<Row> rows, CollectionSpec spec, WriteSettings settings, Destination<T> destination) {
+    Dataset<Row> sorted = sorted(rows, new ShuffleKeys(settings.bulk().tasksFor(spec.shards())));
+    Writers<T> writers =
+        new Writers<>(
+            SerialSpec.of(spec),
+            sorted.schema(),
+            settings,
+            BuildProgress.begin(),
+            destination.keeper());
+    execute(
+        sorted,
+        Sieve.create(destination.toString(), sorted.schema(), settings.onError())
+            .aroundJob(new Write<>(writers, destination), UUID.randomUUID().toString()));
+  }
+
+  private static Dataset<Row> sorted(Dataset<Row> rows, ShuffleKeys keys) {
+    Column id = functions.col(CollectionSchema.ID);
+    UDF1<Object, Integer> key = keys::of;
+    return rows.withColumn(POSITION, functions.monotonically_increasing_id())
+        .repartition(keys.tasks(), functions.udf(key, DataTypes.IntegerType).apply(id))
+        .sortWithinPartitions(id, functions.col(POSITION).desc())
+        .drop(POSITION);
+  }
+
+  @SuppressWarnings("deprecation") // The one plan of a write without a table; streams run on it.
+  private static void execute(Dataset<Row> rows, BatchWrite write) {
+    org.apache.spark.sql.classic.Dataset.ofRows(
+            (SparkSession) rows.sparkSession(),
+            new org.apache.spark.sql.execution.datasources.v2.WriteToDataSourceV2(
+                Option.empty(),
+                write,
+                rows.queryExecution().analyzed(),
+                Seqs.<CustomMetric>of(new RefusedRows())))
+        .collectAsList();
+  }
+
+  private record Write<T extends Serializable>(Writers<T> writers, Destination<T> destination)
+      implements BatchWrite {
+    @Override
+    public DataWriterFactory createBatchWriterFactory(PhysicalWriteInfo info) {
+      return writers;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // They are the messages of its own writers.
+    public void commit(WriterCommitMessage[] messages) {
+      destination.commit(
+          Arrays.stream(messages)
+              .flatMap(task -> ((SortedRowsWriter.Kept<T>) task).segments().stream())
+              .toList());
+    }
+
+    @Override
+    public void abort(WriterCommitMessage[] messages) {
+      destination.abort();
+    }
+
+    @Override
+    public String toString() {
+      return destination.toString();
+    }
+  }
+
+  private record Writers<T extends Serializable>(
+      SerialSpec spec,
+      StructType columns,
+      WriteSettings settings,
+      BuildProgress progress,
+      Keeper<T> keeper)
+      implements DataWriterFactory {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public DataWriter<InternalRow> createWriter(int partition, long task) {
+      return new SortedRowsWriter<>(spec.read(), columns, settings, progress, keeper);
+    }
+  }
+}

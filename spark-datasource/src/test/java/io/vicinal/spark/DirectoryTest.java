@@ -1,0 +1,233 @@
+package io.vicinal.spark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.SearchRequest;
+import io.vicinal.api.SearchResult;
+import io.vicinal.spark.directory.DirectoryScan;
+import io.vicinal.spark.directory.SegmentSet;
+import io.vicinal.spark.directory.SegmentShipment;
+import io.vicinal.spark.directory.ShippedSegment;
+import io.vicinal.spark.interop.Seqs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.spark.sql.DataFrameWriter;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Encoders;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.catalyst.plans.logical.Statistics;
+import org.apache.spark.sql.execution.datasources.v2.DataSourceV2ScanRelation;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Directories of segments, which no node has a part in. */
+@ExtendWith(SparkFixture.Extension.class)
+final class DirectoryTest {
+  private final SparkFixture spark;
+  private final Path folder;
+  private final Path directory;
+
+  DirectoryTest(SparkFixture spark, @TempDir Path folder) {
+    this.spark = spark;
+    this.folder = folder;
+    this.directory = folder.resolve("directory");
+  }
+
+  @Test
+  void readsWhatWasWrittenWithColumnsAndFiltersPushedDown() {
+    Dataset<Row> rows =
+        range(300, "concat('k', id) AS id", "array(float(id), 1f) AS V", "array(id, 7) AS tags")
+            .selectExpr("*", "if(tags[0] % 3 = 0, NULL, tags[0]) AS n");
+    rows.write()
+        .format("vicinal")
+        .option("vector.V.dimension", 2)
+        .option("shards", 3)
+        .save(directory.toString());
+
+    spark.sql("CREATE TEMPORARY VIEW stored USING vicinal OPTIONS (path '" + directory + "')");
+
+    assertThat(spark.rows("SELECT * FROM stored"))
+        .containsExactlyInAnyOrderElementsOf(rows.collectAsList());
+    Dataset<Row> some = spark.sql("SELECT V FROM stored WHERE n < 5");
+    assertThat(some.collectAsList().stream().map(row -> row.<Float>getList(0).get(0)))
+        .containsExactlyInAnyOrder(1f, 2f, 4f);
+    assertThat(SparkFixture.plan(some))
+        .contains("ColumnarToRow", "Vicinal directory file:" + directory + ", segments: 3")
+        .contains("n < 5");
+    assertThat(scan(some).readSchema().fieldNames()).containsExactly("V");
+    Statistics statistics = read().queryExecution().optimizedPlan().stats();
+    assertThat(statistics.rowCount().get().longValue()).isEqualTo(300);
+    assertThatThrownBy(() -> read().select("_distance").collectAsList())
+        .hasStackTraceContaining("is the distance from the query of a k-NN join");
+  }
+
+  @Test
+  void ofRowsWithOneIdTheLastWinsAlsoAcrossPartitionsAndSegments() {
+    Dataset<Row> rows =
+        range(900, "id % 300 AS id", "array(1f, 1f) AS v", "id AS n", "repeat('x', 10000) AS text");
+
+    writer(rows)
+        .option("write-buffer-megabytes", 1)
+        .option("write-batch-rows", 16)
+        .save(directory.toString());
+
+    assertThat(scan(read()).segments()).hasSizeGreaterThan(2);
+    assertThat(read().selectExpr("count(*)", "min(n - id)").collectAsList())
+        .hasToString("[[300,600]]");
+  }
+
+  @Test
+  void keepsWhatItHasUnlessTheModeIsOverwrite() throws IOException {
+    writer(points(10)).mode("append").save(directory.toString());
+    Dataset<Row> stale = read();
+
+    writer(points(20)).mode("ignore").save(directory.toString());
+    assertThatThrownBy(() -> writer(points(20)).save(directory.toString()))
+        .hasMessageContaining("has been written; expected a new path, or mode 'overwrite'");
+    assertThatThrownBy(() -> writer(points(20)).mode("append").save(directory.toString()))
+        .hasMessageContaining("nothing can be appended");
+    writer(read().where("id >= 3")).mode("overwrite").save(directory.toString());
+
+    assertThat(read().count()).isEqualTo(7);
+    assertThat(names(directory)).hasSize(2).first().asString().startsWith("manifest-2-");
+    assertThatThrownBy(stale::collectAsList).hasStackTraceContaining("load it again");
+  }
+
+  @Test
+  void aJobThatFailsChangesNothing() {
+    Dataset<Row> bad = range(10, "id", "array(float(id), if(id = 9, NULL, 1f)) AS v");
+    assertThatThrownBy(this::read).hasMessageContaining("no manifest in file:" + directory);
+    writer(points(4)).save(directory.toString());
+
+    assertThatThrownBy(() -> writer(bad).mode("overwrite").save(directory.toString()))
+        .hasStackTraceContaining("record 9, vector field 'v': component 1 is null");
+
+    assertThat(read().count()).isEqualTo(4);
+  }
+
+  @Test
+  void aRefusedRowLeavesTheOneBeforeIt() {
+    Dataset<Row> rows = range(4, "id % 2 AS id", "array(if(id = 3, NULL, 1f), 1f) AS v", "id AS n");
+    String letters = folder.resolve("letters").toString();
+
+    writer(rows)
+        .option("onError", "deadletter")
+        .option("deadLetterPath", letters)
+        .save(directory.toString());
+
+    assertThat(read().select("n").as(Encoders.LONG()).collectAsList())
+        .containsExactlyInAnyOrder(2L, 1L);
+    assertThat(spark.session().read().text(letters).collectAsList())
+        .singleElement()
+        .asString()
+        .contains("\"key\":\"1\"");
+  }
+
+  @Test
+  void refusesWhatItCannotDoBeforeAnyTaskRuns() {
+    String path = directory.toString();
+
+    assertThatThrownBy(() -> writer(points(1)).option("vector.w.metric", "dot").save(path))
+        .hasMessageContaining("property 'vector.w.metric' fits no column");
+    assertThatThrownBy(() -> writer(points(1)).partitionBy("id").save(path))
+        .hasMessageContaining("a directory with partitionBy");
+
+    assertThat(directory).doesNotExist();
+  }
+
+  @Test
+  void damageIsAnErrorThatNamesTheFile() throws IOException {
+    writer(points(10)).option("write-tasks", 1).save(directory.toString());
+    DirectoryScan scan = scan(read());
+    Path segment = directory.resolve(scan.segments().get(0).folder());
+
+    flipBit(segment.resolve("v.hnsw"));
+    assertThatThrownBy(() -> scan.shipment(scan.segments()).open())
+        .hasMessageContaining("damaged file file:" + segment.resolve("v.hnsw"));
+    flipBit(segment.resolve("rows.arrow"));
+    assertThatThrownBy(() -> read().count())
+        .hasStackTraceContaining("damaged file file:" + segment.resolve("rows.arrow"));
+    Path manifest = directory.resolve(names(directory).get(0));
+    flipBit(manifest);
+    assertThatThrownBy(this::read).hasMessageContaining("damaged file file:" + manifest);
+
+    writer(points(0)).mode("overwrite").save(directory.toString());
+    assertThat(read().count()).isZero();
+    assertThat(names(directory)).hasSize(2);
+  }
+
+  @Test
+  void shippedSegmentsAreSearchedAsOneCollectionAndFetchedOnce() throws IOException {
+    writer(points(100)).option("shards", 2).save(directory.toString());
+    DirectoryScan scan = scan(read().where("id <> 41"));
+    SegmentShipment shipment = scan.shipment(scan.segments());
+    List<DenseVector> queries = List.of(DenseVector.of(40.9f, 1), DenseVector.of(-5, 1));
+    SearchRequest request =
+        SearchRequest.nearest("v", queries.get(0), 3).where(scan.filter().orElseThrow());
+
+    shipment.open().close();
+    for (ShippedSegment segment : scan.segments()) {
+      Files.delete(directory.resolve(segment.folder()).resolve("rows.arrow"));
+    }
+
+    try (SegmentSet segments = shipment.open();
+        SegmentSet none = scan.shipment(List.of()).open()) {
+      assertThat(segments.search(request, queries).stream().map(DirectoryTest::ids))
+          .containsExactly(ids(40, 42, 39), ids(0, 1, 2));
+      assertThat(none.search(request, queries).stream().map(DirectoryTest::ids))
+          .containsExactly(ids(), ids());
+    }
+  }
+
+  private static List<RecordId> ids(SearchResult result) {
+    return result.neighbors().stream().map(neighbor -> neighbor.record().id()).toList();
+  }
+
+  private static List<RecordId> ids(long... numbers) {
+    return Arrays.stream(numbers).mapToObj(RecordId::of).toList();
+  }
+
+  private Dataset<Row> range(long rows, String... columns) {
+    return spark.session().range(0, rows, 1, 2).selectExpr(columns);
+  }
+
+  private Dataset<Row> points(long rows) {
+    return range(rows, "id", "array(float(id), 1f) AS v");
+  }
+
+  private static DataFrameWriter<Row> writer(Dataset<Row> rows) {
+    return rows.write()
+        .format("vicinal")
+        .option("vector.v.dimension", 2)
+        .option("vector.v.metric", "euclidean");
+  }
+
+  private Dataset<Row> read() {
+    return spark.session().read().format("vicinal").load(directory.toString());
+  }
+
+  private static DirectoryScan scan(Dataset<Row> query) {
+    Object leaf = Seqs.toList(query.queryExecution().optimizedPlan().collectLeaves()).get(0);
+    return (DirectoryScan) ((DataSourceV2ScanRelation) leaf).scan();
+  }
+
+  private static List<String> names(Path parent) throws IOException {
+    try (Stream<Path> files = Files.list(parent)) {
+      return files.map(file -> file.getFileName().toString()).sorted().toList();
+    }
+  }
+
+  private static void flipBit(Path file) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[bytes.length / 2] ^= 1;
+    Files.write(file, bytes);
+  }
+}

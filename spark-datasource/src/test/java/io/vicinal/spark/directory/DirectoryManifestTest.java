@@ -1,0 +1,79 @@
+package io.vicinal.spark.directory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.IdType;
+import io.vicinal.api.Metric;
+import io.vicinal.api.VectorField;
+import io.vicinal.core.manifest.ChecksummedJson;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The manifest against docs/format/directory.md and its golden file. */
+final class DirectoryManifestTest {
+  private static final Path GOLDEN =
+      Path.of("src/test/resources/golden/directory/v1/manifest.json");
+  private static final DirectoryManifest MANIFEST = manifest("segments-a/b");
+
+  @Test
+  void writesAndReadsTheGoldenFile() throws IOException {
+    ByteBuffer golden = ByteBuffer.wrap(Files.readAllBytes(GOLDEN));
+
+    assertThat(MANIFEST.encode()).isEqualTo(golden);
+    assertThat(DirectoryManifest.decode(golden, "golden")).isEqualTo(MANIFEST);
+  }
+
+  @Test
+  void hasTheFieldsOfItsPage() throws IOException {
+    JsonNode json = ChecksummedJson.decode(MANIFEST.encode(), "written");
+    List<String> fields = new ArrayList<>();
+    json.fieldNames().forEachRemaining(fields::add);
+    json.path("segments").path(0).fieldNames().forEachRemaining(fields::add);
+
+    assertThat(Files.readAllLines(Path.of("../docs/format/directory.md")))
+        .filteredOn(line -> line.startsWith("| `"))
+        .map(line -> line.substring(3, line.indexOf('`', 3)))
+        .isEqualTo(fields);
+  }
+
+  @Test
+  void refusesAFolderOutsideOfTheDirectory() {
+    assertThatThrownBy(() -> DirectoryManifest.decode(manifest("../b").encode(), "foreign"))
+        .hasMessageContaining("a folder in that of a job, found ../b");
+  }
+
+  @Test
+  void theGreatestIsThatOfTheGreatestNumberAndThenOfTheJob() {
+    Edition greatest = new Edition(10, new UUID(-1, 0));
+
+    Stream<String> files =
+        Stream.of(
+            new Edition(9, new UUID(-1, 1)).manifest(),
+            greatest.manifest(),
+            new Edition(10, new UUID(1, 0)).manifest(),
+            new Edition(11, new UUID(1, 0)).manifest() + "._COPYING_");
+
+    assertThat(files.map(Edition::ofManifest).flatMap(Optional::stream).max(Edition::compareTo))
+        .contains(greatest);
+  }
+
+  private static DirectoryManifest manifest(String folder) {
+    CollectionSchema schema =
+        new CollectionSchema(IdType.INT64, List.of(VectorField.of("v", 2, Metric.DOT)), List.of());
+    return new DirectoryManifest(
+        new CollectionSpec("directory", schema, 3),
+        List.of(new ShippedSegment(folder, 10, 2000, 300, 0xcafe0123)));
+  }
+}
