@@ -6,7 +6,6 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.spark.columns.SparkTypes;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
-import java.util.ServiceLoader.Provider;
 import org.apache.spark.sql.catalyst.expressions.UnsafeArrayData;
 import org.apache.spark.sql.catalyst.util.ArrayData;
 import org.apache.spark.sql.connector.catalog.functions.BoundFunction;
@@ -55,7 +54,7 @@ public record Embed() implements SystemFunction<ArrayData> {
     return loaded;
   }
 
-  private static Provider<TextEmbedding> provider() {
+  private static ServiceLoader.Provider<TextEmbedding> provider() {
     return ServiceLoader.load(TextEmbedding.class).stream()
         .findFirst()
         .orElseThrow(
