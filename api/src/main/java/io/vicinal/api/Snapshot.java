@@ -25,6 +25,9 @@ public record Snapshot(
   /** The longest time that a snapshot can be kept for, unless it is kept until it is deleted. */
   public static final int MOST_DAYS = 36_500;
 
+  /** How the names of those begin that readers of changes make, and keep their positions by. */
+  public static final String POSITION_PREFIX = "changes.";
+
   /** The order of their making. */
   public static final Comparator<Snapshot> OLDEST_FIRST =
       Comparator.comparing(Snapshot::createdAt).thenComparing(Snapshot::name);

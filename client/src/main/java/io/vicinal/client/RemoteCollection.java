@@ -303,6 +303,11 @@ public final class RemoteCollection implements VectorCollection {
     return new RemoteStaging(connection, name, schema());
   }
 
+  /** What has changed from one snapshot to another. */
+  public RemoteChanges changes() {
+    return new RemoteChanges(connection, this);
+  }
+
   /** Opens a stream of writes. */
   public BatchWriter openWriter() {
     return openWriter(writes.schema());
@@ -361,7 +366,7 @@ public final class RemoteCollection implements VectorCollection {
         .toList();
   }
 
-  /** Opens an endpoint of {@link #planScan} on this connection. */
+  /** Opens an endpoint of {@link #planScan} or of {@link #changes} on this connection. */
   public BatchStream openScan(ScanEndpoint endpoint) {
     return BatchStream.open(connection, endpoint.ticket());
   }

@@ -1,5 +1,7 @@
 package io.vicinal.cluster;
 
+import io.vicinal.api.ChangeRange;
+import io.vicinal.api.ChangeSelection;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.DenseVector;
@@ -80,6 +82,12 @@ final class FollowingCollection extends ShardedCollection {
   @Override
   public BatchScan scanBatches(int shard, int before, ScanRequest request, BufferAllocator target) {
     return call(layout -> layout.scanBatches(shard, before, request, target));
+  }
+
+  @Override
+  public BatchScan scanChanges(
+      ChangeRange range, ChangeSelection selection, BufferAllocator target) {
+    return call(layout -> layout.scanChanges(range, selection, target));
   }
 
   @Override

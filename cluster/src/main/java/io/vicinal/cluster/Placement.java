@@ -7,6 +7,7 @@ import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.ShardLayout;
 import io.vicinal.core.segment.KeyShards;
 import io.vicinal.core.segment.Keys;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
@@ -93,7 +94,16 @@ final class Placement {
         .toList();
   }
 
-  /** The index among these of the one that has a key. */
+  /**
+   * The shards that may have keys of a part, where keys are divided into parts as into shards. A
+   * number can leave both remainders only if these are the same modulo the greatest common divisor.
+   */
+  static List<Integer> overlapping(int part, int parts, int shards) {
+    int common = BigInteger.valueOf(parts).gcd(BigInteger.valueOf(shards)).intValue();
+    return children(part % common, common, shards);
+  }
+
+  /** The index among the {@link #children} of the one that has a key. */
   static int child(long key, int before, int after) {
     return KeyShards.of(key, after) / before;
   }

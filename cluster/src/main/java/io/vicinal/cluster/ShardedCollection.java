@@ -1,5 +1,7 @@
 package io.vicinal.cluster;
 
+import io.vicinal.api.ChangeRange;
+import io.vicinal.api.ChangeSelection;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.DenseVector;
@@ -375,6 +377,13 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
                 ShardedScan.openAll(
                     readers, reader -> reader.scanBatches(request, target), BatchScan::close));
     return new ChainedScan(scans, request.limit().orElse(Long.MAX_VALUE), target);
+  }
+
+  /** The changes between two snapshots, or {@link ErrorCode#UNKNOWN_SNAPSHOT} if one is gone. */
+  public BatchScan scanChanges(
+      ChangeRange range, ChangeSelection selection, BufferAllocator target) {
+    requireChangeable();
+    return new ShardedChanges(name(), shards, snapshots).scan(range, selection, target);
   }
 
   @Override

@@ -1,12 +1,15 @@
 package io.vicinal.cluster;
 
 import io.vicinal.api.Attribute;
+import io.vicinal.api.ChangeRange;
+import io.vicinal.api.ChangeSelection;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.Projection;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
@@ -14,8 +17,12 @@ import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.arrow.ChangeColumns;
+import io.vicinal.arrow.RecordBatches;
 import io.vicinal.core.bulk.SegmentBuilder;
+import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.ledger.Ledger;
+import io.vicinal.testkit.RecordChange;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,6 +33,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.apache.arrow.memory.RootAllocator;
+import org.apache.arrow.vector.VectorSchemaRoot;
 
 /** Records whose content says what it should be: points on the x axis. */
 final class Points {
@@ -95,6 +103,25 @@ final class Points {
         .filter(Shard.class::isInstance)
         .map(shard -> ((Shard) shard).engine().ledger())
         .toList();
+  }
+
+  /** The changes in a range, read in so many parts. */
+  static List<RecordChange> changes(ShardedDatabase node, ChangeRange range, int parts) {
+    ShardedCollection collection = node.collection("points");
+    RecordBatches records = RecordBatches.of(SCHEMA, Projection.ALL);
+    List<RecordChange> changes = new ArrayList<>();
+    for (int part = 0; part < parts; part++) {
+      ChangeSelection selection = ChangeSelection.ALL.inPart(part, parts);
+      try (BatchScan scan = collection.scanChanges(range, selection, node.allocator())) {
+        while (scan.loadNext()) {
+          VectorSchemaRoot batch = scan.root();
+          for (int row = 0; row < batch.getRowCount(); row++) {
+            changes.add(new RecordChange(ChangeColumns.type(batch, row), records.read(batch, row)));
+          }
+        }
+      }
+    }
+    return changes;
   }
 
   /** Points that all have one value, in a segment for each shard. */

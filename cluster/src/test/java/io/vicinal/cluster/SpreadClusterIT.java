@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.vicinal.api.ChangeRange;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.ReadOptions;
+import io.vicinal.api.RecordId;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.TransactionId;
@@ -18,6 +20,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.backup.Compression;
 import io.vicinal.core.encryption.Encryption;
+import io.vicinal.testkit.RecordChange;
 import io.vicinal.testkit.Seed;
 import io.vicinal.testkit.history.HistoryRun;
 import java.io.IOException;
@@ -74,6 +77,29 @@ class SpreadClusterIT {
       ShardedCollection reader = points(NODES.get((i + 1) % 3));
       reader.awaitLatest();
       assertThat(reader.statistics().records()).isEqualTo(101 + i);
+    }
+  }
+
+  @Test
+  void everyNodeTellsTheChangesOfAllShards() {
+    cluster.node("a").createCollection(Points.spec(SHARDS)).upsert(Points.points(0, 100));
+    points("b").createSnapshot("first", Optional.empty());
+    points("c").write(Points.upserts(90, 110, -1));
+    points("a").delete(List.of(RecordId.of(1), RecordId.of(2)));
+    points("c").createSnapshot("second", Optional.empty());
+
+    List<RecordChange> expected =
+        RecordChange.between(
+            Points.all(cluster.node("c").collection("points@first")),
+            Points.all(cluster.node("c").collection("points@second")));
+    assertThat(expected).hasSize(2 * 10 + 10 + 2);
+    for (String node : NODES) {
+      for (int parts : List.of(1, SHARDS)) {
+        assertThat(
+                Points.changes(cluster.node(node), ChangeRange.between("first", "second"), parts))
+            .containsExactlyInAnyOrderElementsOf(expected);
+      }
+      assertThat(Points.changes(cluster.node(node), ChangeRange.upTo("first"), 2)).hasSize(100);
     }
   }
 

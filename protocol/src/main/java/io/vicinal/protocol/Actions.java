@@ -61,5 +61,8 @@ public final class Actions {
   /** {@link RestoreDocument} to {@link CollectionDescription}. */
   public static final String RESTORE_COLLECTION = "restore-collection";
 
+  /** {@link ChangeRangeDocument} to {@link io.vicinal.api.ChangeCounts}. */
+  public static final String COUNT_CHANGES = "count-changes";
+
   private Actions() {}
 }

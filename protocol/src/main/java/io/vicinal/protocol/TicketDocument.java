@@ -10,37 +10,47 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What DoGet returns: {@code {"scan": …}}, {@code {"records": …}} or {@code {"fused": …}}. Exactly
- * one key is there. Clients may write tickets themselves; they need not come from GetFlightInfo.
+ * What DoGet returns: {@code {"scan": …}}, {@code {"records": …}}, {@code {"fused": …}} or {@code
+ * {"changes": …}}. Exactly one key is there. Clients may write tickets themselves; they need not
+ * come from GetFlightInfo.
  *
  * @param scan records that pass a filter
  * @param records records by id
  * @param fused the neighbours of a fused search, as {@link FusedBatches}
+ * @param changes the difference of two snapshots, as {@link io.vicinal.arrow.ChangeColumns}
  */
 public record TicketDocument(
-    @Nullable ScanDocument scan, @Nullable RecordsDocument records, @Nullable FusedCall fused) {
+    @Nullable ScanDocument scan,
+    @Nullable RecordsDocument records,
+    @Nullable FusedCall fused,
+    @Nullable ChangeScanDocument changes) {
   /** Refuses none and several. */
   public TicketDocument {
-    if (Stream.of(scan, records, fused).filter(Objects::nonNull).count() != 1) {
+    if (Stream.of(scan, records, fused, changes).filter(Objects::nonNull).count() != 1) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          "expected exactly one of the keys 'scan', 'records' and 'fused'");
+          "expected exactly one of the keys 'scan', 'records', 'fused' and 'changes'");
     }
   }
 
   /** A ticket for a scan. */
   public static TicketDocument of(ScanDocument scan) {
-    return new TicketDocument(scan, null, null);
+    return new TicketDocument(scan, null, null, null);
   }
 
   /** A ticket for records by id. */
   public static TicketDocument of(RecordsDocument records) {
-    return new TicketDocument(null, records, null);
+    return new TicketDocument(null, records, null, null);
   }
 
   /** A ticket for a fused search. */
   public static TicketDocument of(FusedCall fused) {
-    return new TicketDocument(null, null, fused);
+    return new TicketDocument(null, null, fused, null);
+  }
+
+  /** A ticket for changes. */
+  public static TicketDocument of(ChangeScanDocument changes) {
+    return new TicketDocument(null, null, null, changes);
   }
 
   /** The document in a ticket. */

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.vicinal.api.AttributeType;
+import io.vicinal.api.ChangeType;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ExampleStrategy;
@@ -50,6 +51,7 @@ final class ValueTypesModule extends SimpleModule {
     constants(ExampleStrategy.class);
     constants(FusionName.class);
     constants(CommitMode.class);
+    constants(ChangeType.class);
     constants(StageCommand.Content.class);
     named(AttributeType.class, TypeNames::of, TypeNames::attributeType);
     addSerializer(ScalarType.class, new NameSerializer<>(TypeNames::of));

@@ -1,5 +1,7 @@
 package io.vicinal.server;
 
+import io.vicinal.api.ChangeRange;
+import io.vicinal.api.ChangeSelection;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.ScanRequest;
@@ -83,6 +85,12 @@ final class ShardedBatches implements BatchDatabase {
     @Override
     public BatchSource scan(int shard, ScanRequest request, BufferAllocator allocator) {
       return new Scan(sharded.scanBatches(shard, request, allocator));
+    }
+
+    @Override
+    public BatchSource scanChanges(
+        ChangeRange range, ChangeSelection selection, BufferAllocator allocator) {
+      return new Scan(sharded.scanChanges(range, selection, allocator));
     }
 
     @Override

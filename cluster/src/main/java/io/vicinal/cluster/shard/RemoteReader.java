@@ -1,5 +1,6 @@
 package io.vicinal.cluster.shard;
 
+import io.vicinal.api.ChangeSelection;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.Projection;
@@ -13,6 +14,7 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterBinding;
 import io.vicinal.arrow.ArrowSchemas;
+import io.vicinal.arrow.ChangeColumns;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.cluster.shard.ReplicaCalls.Answer;
 import io.vicinal.cluster.shard.ShardCall.Operation;
@@ -24,6 +26,7 @@ import io.vicinal.core.engine.ShardSearch;
 import io.vicinal.core.engine.ShardSearcher;
 import io.vicinal.core.ledger.ReadOvertakenException;
 import io.vicinal.protocol.ScanDocument;
+import io.vicinal.protocol.SnapshotDocument;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.arrow.vector.types.pojo.Schema;
 import org.jspecify.annotations.Nullable;
 
 /** Reads of a shard that other nodes have. */
@@ -147,14 +151,28 @@ final class RemoteReader implements ShardReader {
   @Override
   public BatchScan scanBatches(ScanRequest request, BufferAllocator allocator) {
     checkFilter(request.filter());
-    VectorSchemaRoot root =
-        VectorSchemaRoot.create(ArrowSchemas.records(schema, request.projection()), allocator);
+    Schema columns = ArrowSchemas.records(schema, request.projection());
+    return open(call(Operation.SCAN, ScanDocument.of("", request)), columns, allocator);
+  }
+
+  @Override
+  public BatchScan scanChanges(
+      Optional<Snapshot> since,
+      Snapshot end,
+      ChangeSelection selection,
+      BufferAllocator allocator) {
+    ShardCall.Changes changes =
+        new ShardCall.Changes(
+            since.map(SnapshotDocument::of).orElse(null), SnapshotDocument.of(end), selection);
+    Schema columns = ChangeColumns.of(schema, selection.projection());
+    return open(call(Operation.CHANGES, changes), columns, allocator);
+  }
+
+  private BatchScan open(ShardCall call, Schema columns, BufferAllocator allocator) {
+    VectorSchemaRoot root = VectorSchemaRoot.create(columns, allocator);
     Runnable undo = root::close;
     try {
-      Answer first =
-          FutureValue.of(
-              replicas.ask(
-                  call(Operation.SCAN, ScanDocument.of("", request)), ShardMessage.NOTHING));
+      Answer first = FutureValue.of(replicas.ask(call, ShardMessage.NOTHING));
       RemoteScan scan = new RemoteScan(replicas, first, root, allocator);
       undo = scan::close;
       atPoint(first);

@@ -7,6 +7,7 @@ import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.cluster.shard.ShardCall.Nearest;
+import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.DatabaseMemory;
 import io.vicinal.core.engine.Hit;
 import io.vicinal.core.engine.OpenGroups;
@@ -82,6 +83,7 @@ public final class ShardAnswers implements AutoCloseable {
           scans.begin(
               reader.scanBatches(
                   call.arguments(ScanDocument.class).toRequest(), memory.allocator()));
+      case CHANGES -> scans.begin(changes(call.arguments(ShardCall.Changes.class), reader));
       case COMMITS -> ShardMessage.of(shard.commits(), ShardMessage.NOTHING);
       case STATISTICS -> ShardMessage.of(reader.statistics(), ShardMessage.NOTHING);
       case CONTENTS -> ShardMessage.of(reader.contents(), ShardMessage.NOTHING);
@@ -158,6 +160,14 @@ public final class ShardAnswers implements AutoCloseable {
     return ShardMessage.of(
         new ShardAnswer.Rows(records.size(), null),
         new RowMessages(schema, call.fields(), memory).encode(records));
+  }
+
+  private BatchScan changes(ShardCall.Changes call, ShardReader reader) {
+    return reader.scanChanges(
+        Optional.ofNullable(call.since()).map(SnapshotDocument::toSnapshot),
+        call.end().toSnapshot(),
+        call.selection(),
+        memory.allocator());
   }
 
   private static ShardMessage snapshots(ShardAccess shard) {

@@ -1,6 +1,7 @@
 package io.vicinal.cluster.shard;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vicinal.api.ChangeSelection;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
@@ -40,6 +41,8 @@ record ShardCall(
     RECORDS,
     /** For records that pass a filter, {@code ScanDocument}: the first of them. */
     SCAN,
+    /** For the first of some {@link Changes}, which go on as a scan. Older releases refuse it. */
+    CHANGES,
     /** For more records of a {@link Scan}. */
     NEXT,
     /** To keep a {@link Scan} open; the answer counts 1 if it is. Older releases refuse it. */
@@ -111,6 +114,10 @@ record ShardCall(
 
   /** For records by their ids. */
   record Records(List<RecordId> ids, Projection fields) {}
+
+  /** For how the records differ from those of a snapshot; from none if it is absent. */
+  record Changes(
+      @Nullable SnapshotDocument since, SnapshotDocument end, ChangeSelection selection) {}
 
   /** A writer of transactions. */
   record Committer(String writer) {}

@@ -85,10 +85,12 @@ public final class CollectionEngine implements AutoCloseable {
     this.compactor = compactor;
     this.lifetime = lifetime;
     this.rowSets = options.filterMemory().open();
-    this.reader = new CollectionReader(schema, state::acquire, this::tryLater, rowSets);
+    this.snapshotViews = new SnapshotViews(options.snapshotMemory(), snapshots::open, state::has);
+    this.reader =
+        new CollectionReader(
+            schema, state::acquire, snapshotViews::acquire, this::tryLater, rowSets);
     this.commits = new CommitReads(state, reader);
     this.snapshots = snapshots;
-    this.snapshotViews = new SnapshotViews(options.snapshotMemory(), snapshots::open, state::has);
   }
 
   /**
@@ -367,7 +369,11 @@ public final class CollectionEngine implements AutoCloseable {
   /** Reads of a snapshot: of this one, not of a later one that has its name. */
   public CollectionReader snapshotReader(Snapshot snapshot) {
     return new CollectionReader(
-        schema, () -> snapshotViews.acquire(snapshot), search -> {}, rowSets);
+        schema,
+        () -> snapshotViews.acquire(snapshot),
+        snapshotViews::acquire,
+        search -> {},
+        rowSets);
   }
 
   /**

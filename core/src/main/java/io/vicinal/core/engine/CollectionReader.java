@@ -1,5 +1,6 @@
 package io.vicinal.core.engine;
 
+import io.vicinal.api.ChangeSelection;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.FieldStatistics;
@@ -12,12 +13,14 @@ import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.ShardContents;
+import io.vicinal.api.Snapshot;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterBinding;
 import io.vicinal.arrow.ArrowSchemas;
+import io.vicinal.arrow.ChangeColumns;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.core.filter.RowFilter;
 import io.vicinal.core.hnsw.HnswIndex;
@@ -27,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -40,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 public final class CollectionReader implements ShardReader {
   private final CollectionSchema schema;
   private final Supplier<EngineView> views;
+  private final Function<Snapshot, EngineView> snapshots;
   private final Consumer<EngineSearch> opened;
   private final FilterMemory.RowSets rowSets;
   private volatile @Nullable Known known;
@@ -50,22 +55,25 @@ public final class CollectionReader implements ShardReader {
    * Reads of the states that a supplier has.
    *
    * @param views a view for each call, which closes it
+   * @param snapshots the same of a snapshot that a state is compared with
    * @param opened is told of each search before it runs
    */
   CollectionReader(
       CollectionSchema schema,
       Supplier<EngineView> views,
+      Function<Snapshot, EngineView> snapshots,
       Consumer<EngineSearch> opened,
       FilterMemory.RowSets rowSets) {
     this.schema = schema;
     this.views = views;
+    this.snapshots = snapshots;
     this.opened = opened;
     this.rowSets = rowSets;
   }
 
   /** The same of other states. */
   CollectionReader of(Supplier<EngineView> others) {
-    return new CollectionReader(schema, others, opened, rowSets);
+    return new CollectionReader(schema, others, snapshots, opened, rowSets);
   }
 
   /** The schema of the collection. */
@@ -168,6 +176,27 @@ public final class CollectionReader implements ShardReader {
           allocator);
     } catch (RuntimeException | Error e) {
       view.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public BatchScan scanChanges(
+      Optional<Snapshot> since,
+      Snapshot end,
+      ChangeSelection selection,
+      BufferAllocator allocator) {
+    Schema records = ArrowSchemas.records(schema, selection.projection());
+    Schema columns = ChangeColumns.of(schema, selection.projection());
+    List<EngineView> both = new ArrayList<>(List.of(views.get()));
+    try {
+      since.map(snapshots).ifPresent(both::add);
+      List<SegmentView> before = since.isPresent() ? both.get(1).segments() : List.of();
+      ViewDifference difference = new ViewDifference(before, both.get(0).segments(), selection);
+      VectorSchemaRoot root = VectorSchemaRoot.create(columns, allocator);
+      return new ChangeScan(both, difference, end, records, root, allocator);
+    } catch (RuntimeException | Error e) {
+      both.forEach(EngineView::close);
       throw e;
     }
   }

@@ -5,6 +5,7 @@ import io.vicinal.api.DenseVector;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
+import io.vicinal.api.Snapshot;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.core.filter.RowFilter;
 import io.vicinal.core.ledger.Ledger;
@@ -34,7 +35,13 @@ public final class SegmentReader implements AutoCloseable {
   private SegmentReader(List<SegmentView> segments, CollectionSchema schema) {
     this.view = EngineView.of(LogPosition.START, Ledger.NONE, segments, () -> {});
     FilterMemory filters = new FilterMemory(view.liveRows() * FILTER_BYTES_PER_ROW);
-    this.reader = new CollectionReader(schema, view::shared, search -> {}, filters.open());
+    this.reader =
+        new CollectionReader(
+            schema, view::shared, SegmentReader::noSnapshot, search -> {}, filters.open());
+  }
+
+  private static EngineView noSnapshot(Snapshot wanted) {
+    throw new IllegalStateException("segments of no collection have no snapshot " + wanted.name());
   }
 
   /** A reader that takes over the caller's use of a segment. */

@@ -38,6 +38,11 @@ record SegmentView(Segment segment, Rows rows, RoaringBitmap deleted) {
         bytes());
   }
 
+  /** The rows that exist, in a bitmap that is the caller's. */
+  RoaringBitmap live() {
+    return RoaringBitmap.flip(deleted, 0L, rows.count());
+  }
+
   SegmentView with(Segment otherSegment, Rows otherRows) {
     return new SegmentView(otherSegment, otherRows, deleted);
   }

@@ -1,13 +1,16 @@
 package io.vicinal.core.engine;
 
+import io.vicinal.api.ChangeSelection;
 import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.ShardContents;
+import io.vicinal.api.Snapshot;
 import io.vicinal.api.VectorRecord;
 import java.util.List;
+import java.util.Optional;
 import org.apache.arrow.memory.BufferAllocator;
 
 /**
@@ -28,6 +31,18 @@ public interface ShardReader extends ShardSearcher {
    * @param allocator for the batches; of the same root as the engine's
    */
   BatchScan scanBatches(ScanRequest request, BufferAllocator allocator);
+
+  /**
+   * How the records differ from those of a snapshot, in batches of {@link
+   * io.vicinal.arrow.ChangeColumns}. The image after an update follows that before it; there is no
+   * other order. It takes time for each row that was written, deleted or moved by a compaction.
+   *
+   * @param since every record is an insert if empty
+   * @param end the snapshot that this reads, with the sequence number of the whole collection
+   * @param allocator for the batches; of the same root as the engine's
+   */
+  BatchScan scanChanges(
+      Optional<Snapshot> since, Snapshot end, ChangeSelection selection, BufferAllocator allocator);
 
   /** Counts, as of now. */
   CollectionStatistics statistics();

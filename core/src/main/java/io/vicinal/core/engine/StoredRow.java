@@ -3,6 +3,7 @@ package io.vicinal.core.engine;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.RecordId;
 import io.vicinal.core.segment.Keys;
+import io.vicinal.core.segment.RowEquality;
 import io.vicinal.core.segment.Rows;
 import java.util.List;
 import java.util.Optional;
@@ -35,5 +36,10 @@ record StoredRow(VectorSchemaRoot columns, int row) {
 
   RecordId id() {
     return Keys.id(columns.getVector(CollectionSchema.ID), row);
+  }
+
+  /** Whether a row of a segment holds what this one of a segment does. */
+  boolean isSameRecord(StoredRow other) {
+    return RowEquality.isSameRecord(columns, row, other.columns, other.row);
   }
 }

@@ -1,5 +1,7 @@
 package io.vicinal.server.access;
 
+import io.vicinal.api.ChangeRange;
+import io.vicinal.api.ChangeSelection;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.TransactionId;
@@ -56,6 +58,12 @@ record GuardedBatches(BatchCollection inner, Caller caller) implements BatchColl
   @Override
   public BatchSource scan(int shard, ScanRequest request, BufferAllocator allocator) {
     return inner.scan(shard, request, allocator);
+  }
+
+  @Override
+  public BatchSource scanChanges(
+      ChangeRange range, ChangeSelection selection, BufferAllocator allocator) {
+    return inner.scanChanges(range, selection, allocator);
   }
 
   @Override

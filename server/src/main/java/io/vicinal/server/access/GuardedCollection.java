@@ -106,7 +106,7 @@ record GuardedCollection(VectorCollection inner, Caller caller) implements Vecto
 
   @Override
   public Snapshot createSnapshot(String snapshot, Optional<Duration> keepFor) {
-    caller.require(Role.ADMIN, name());
+    caller.require(roleToKeep(snapshot), name());
     return inner.createSnapshot(snapshot, keepFor);
   }
 
@@ -123,7 +123,12 @@ record GuardedCollection(VectorCollection inner, Caller caller) implements Vecto
 
   @Override
   public void deleteSnapshot(String snapshot) {
-    caller.require(Role.ADMIN, name());
+    caller.require(roleToKeep(snapshot), name());
     inner.deleteSnapshot(snapshot);
+  }
+
+  /** Who follows the changes takes room as a writer does, and need not be able to drop anything. */
+  private static Role roleToKeep(String snapshot) {
+    return snapshot.startsWith(Snapshot.POSITION_PREFIX) ? Role.WRITE : Role.ADMIN;
   }
 }

@@ -1,5 +1,7 @@
 package io.vicinal.server.flight;
 
+import io.vicinal.api.ChangeRange;
+import io.vicinal.api.ChangeSelection;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.ScanRequest;
@@ -74,6 +76,19 @@ public interface BatchCollection {
    * @param allocator where batches that are copied live; the scan closes nothing of it
    */
   BatchSource scan(int shard, ScanRequest request, BufferAllocator allocator);
+
+  /**
+   * The changes between two snapshots, in batches of {@link io.vicinal.arrow.ChangeColumns}.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} of a collection without shards of
+   *     its own
+   */
+  default BatchSource scanChanges(
+      ChangeRange range, ChangeSelection selection, BufferAllocator allocator) {
+    throw new VicinalException(
+        ErrorCode.INVALID_ARGUMENT,
+        "collection '" + collection().name() + "' tells no changes; expected one in shards");
+  }
 
   /**
    * Transactions in two phases, for whoever may write now.

@@ -1,5 +1,6 @@
 package io.vicinal.server.flight;
 
+import io.vicinal.api.ChangeCounts;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.StagedPart;
@@ -7,6 +8,7 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriterClaim;
 import io.vicinal.protocol.Actions;
+import io.vicinal.protocol.ChangeRangeDocument;
 import io.vicinal.protocol.CollectionDefinition;
 import io.vicinal.protocol.CollectionDescription;
 import io.vicinal.protocol.CollectionDocument;
@@ -27,6 +29,7 @@ import io.vicinal.protocol.TransactionDocument;
 import io.vicinal.protocol.WriterReference;
 import java.util.List;
 import org.apache.arrow.flight.ActionType;
+import org.apache.arrow.memory.BufferAllocator;
 
 /** Administration over Flight: {@link Actions}. */
 final class FlightActions {
@@ -50,14 +53,17 @@ final class FlightActions {
           new ActionType(Actions.LIST_SNAPSHOTS, "Shows the snapshots of a collection."),
           new ActionType(Actions.VERIFY_SNAPSHOT, "Reads every file of a snapshot."),
           new ActionType(Actions.DELETE_SNAPSHOT, "Deletes a snapshot of a collection."),
-          new ActionType(Actions.RESTORE_COLLECTION, "Makes a collection of a snapshot."));
+          new ActionType(Actions.RESTORE_COLLECTION, "Makes a collection of a snapshot."),
+          new ActionType(Actions.COUNT_CHANGES, "Counts the changes between two snapshots."));
 
   private final BatchDatabase batches;
   private final VectorDatabase database;
+  private final BufferAllocator allocator;
 
-  FlightActions(BatchDatabase batches) {
+  FlightActions(BatchDatabase batches, BufferAllocator allocator) {
     this.batches = batches;
     this.database = batches.database();
+    this.allocator = allocator;
   }
 
   static List<ActionType> types() {
@@ -118,6 +124,7 @@ final class FlightActions {
         yield CollectionDescription.of(
             database.restoreCollection(wanted.snapshot(), wanted.collection(), wanted.existing()));
       }
+      case Actions.COUNT_CHANGES -> count(Json.read(body, ChangeRangeDocument.class, "body"));
       default ->
           throw new VicinalException(
               ErrorCode.INVALID_ARGUMENT,
@@ -158,6 +165,10 @@ final class FlightActions {
 
   private BatchCollection batches(byte[] body) {
     return batches.collection(reference(body).collection());
+  }
+
+  private ChangeCounts count(ChangeRangeDocument asked) {
+    return ChangeCounting.count(batches.collection(asked.collection()), asked.toRange(), allocator);
   }
 
   private static CollectionReference reference(byte[] body) {

@@ -10,6 +10,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.FilterBinding;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.RecordBatches;
+import io.vicinal.protocol.ChangeScanDocument;
 import io.vicinal.protocol.FlightCommand;
 import io.vicinal.protocol.FlightCommand.NearestDocument;
 import io.vicinal.protocol.FusedBatches;
@@ -184,7 +185,7 @@ final class VicinalFlightProducer implements FlightProducer {
         context,
         FlightMethod.DO_ACTION,
         () -> {
-          FlightActions actions = new FlightActions(batches(context));
+          FlightActions actions = new FlightActions(batches(context), limits.allocator());
           listener.onNext(new Result(Json.write(actions.run(action.getType(), action.getBody()))));
           listener.onCompleted();
         });
@@ -212,7 +213,16 @@ final class VicinalFlightProducer implements FlightProducer {
     if (ticket.fused() != null) {
       return open(batches, ticket.fused());
     }
-    throw invalid("a ticket for nothing; expected the key 'scan', 'records' or 'fused'");
+    if (ticket.changes() != null) {
+      return open(batches, ticket.changes());
+    }
+    throw invalid("a ticket for nothing; expected the key 'scan', 'records', 'fused' or 'changes'");
+  }
+
+  private Supplier<BatchSource> open(BatchDatabase batches, ChangeScanDocument changes) {
+    BatchCollection collection = batches.collection(changes.collection());
+    return () ->
+        collection.scanChanges(changes.toRange(), changes.toSelection(), limits.allocator());
   }
 
   private Supplier<BatchSource> open(BatchDatabase batches, ScanDocument scan) {

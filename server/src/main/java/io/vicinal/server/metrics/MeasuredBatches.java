@@ -1,5 +1,7 @@
 package io.vicinal.server.metrics;
 
+import io.vicinal.api.ChangeRange;
+import io.vicinal.api.ChangeSelection;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.TransactionId;
@@ -83,6 +85,12 @@ final class MeasuredBatches implements BatchCollection {
   @Override
   public BatchSource scan(int shard, ScanRequest request, BufferAllocator allocator) {
     return scanned(() -> inner.scan(shard, request, allocator));
+  }
+
+  @Override
+  public BatchSource scanChanges(
+      ChangeRange range, ChangeSelection selection, BufferAllocator allocator) {
+    return scanned(() -> inner.scanChanges(range, selection, allocator));
   }
 
   @Override

@@ -16,6 +16,7 @@ import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
+import io.vicinal.api.Snapshot;
 import io.vicinal.api.Staging;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
@@ -23,7 +24,9 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.WriterClaim;
+import io.vicinal.client.ChangeFollower;
 import io.vicinal.client.ConnectionOptions;
+import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.server.TestNode;
 import io.vicinal.server.TestNode.Answer;
@@ -31,6 +34,7 @@ import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -104,11 +108,31 @@ class AccessTest {
           "role write");
       assertRefused(
           ErrorCode.FORBIDDEN, () -> books.createSnapshot("s", Optional.empty()), "role admin");
+      assertRefused(
+          ErrorCode.FORBIDDEN,
+          () -> books.createSnapshot("changes.s", Optional.empty()),
+          "role write");
       assertThat(get(reader, "/v1/collections/books").status()).isEqualTo(200);
       assertThat(get(reader, "/v1/collections/films").status()).isEqualTo(403);
       for (String path : List.of("/v1/keys", "/v1/backups", "/metrics", "/v1/cluster")) {
         assertThat(get(reader, path).status()).as(path).isEqualTo(403);
       }
+    }
+  }
+
+  @Test
+  void letsAWriterKeepPositionsAndNoOtherSnapshots() {
+    try (RemoteDatabase all = connect(admin);
+        RemoteDatabase database = connect(create(admin, "writer", "write", "books"))) {
+      all.createCollection(spec("books")).createSnapshot("s", Optional.empty());
+      RemoteCollection books = database.collection("books");
+      ChangeFollower follower = books.changes().follower("f", Duration.ofHours(1));
+      follower.mark();
+      String position = follower.mark();
+      follower.release(position);
+
+      assertThat(books.snapshots()).extracting(Snapshot::name).containsExactly("s", position);
+      assertRefused(ErrorCode.FORBIDDEN, () -> books.deleteSnapshot("s"), "role admin");
     }
   }
 

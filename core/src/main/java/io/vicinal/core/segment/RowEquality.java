@@ -1,0 +1,49 @@
+package io.vicinal.core.segment;
+
+import org.apache.arrow.memory.util.ByteFunctionHelpers;
+import org.apache.arrow.vector.FieldVector;
+import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.arrow.vector.compare.Range;
+import org.apache.arrow.vector.compare.RangeEqualsVisitor;
+import org.apache.arrow.vector.complex.FixedSizeListVector;
+
+/** Compares rows of the segments of one collection, bit by bit. */
+public final class RowEquality {
+  private RowEquality() {}
+
+  /** Whether two rows hold the same record, whichever writes they came with. */
+  public static boolean isSameRecord(
+      VectorSchemaRoot columns, int row, VectorSchemaRoot others, int other) {
+    for (FieldVector column : columns.getFieldVectors()) {
+      String name = column.getName();
+      if (!name.equals(SegmentSchema.SEQUENCE)
+          && !isSameValue(column, row, others.getVector(name), other)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static boolean isSameValue(FieldVector column, int row, FieldVector others, int other) {
+    if (column instanceof FixedSizeListVector vectors) {
+      return isSameVector(vectors, row, (FixedSizeListVector) others, other);
+    }
+    // The types are those of one schema, and need not be compared for each row.
+    return new RangeEqualsVisitor(column, others, (left, right) -> true)
+        .rangeEquals(new Range(row, other, 1));
+  }
+
+  /** As blocks, where Arrow would compare component by component. No stored vector is null. */
+  private static boolean isSameVector(
+      FixedSizeListVector vectors, int row, FixedSizeListVector others, int other) {
+    long bytes = (long) vectors.getListSize() * Float.BYTES;
+    return ByteFunctionHelpers.equal(
+            vectors.getDataVector().getDataBuffer(),
+            row * bytes,
+            (row + 1) * bytes,
+            others.getDataVector().getDataBuffer(),
+            other * bytes,
+            (other + 1) * bytes)
+        == 1;
+  }
+}
