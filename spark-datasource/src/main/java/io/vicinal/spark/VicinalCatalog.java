@@ -6,10 +6,12 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.connection.Connections;
 import io.vicinal.spark.functions.SystemFunctions;
+import io.vicinal.spark.table.ChangesTable;
 import io.vicinal.spark.table.Metadata;
 import io.vicinal.spark.table.MetadataTable;
 import io.vicinal.spark.table.SystemProcedures;
 import io.vicinal.spark.table.TableProperties;
+import io.vicinal.spark.table.VicinalChangelog;
 import io.vicinal.spark.table.VicinalTable;
 import java.util.Arrays;
 import java.util.Map;
@@ -19,6 +21,8 @@ import org.apache.spark.sql.catalyst.analysis.NoSuchNamespaceException;
 import org.apache.spark.sql.catalyst.analysis.NoSuchTableException;
 import org.apache.spark.sql.catalyst.analysis.TableAlreadyExistsException;
 import org.apache.spark.sql.catalyst.util.DateTimeUtils;
+import org.apache.spark.sql.connector.catalog.Changelog;
+import org.apache.spark.sql.connector.catalog.ChangelogContext;
 import org.apache.spark.sql.connector.catalog.FunctionCatalog;
 import org.apache.spark.sql.connector.catalog.Identifier;
 import org.apache.spark.sql.connector.catalog.NamespaceChange;
@@ -97,12 +101,23 @@ public final class VicinalCatalog
   public Table loadTable(Identifier table) throws NoSuchTableException {
     String[] namespace = table.namespace();
     Optional<Metadata> metadata = Metadata.named(table.name());
-    if (isNamespace(namespace) || metadata.isEmpty()) {
+    boolean isChanges = table.name().equalsIgnoreCase(ChangesTable.NAME);
+    if (isNamespace(namespace) || (metadata.isEmpty() && !isChanges)) {
       return find(table);
     }
     int last = namespace.length - 1;
     Identifier described = Identifier.of(Arrays.copyOf(namespace, last), namespace[last]);
-    return new MetadataTable(find(described), metadata.get());
+    return isChanges
+        ? new ChangesTable(find(described))
+        : new MetadataTable(find(described), metadata.orElseThrow());
+  }
+
+  /** {@code CHANGES FROM … TO …}: the difference of two snapshots; without bounds, a stream. */
+  @Override
+  public Changelog loadChangelog(
+      Identifier table, ChangelogContext asked, CaseInsensitiveStringMap given)
+      throws NoSuchTableException {
+    return VicinalChangelog.of(find(table), asked);
   }
 
   /** {@code VERSION AS OF}: the snapshot of a name, or the newest up to a sequence number. */

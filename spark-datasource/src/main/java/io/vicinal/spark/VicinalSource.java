@@ -1,10 +1,10 @@
 package io.vicinal.spark;
 
-import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.directory.DirectoryTable;
 import io.vicinal.spark.directory.DirectoryWrite;
+import io.vicinal.spark.table.ChangesTable;
 import io.vicinal.spark.table.VicinalTable;
 import java.util.Map;
 import org.apache.spark.sql.Dataset;
@@ -12,6 +12,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SQLContext;
 import org.apache.spark.sql.SaveMode;
 import org.apache.spark.sql.catalyst.util.CaseInsensitiveMap;
+import org.apache.spark.sql.connector.catalog.CatalogV2Util;
 import org.apache.spark.sql.connector.catalog.Table;
 import org.apache.spark.sql.connector.catalog.TableProvider;
 import org.apache.spark.sql.connector.expressions.Transform;
@@ -56,7 +57,7 @@ public final class VicinalSource
     // Spark asks before a write, too, when a directory has none; and then takes that of the table.
     return hasPath(options)
         ? new StructType()
-        : SparkTypes.table(load(options).collection().schema());
+        : CatalogV2Util.v2ColumnsToStructType(load(options).columns());
   }
 
   @Override
@@ -102,8 +103,12 @@ public final class VicinalSource
         && !options.containsKey(TableOption.COLLECTION.key());
   }
 
-  private static VicinalTable load(CaseInsensitiveStringMap options) {
-    String collection = TableOption.COLLECTION.require(options, "glosses");
-    return VicinalTable.load(collection, collection, ConnectionSettings.of(options), options);
+  /** No collection has a dot in its name, so {@code glosses.changes} is none. */
+  private static Table load(CaseInsensitiveStringMap options) {
+    String name = TableOption.COLLECTION.require(options, "glosses");
+    String collection = name.replaceFirst("^([^@]+)\\." + ChangesTable.NAME + "$", "$1");
+    VicinalTable table =
+        VicinalTable.load(collection, collection, ConnectionSettings.of(options), options);
+    return collection.equals(name) ? table : new ChangesTable(table);
   }
 }

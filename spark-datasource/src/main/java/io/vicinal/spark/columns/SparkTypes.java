@@ -7,6 +7,7 @@ import io.vicinal.api.IdType;
 import io.vicinal.api.ListType;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorField;
+import io.vicinal.arrow.ChangeColumns;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -41,6 +42,18 @@ public final class SparkTypes {
       columns.add(column(attribute.name(), attribute(attribute.type())));
     }
     return DataTypes.createStructType(columns);
+  }
+
+  /**
+   * The columns of a collection's changes: those of its table, then those of {@link ChangeColumns}.
+   *
+   * @param sequenceNumber what the column of that is called
+   */
+  public static StructType changes(CollectionSchema schema, String sequenceNumber) {
+    return table(schema)
+        .add(ChangeColumns.TYPE, DataTypes.StringType, false)
+        .add(sequenceNumber, DataTypes.LongType, false)
+        .add(ChangeColumns.TIMESTAMP, DataTypes.TimestampType, false);
   }
 
   /** The type of the key's column. */

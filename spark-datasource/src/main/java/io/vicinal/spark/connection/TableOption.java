@@ -50,6 +50,14 @@ public enum TableOption {
   WRITE_THREADS("write-threads", null),
   /** The segments of directories, in MiB of their files, that an executor keeps open. */
   SEGMENT_CACHE("segment-cache-megabytes", null),
+  /** Where a streaming read begins: with all records, with new changes, or after a snapshot. */
+  STREAM_START("stream-start", "all"),
+  /** About the most rows in a micro-batch of a streaming read. */
+  STREAM_MAX_ROWS("stream-max-rows", null),
+  /** How many hours the position of a streaming read is kept. */
+  STREAM_KEEP("stream-keep-hours", "168"),
+  /** Whether a stream of a table, which cannot show deletes, fails at them or goes on. */
+  STREAM_DELETES("stream-deletes", "fail"),
   /** The most queries that a k-NN join sends at a time. */
   NEAREST_BATCH_ROWS("nearest-batch-rows", "256"),
   /** The width of the index search of a k-NN join; the field's own unless set. */

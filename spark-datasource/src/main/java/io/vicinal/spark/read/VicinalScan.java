@@ -17,6 +17,7 @@ import org.apache.spark.sql.connector.read.PartitionReaderFactory;
 import org.apache.spark.sql.connector.read.Scan;
 import org.apache.spark.sql.connector.read.Statistics;
 import org.apache.spark.sql.connector.read.SupportsReportStatistics;
+import org.apache.spark.sql.connector.read.streaming.MicroBatchStream;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
@@ -53,6 +54,12 @@ public record VicinalScan(
   @Override
   public Batch toBatch() {
     return this;
+  }
+
+  /** Spark leaves neither conditions nor limits to a stream. */
+  @Override
+  public MicroBatchStream toMicroBatchStream(String checkpointLocation) {
+    return ChangeScan.records(collection, columns, options);
   }
 
   @Override

@@ -1,0 +1,45 @@
+package io.vicinal.spark.table;
+
+import io.vicinal.arrow.ChangeColumns;
+import io.vicinal.spark.columns.SparkTypes;
+import io.vicinal.spark.connection.TableOption;
+import io.vicinal.spark.read.ChangeScan;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.spark.sql.connector.catalog.Column;
+import org.apache.spark.sql.connector.catalog.SupportsRead;
+import org.apache.spark.sql.connector.catalog.TableCapability;
+import org.apache.spark.sql.connector.read.ScanBuilder;
+import org.apache.spark.sql.types.StructType;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+
+/** The table {@code TABLE.changes}: the changes of a collection, for streams. */
+public record ChangesTable(VicinalTable table) implements SupportsRead {
+  /** The last part of its name. */
+  public static final String NAME = "changes";
+
+  @Override
+  public String name() {
+    return table.name() + "." + NAME;
+  }
+
+  @Override
+  public Column[] columns() {
+    return SparkTypes.columns(fields());
+  }
+
+  @Override
+  public Set<TableCapability> capabilities() {
+    return Set.of(TableCapability.MICRO_BATCH_READ);
+  }
+
+  @Override
+  public ScanBuilder newScanBuilder(CaseInsensitiveStringMap options) {
+    CaseInsensitiveStringMap all = TableOption.merge(table.defaults(), options);
+    return new ChangeScan(table.collection(), fields(), Optional.empty(), all).builder();
+  }
+
+  private StructType fields() {
+    return SparkTypes.changes(table.collection().schema(), ChangeColumns.SEQUENCE_NUMBER);
+  }
+}
