@@ -48,7 +48,7 @@ final class RemoteErrors {
         status.metadata() == null || !status.metadata().containsKey(ErrorHeader.NAME)
             ? Optional.empty()
             : ErrorHeader.parse(status.metadata().get(ErrorHeader.NAME));
-    return code.map(told -> new VicinalException(told, status.description(), flight))
+    return code.map(told -> error(told, status.description(), flight))
         .orElseGet(() -> ofTransport(flight, effect));
   }
 
@@ -123,8 +123,13 @@ final class RemoteErrors {
     return null;
   }
 
+  /**
+   * Without Flight's own exception, which says no more than the message and cannot be serialized:
+   * Spark sends the error of a task to its driver.
+   */
   private static VicinalException error(ErrorCode code, String message, Throwable cause) {
-    return new VicinalException(code, message, cause);
+    return new VicinalException(
+        code, message, cause instanceof FlightRuntimeException ? cause.getCause() : cause);
   }
 
   private static <T extends Throwable> @Nullable T find(Throwable thrown, Class<T> type) {
