@@ -12,11 +12,22 @@ import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.write.OnError;
 import io.vicinal.spark.write.RefusedRows;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
+import org.apache.spark.sql.catalyst.plans.logical.AppendData;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.connector.write.BatchWrite;
+import org.apache.spark.sql.connector.write.DataWriter;
+import org.apache.spark.sql.connector.write.DataWriterFactory;
+import org.apache.spark.sql.connector.write.WriterCommitMessage;
+import org.apache.spark.sql.execution.CommandExecutionMode;
 import org.apache.spark.sql.execution.CommandResultExec;
+import org.apache.spark.sql.internal.SessionState;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -109,6 +120,32 @@ final class BadRowsTest {
 
     assertThat(folder).isDirectoryNotContaining("glob:**/write=*");
     assertThat(table.census()).isEqualTo("[]");
+  }
+
+  /** Spark speculates only on other hosts, so the test does what it would. */
+  @Test
+  void ofAttemptsThatAllFinishOnlyTheFirstLeavesItsLetters(@TempDir Path folder) throws Exception {
+    NumberedRows table = NumberedRows.create(spark, "speculated");
+    String insert = "INSERT INTO " + table + " " + deadLetters(folder) + " SELECT 1, NULL, 1";
+    SessionState state = spark.session().sessionState();
+    LogicalPlan planned =
+        state
+            .executePlan(state.sqlParser().parsePlan(insert), CommandExecutionMode.SKIP())
+            .optimizedPlan();
+    BatchWrite job = ((AppendData) planned).write().get().toBatch();
+    DataWriterFactory writers = job.createBatchWriterFactory(() -> 1);
+    List<WriterCommitMessage> finished = new ArrayList<>();
+
+    for (long attempt = 0; attempt < 2; attempt++) {
+      try (DataWriter<InternalRow> writer = writers.createWriter(0, attempt)) {
+        writer.write(new GenericInternalRow(new Object[] {attempt, null, 1L}));
+        finished.add(writer.commit());
+      }
+    }
+    job.commit(new WriterCommitMessage[] {finished.get(0)});
+
+    assertThat(keys(folder)).containsExactly("0");
+    assertThat(folder).isDirectoryNotContaining("glob:**/_*");
   }
 
   @Test

@@ -283,7 +283,7 @@ final class ReadWriteTest {
 
   @Test
   void keepsKeysOutOfPlansAndLogs() {
-    ConnectionSettings settings = new ConnectionSettings("grpc://127.0.0.1:1", "s3cret", 1);
+    ConnectionSettings settings = new ConnectionSettings("grpc://127.0.0.1:1", "s3cret", 1, 1);
     assertThat(settings.toString()).isEqualTo("grpc://127.0.0.1:1 with an API key");
     String plan =
         spark

@@ -55,6 +55,10 @@ final class SparkFixture implements AutoCloseable {
 
   /** Of a node on free ports. */
   static NodeConfiguration configuration(Path data) {
+    return configuration(data, 0);
+  }
+
+  static NodeConfiguration configuration(Path data, int flightPort) {
     return new NodeConfiguration(
         data,
         NodeConfiguration.Keys.NONE,
@@ -63,7 +67,7 @@ final class SparkFixture implements AutoCloseable {
         NodeConfiguration.Backups.NONE,
         new NodeConfiguration.Engine(Long.MAX_VALUE, 1 << 20, 1 << 20, 0),
         new NodeConfiguration.Rest("127.0.0.1", 0, 1 << 20, 1000),
-        new NodeConfiguration.Flight("127.0.0.1", 0),
+        new NodeConfiguration.Flight("127.0.0.1", flightPort),
         NodeConfiguration.Cluster.NONE,
         NodeConfiguration.Federation.NONE,
         new NodeConfiguration.Log(LogFormat.TEXT, LogLevel.INFO),
@@ -87,7 +91,7 @@ final class SparkFixture implements AutoCloseable {
   }
 
   RemoteDatabase database() {
-    return Connections.to(new ConnectionSettings(node.flightUri(), null, 30));
+    return Connections.to(new ConnectionSettings(node.flightUri(), null, 30, 10));
   }
 
   Dataset<Row> sql(String text) {

@@ -1,6 +1,7 @@
 package io.vicinal.spark.connection;
 
 import io.vicinal.client.ConnectionOptions;
+import io.vicinal.client.RetryPolicy;
 import java.io.Serializable;
 import java.time.Duration;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
@@ -13,28 +14,38 @@ import org.jspecify.annotations.Nullable;
  * @param apiKey sent with every request, if there is one
  * @param requestTimeoutSeconds the longest time that a single request may take, and that a node may
  *     be silent while it owes an answer
+ * @param requestAttempts how often a request is made while the node is unavailable
  */
-public record ConnectionSettings(String uri, @Nullable String apiKey, int requestTimeoutSeconds)
+public record ConnectionSettings(
+    String uri, @Nullable String apiKey, int requestTimeoutSeconds, int requestAttempts)
     implements Serializable {
   private static final long serialVersionUID = 1L;
   private static final int LONGEST_TIMEOUT_SECONDS = 86_400;
+  private static final int MOST_ATTEMPTS = 10_000;
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
 
   /** The settings in a catalog's, a reader's or a writer's options. */
   public static ConnectionSettings of(CaseInsensitiveStringMap options) {
     return new ConnectionSettings(
         TableOption.URI.require(options, "grpc://127.0.0.1:8741"),
         TableOption.API_KEY.find(options).orElse(null),
-        TableOption.REQUEST_TIMEOUT.findPositive(options, LONGEST_TIMEOUT_SECONDS).orElseThrow());
+        TableOption.REQUEST_TIMEOUT.findPositive(options, LONGEST_TIMEOUT_SECONDS).orElseThrow(),
+        TableOption.REQUEST_ATTEMPTS.findPositive(options, MOST_ATTEMPTS).orElseThrow());
   }
 
   /** These settings for another node. */
   public ConnectionSettings at(String otherUri) {
-    return new ConnectionSettings(otherUri, apiKey, requestTimeoutSeconds);
+    return new ConnectionSettings(otherUri, apiKey, requestTimeoutSeconds, requestAttempts);
   }
 
   ConnectionOptions toOptions() {
+    RetryPolicy usual = RetryPolicy.DEFAULT;
     ConnectionOptions options =
-        ConnectionOptions.of(uri).withRequestTimeout(Duration.ofSeconds(requestTimeoutSeconds));
+        ConnectionOptions.of(uri)
+            .withRequestTimeout(Duration.ofSeconds(requestTimeoutSeconds))
+            .withRetry(
+                new RetryPolicy(
+                    requestAttempts, usual.firstPause(), LONGEST_PAUSE, usual.unknownOutcome()));
     return apiKey == null ? options : options.withApiKey(apiKey);
   }
 

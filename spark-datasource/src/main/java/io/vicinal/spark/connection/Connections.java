@@ -2,12 +2,15 @@ package io.vicinal.spark.connection;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteDatabase;
+import io.vicinal.client.RetryPolicy;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
+import org.apache.spark.TaskContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,13 +59,37 @@ public final class Connections {
       try {
         RemoteDatabase open = connection;
         if (open == null) {
-          open = RemoteDatabase.connect(settings.toOptions(), ROOT);
+          open = open();
           connection = open;
         }
         return open;
       } finally {
         connecting.unlock();
       }
+    }
+
+    private RemoteDatabase open() {
+      ConnectionOptions options = settings.toOptions();
+      try {
+        if (TaskContext.get() == null
+            && options.retry().attempts() > RetryPolicy.DEFAULT.attempts()) {
+          // Where the driver has never reached a node, the address is likelier wrong than it away.
+          RemoteDatabase.connect(options.withRetry(RetryPolicy.DEFAULT), ROOT).close();
+        }
+        return RemoteDatabase.connect(options, ROOT);
+      } catch (VicinalException e) {
+        throw e.code() == ErrorCode.UNAUTHENTICATED ? withoutKey(e) : e;
+      }
+    }
+
+    /** The node speaks of headers, which users of Spark do not set. */
+    private VicinalException withoutKey(VicinalException refusal) {
+      return new VicinalException(
+          refusal.code(),
+          ("option '" + TableOption.API_KEY.key() + "' is ")
+              + (settings.apiKey() == null ? "missing" : "refused")
+              + ("; expected a key of " + settings.uri() + " that was not revoked"),
+          refusal);
     }
   }
 }

@@ -28,6 +28,8 @@ public enum TableOption {
   PATH("path", null),
   /** The longest time, in seconds, of a request, and of silence while an answer is owed. */
   REQUEST_TIMEOUT("request-timeout-seconds", "30"),
+  /** How often a request is made to a node that is away, with pauses of up to ten seconds. */
+  REQUEST_ATTEMPTS("request-attempts", "10"),
   /** Whether the append of a batch job is one transaction, or visible batch by batch. */
   WRITE_MODE("write-mode", "atomic"),
   /** The rows, in MiB, that a task gathers before it builds segments of them. */

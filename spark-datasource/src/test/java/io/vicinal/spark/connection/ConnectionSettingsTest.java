@@ -18,12 +18,19 @@ final class ConnectionSettingsTest {
   }
 
   @Test
-  void takesTheRequestTimeoutToTheClient() {
+  void takesTimeoutAndAttemptsToTheClient() {
     ConnectionSettings settings =
         ConnectionSettings.of(
             new CaseInsensitiveStringMap(
-                Map.of("uri", "grpc://node:8741", "request-timeout-seconds", "7")));
+                Map.of(
+                    "uri",
+                    "grpc://node:8741",
+                    "request-timeout-seconds",
+                    "7",
+                    "requestAttempts",
+                    "3")));
     assertThat(settings.toOptions().requestTimeout()).isEqualTo(Duration.ofSeconds(7));
+    assertThat(settings.toOptions().retry().attempts()).isEqualTo(3);
   }
 
   @Test

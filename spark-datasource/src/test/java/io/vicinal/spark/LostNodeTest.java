@@ -1,0 +1,153 @@
+package io.vicinal.spark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.protocol.CreatedKey;
+import io.vicinal.protocol.Json;
+import io.vicinal.protocol.NewKey;
+import io.vicinal.server.Node;
+import io.vicinal.spark.connection.Connections;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.spark.sql.api.java.UDF1;
+import org.apache.spark.sql.types.DataTypes;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Jobs that lose their node for good, or their right to it. Nodes that come back need tasks that
+ * are retried, and are tested with PySpark.
+ */
+@ExtendWith(SparkFixture.Extension.class)
+final class LostNodeTest {
+  /** Static, since tasks get a copy of all else. */
+  private static final AtomicReference<Mishap> MISHAP = new AtomicReference<>();
+
+  private final SparkFixture spark;
+
+  private interface Mishap {
+    void happen() throws Exception;
+  }
+
+  LostNodeTest(SparkFixture spark) {
+    this.spark = spark;
+  }
+
+  /** The other tasks of a job that failed may still be ending. */
+  @AfterEach
+  void holdsNoMemoryOfBatches() {
+    await().until(() -> Connections.allocatedBytes() == 0);
+  }
+
+  @Test
+  void aNodeThatStaysAwayFailsTheJobWhichCanBeRunAgain(@TempDir Path data) {
+    Node node = Node.start(SparkFixture.configuration(data));
+    String uri = node.flightUri();
+    try (node) {
+      spark.catalog("away", uri, Map.of("request-attempts", "2"));
+      create("away.t");
+
+      assertThatThrownBy(() -> insert("away.t", node::close))
+          .hasMessageContaining("nothing answers at " + uri);
+    }
+    assertThatThrownBy(() -> spark.sql("SELECT * FROM away.t"))
+        .hasMessageContaining("nothing answers at " + uri);
+
+    try (Node back = Node.start(SparkFixture.configuration(data, URI.create(uri).getPort()))) {
+      assertThat(back.flightUri()).isEqualTo(uri);
+      assertThat(count("away.t")).isZero();
+      insert("away.t", () -> {});
+      assertThat(count("away.t")).isEqualTo(90);
+    }
+  }
+
+  @Test
+  void aKeyThatIsRevokedFailsTheJobAndEveryStatementAfterIt(@TempDir Path data) throws Exception {
+    try (Node node = Node.start(SparkFixture.configuration(data))) {
+      String admin = createKey(node, "", new NewKey("admin", "admin", null));
+      String loader = createKey(node, admin, new NewKey("loader", "write", null));
+      spark.catalog("admin", node.flightUri(), Map.of("api-key", admin));
+      spark.catalog("loader", node.flightUri(), Map.of("api-key", loader));
+      spark.catalog("late", node.flightUri(), Map.of("api-key", loader, "request-attempts", "1"));
+      spark.catalog("keyless", node.flightUri(), Map.of());
+      create("admin.t");
+
+      assertThatThrownBy(
+              () -> insert("loader.t", () -> send(request(node, admin, "/loader").DELETE())))
+          .hasMessageContaining("expected one that was made and not revoked")
+          .hasMessageNotContaining(loader)
+          .cause()
+          .isInstanceOfSatisfying(
+              VicinalException.class,
+              e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAUTHENTICATED));
+
+      assertThat(count("admin.t")).isZero();
+      assertRefusedAtAnalysis("loader.t", "an API key that this node does not know");
+      assertRefusedAtAnalysis("late.t", "option 'api-key' is refused; expected a key of grpc://");
+      assertRefusedAtAnalysis("keyless.t", "option 'api-key' is missing");
+    }
+  }
+
+  private void assertRefusedAtAnalysis(String table, String message) {
+    assertThatThrownBy(() -> spark.sql("SELECT * FROM " + table)).hasMessageContaining(message);
+  }
+
+  private void create(String table) {
+    spark.sql(
+        "CREATE TABLE "
+            + table
+            + " (id BIGINT, v ARRAY<FLOAT>) TBLPROPERTIES ('vector.v.dimension' = '1')");
+  }
+
+  /** Of three tasks two run at once, so one has staged its rows when the last meets the mishap. */
+  private void insert(String table, Mishap mishap) {
+    MISHAP.set(mishap);
+    UDF1<Long, Long> unlucky =
+        id -> {
+          if (id == 89) {
+            Objects.requireNonNull(MISHAP.get()).happen();
+          }
+          return id;
+        };
+    spark.session().udf().register("unlucky", unlucky, DataTypes.LongType);
+    spark.sql("INSERT INTO " + table + " SELECT unlucky(id), array(1f) FROM range(0, 90, 1, 3)");
+  }
+
+  private long count(String table) {
+    return spark.session().table(table).count();
+  }
+
+  private static String createKey(Node node, String asking, NewKey wanted) throws Exception {
+    byte[] answer =
+        send(
+            request(node, asking, "")
+                .POST(HttpRequest.BodyPublishers.ofByteArray(Json.write(wanted))));
+    return Json.read(answer, CreatedKey.class, "answer").key();
+  }
+
+  private static HttpRequest.Builder request(Node node, String key, String path) {
+    return HttpRequest.newBuilder(URI.create(node.restUri() + "/v1/keys" + path))
+        .header("Content-Type", "application/json")
+        .header("Authorization", "Bearer " + key);
+  }
+
+  private static byte[] send(HttpRequest.Builder request) throws IOException, InterruptedException {
+    HttpResponse<byte[]> answer =
+        HttpClient.newHttpClient().send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+    assertThat(answer.statusCode()).isBetween(200, 201);
+    return answer.body();
+  }
+}
