@@ -5,6 +5,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.connection.Connections;
+import io.vicinal.spark.directory.DirectoryLoad;
 import io.vicinal.spark.functions.SystemFunctions;
 import io.vicinal.spark.table.ChangesTable;
 import io.vicinal.spark.table.Metadata;
@@ -13,6 +14,8 @@ import io.vicinal.spark.table.SystemProcedures;
 import io.vicinal.spark.table.TableProperties;
 import io.vicinal.spark.table.VicinalChangelog;
 import io.vicinal.spark.table.VicinalTable;
+import io.vicinal.spark.write.ShuffleKeyFunction;
+import io.vicinal.spark.write.WriteSettings;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
@@ -254,13 +257,19 @@ public final class VicinalCatalog
   @Override
   public Identifier[] listProcedures(String[] namespace) {
     return Arrays.equals(namespace, new String[] {SystemProcedures.NAMESPACE})
-        ? new SystemProcedures(initialized(connection)).names().toArray(Identifier[]::new)
+        ? procedures().names().toArray(Identifier[]::new)
         : new Identifier[0];
   }
 
   @Override
   public UnboundProcedure loadProcedure(Identifier procedure) {
-    return new SystemProcedures(initialized(connection)).named(procedure);
+    return procedures().named(procedure);
+  }
+
+  private SystemProcedures procedures() {
+    return new SystemProcedures(
+        initialized(connection),
+        (collection, path) -> DirectoryLoad.run(collection, path, WriteSettings.of(options)));
   }
 
   @Override
@@ -275,6 +284,9 @@ public final class VicinalCatalog
 
   @Override
   public UnboundFunction loadFunction(Identifier function) throws NoSuchFunctionException {
+    if (function.equals(ShuffleKeyFunction.IDENTIFIER)) {
+      return new ShuffleKeyFunction();
+    }
     return SystemFunctions.named(function.name())
         .filter(found -> hasFunctions(function.namespace()))
         .orElseThrow(() -> new NoSuchFunctionException(function));

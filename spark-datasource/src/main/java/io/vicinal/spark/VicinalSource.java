@@ -1,11 +1,14 @@
 package io.vicinal.spark;
 
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
 import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.directory.DirectoryTable;
 import io.vicinal.spark.directory.DirectoryWrite;
 import io.vicinal.spark.table.ChangesTable;
 import io.vicinal.spark.table.VicinalTable;
+import io.vicinal.spark.write.WriteSettings;
 import java.util.Map;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -105,10 +108,20 @@ public final class VicinalSource
 
   /** No collection has a dot in its name, so {@code glosses.changes} is none. */
   private static Table load(CaseInsensitiveStringMap options) {
+    refuseShuffle(options);
     String name = TableOption.COLLECTION.require(options, "glosses");
     String collection = name.replaceFirst("^([^@]+)\\." + ChangesTable.NAME + "$", "$1");
     VicinalTable table =
         VicinalTable.load(collection, collection, ConnectionSettings.of(options), options);
     return collection.equals(name) ? table : new ChangesTable(table);
+  }
+
+  private static void refuseShuffle(CaseInsensitiveStringMap options) {
+    if (WriteSettings.of(options).bulk().isShuffled()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_CONFIGURATION,
+          "option 'distribution-mode' is 'hash' for the format; expected a table of a catalog,"
+              + " which Spark asks what to shuffle by");
+    }
   }
 }

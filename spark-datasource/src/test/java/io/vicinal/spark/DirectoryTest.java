@@ -114,6 +114,25 @@ final class DirectoryTest {
   }
 
   @Test
+  void deletesTheSegmentsOfOtherAttemptsAndNoneThatMayBePublished() throws IOException {
+    String path = "unsteady://" + directory;
+    DataFrameWriter<Row> writer =
+        writer(points(10))
+            .mode("overwrite")
+            .option("write-tasks", 1)
+            .option("fs.unsteady.impl", UnsteadyFiles.class.getName())
+            .option("fs.unsteady.impl.disable.cache", true);
+
+    writer.save(path);
+    assertThat(names(directory.resolve(names(directory).get(1)))).hasSize(1);
+
+    assertThatThrownBy(() -> writer.option(UnsteadyFiles.LOSES_ANSWERS, true).save(path))
+        .hasMessageContaining("has all rows of the job or none");
+    assertThat(names(directory)).hasSize(4);
+    assertThat(read().count()).isEqualTo(10);
+  }
+
+  @Test
   void aRefusedRowLeavesTheOneBeforeIt() {
     Dataset<Row> rows = range(4, "id % 2 AS id", "array(if(id = 3, NULL, 1f), 1f) AS v", "id AS n");
     String letters = folder.resolve("letters").toString();

@@ -7,6 +7,7 @@ import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.protocol.Durations;
+import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.connection.Connections;
 import io.vicinal.spark.read.LocalRows;
@@ -31,12 +32,21 @@ public final class SystemProcedures {
   private static final ProcedureParameter KEEP_FOR = SystemProcedure.optionalText("keep_for");
   private static final ProcedureParameter NEW_COLLECTION =
       SystemProcedure.optionalText("new_collection");
+  private static final ProcedureParameter PATH = SystemProcedure.text("path");
 
   private final ConnectionSettings connection;
+  private final Loading loading;
+
+  /** What {@code load} does; directories know of tables, and tables not of them. */
+  public interface Loading {
+    /** Upserts the records of a directory into a collection, and says how many they are. */
+    long load(CollectionHandle collection, String path);
+  }
 
   /** Those of the catalog of a node. */
-  public SystemProcedures(ConnectionSettings connection) {
+  public SystemProcedures(ConnectionSettings connection, Loading loading) {
     this.connection = connection;
+    this.loading = loading;
   }
 
   private List<SystemProcedure> all() {
@@ -62,7 +72,12 @@ public final class SystemProcedures {
             "compact",
             "merges small segments, and those with many deleted rows",
             List.of(COLLECTION),
-            this::compact));
+            this::compact),
+        new SystemProcedure(
+            "load",
+            "upserts the records of a directory of segments, without indexing them again",
+            List.of(COLLECTION, PATH),
+            this::load));
   }
 
   /** Their names. */
@@ -123,6 +138,15 @@ public final class SystemProcedures {
     return List.of(
         LocalRows.of(
             StructType.fromDDL("merges INT NOT NULL"), List.of(RowFactory.create(merges))));
+  }
+
+  private List<Scan> load(Arguments arguments) {
+    long records =
+        loading.load(
+            CollectionHandle.find(connection, arguments.text(COLLECTION)), arguments.text(PATH));
+    return List.of(
+        LocalRows.of(
+            StructType.fromDDL("records BIGINT NOT NULL"), List.of(RowFactory.create(records))));
   }
 
   private RemoteCollection collection(Arguments arguments) {

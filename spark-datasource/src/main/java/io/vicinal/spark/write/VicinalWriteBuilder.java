@@ -34,6 +34,13 @@ public final class VicinalWriteBuilder
 
   @Override
   public Write build() {
+    BulkSettings bulk = settings.bulk();
+    return bulk.isShuffled()
+        ? new ShuffledWrite(write(), info.schema(), bulk.tasksFor(collection.spec().shards()))
+        : write();
+  }
+
+  private Write write() {
     AtomicWrite atomic = new AtomicWrite(collection, settings, info.schema(), mode, info.queryId());
     return settings.isDirect() && mode == CommitMode.APPEND
         ? new DirectWrite(collection, settings, info.schema(), atomic)

@@ -1,0 +1,72 @@
+package io.vicinal.spark.write;
+
+import io.vicinal.api.CollectionSchema;
+import java.util.Arrays;
+import java.util.stream.Stream;
+import org.apache.spark.sql.connector.distributions.Distribution;
+import org.apache.spark.sql.connector.distributions.Distributions;
+import org.apache.spark.sql.connector.expressions.Expression;
+import org.apache.spark.sql.connector.expressions.Expressions;
+import org.apache.spark.sql.connector.expressions.SortDirection;
+import org.apache.spark.sql.connector.expressions.SortOrder;
+import org.apache.spark.sql.connector.metric.CustomMetric;
+import org.apache.spark.sql.connector.write.BatchWrite;
+import org.apache.spark.sql.connector.write.RequiresDistributionAndOrdering;
+import org.apache.spark.sql.connector.write.Write;
+import org.apache.spark.sql.connector.write.streaming.StreamingWrite;
+import org.apache.spark.sql.types.StructType;
+
+/**
+ * A write each of whose tasks has the rows of one shard, and so fills a segment with its buffer.
+ *
+ * <p>Rows come out of a shuffle in any order, and of those with one id the last wins. So they are
+ * sorted by all columns, and the same one wins in each attempt. Only rows of one id are compared by
+ * more than that.
+ *
+ * @param write what the tasks do
+ * @param columns the columns of the rows that come
+ * @param requiredNumPartitions a multiple of the shards
+ */
+record ShuffledWrite(Write write, StructType columns, int requiredNumPartitions)
+    implements RequiresDistributionAndOrdering {
+
+  @Override
+  public Distribution requiredDistribution() {
+    return Distributions.clustered(
+        new Expression[] {ShuffleKeyFunction.call(requiredNumPartitions)});
+  }
+
+  @Override
+  public SortOrder[] requiredOrdering() {
+    return Stream.concat(Stream.of(CollectionSchema.ID), Arrays.stream(columns.fieldNames()))
+        .distinct()
+        .map(name -> Expressions.column("`" + name + "`"))
+        .map(column -> Expressions.sort(column, SortDirection.ASCENDING))
+        .toArray(SortOrder[]::new);
+  }
+
+  @Override
+  public String description() {
+    return write.description() + ", shuffled by shard";
+  }
+
+  @Override
+  public BatchWrite toBatch() {
+    return write.toBatch();
+  }
+
+  @Override
+  public StreamingWrite toStreaming() {
+    return write.toStreaming();
+  }
+
+  @Override
+  public CustomMetric[] supportedCustomMetrics() {
+    return write.supportedCustomMetrics();
+  }
+
+  @Override
+  public String toString() {
+    return description();
+  }
+}
