@@ -83,3 +83,12 @@ def test_names_the_record_that_cannot_be_written(spark, points):
 
 def plan(frame):
     return frame._jdf.queryExecution().toString()
+
+
+def test_a_directory_is_written_and_read_by_the_jar_alone(spark, tmp_path):
+    rows = spark.range(50).selectExpr("id", "array(float(id), 1f) AS v")
+    rows.write.format("vicinal").option("vector.v.dimension", 2).save(str(tmp_path))
+
+    found = spark.read.format("vicinal").load(str(tmp_path)).where("id = 7").collect()
+
+    assert [tuple(row) for row in found] == [(7, [7.0, 1.0])]
