@@ -1,0 +1,54 @@
+"""A local session of PySpark that has nothing of ours but the connector's jar."""
+
+import contextlib
+import os
+import shlex
+import subprocess
+import sys
+
+import kernels
+from ann.errors import Refused
+
+# As bin/vicinal builds the server. Prints the jar.
+BUILD = """
+set -euo pipefail
+me=bin/bench home=$1
+source "$home/bin/toolchain.sh"
+find_java "a JDK" VICINAL_JAVA
+jar() { compgen -G "$home/spark-datasource/target/vicinal-spark-*.jar" | grep -vE -- '-(tests|sources|shaded).jar$'; }
+if ! built=$(jar) || newer_sources "$built" "$home"/{api,arrow,core,simd,protocol,client,spark-datasource}; then
+  echo "$me: building the connector" >&2
+  build spark-datasource "$home/target/bench-build.log" >&2
+fi
+jar
+"""
+
+
+def jar():
+    """The connector, which is built where that is due."""
+    done = subprocess.run(["bash", "-c", BUILD, "bash", str(kernels.ROOT)], stdout=subprocess.PIPE, text=True)
+    if done.returncode != 0:
+        raise Refused("there is no connector to run")
+    return done.stdout.strip()
+
+
+@contextlib.contextmanager
+def session(connector, tasks, folder, settings):
+    """A session that runs so many tasks at once, and has its files in a folder."""
+    from pyspark.sql import SparkSession
+
+    os.environ["PYSPARK_PYTHON"] = sys.executable
+    os.environ["PYSPARK_SUBMIT_ARGS"] = shlex.join(["--jars", connector, "--driver-memory", "2g", "pyspark-shell"])
+    fixed = {"spark.ui.enabled": "false", "spark.ui.showConsoleProgress": "false", "spark.log.level": "ERROR",
+             "spark.driver.host": "127.0.0.1", "spark.driver.bindAddress": "127.0.0.1",
+             "spark.local.dir": str(folder / "spark"), "spark.sql.warehouse.dir": str(folder / "warehouse")}
+    spark = SparkSession.builder.master(f"local[{tasks}]").config(map=fixed | settings).getOrCreate()
+    try:
+        yield spark
+    finally:
+        spark.stop()
+
+
+def process(spark):
+    """Its JVM."""
+    return spark.sparkContext._gateway.proc
