@@ -149,7 +149,8 @@ public final class ArrowSchemas {
     return column(attribute.name(), attribute.type());
   }
 
-  private static Field column(String name, AttributeType type) {
+  /** A column of values as an attribute has them, under any name. */
+  public static Field column(String name, AttributeType type) {
     if (type instanceof ListType list) {
       return new Field(
           name, FieldType.nullable(new ArrowType.List()), List.of(column(ITEM, list.element())));

@@ -37,6 +37,7 @@ import org.slf4j.LoggerFactory;
 /** A Flight client with our errors, retries and headers. Thread safe. */
 final class Connection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+  private static final ThreadLocal<Long> RETRIES = ThreadLocal.withInitial(() -> 0L);
 
   private final ConnectionOptions options;
   private final BufferAllocator allocator;
@@ -222,8 +223,14 @@ final class Connection implements AutoCloseable {
         Duration pause = policy.pauseAfter(attempt, random.nextDouble());
         LOG.warn("attempt {} failed, next in {}: {}", attempt, pause, error.getMessage());
         pause(pause, reported);
+        RETRIES.set(RETRIES.get() + 1);
       }
     }
+  }
+
+  /** How often the calling thread has attempted a request again. */
+  static long retriesOfThisThread() {
+    return RETRIES.get();
   }
 
   @Override

@@ -23,11 +23,13 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
+import io.vicinal.api.filter.Filter;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.client.RetryPolicy.UnknownOutcome;
 import io.vicinal.protocol.Actions;
+import io.vicinal.protocol.AggregateDocument;
 import io.vicinal.protocol.CollectionDefinition;
 import io.vicinal.protocol.CollectionDescription;
 import io.vicinal.protocol.CollectionReference;
@@ -49,6 +51,7 @@ import io.vicinal.protocol.SnapshotCreation;
 import io.vicinal.protocol.SnapshotDocument;
 import io.vicinal.protocol.SnapshotList;
 import io.vicinal.protocol.SnapshotReference;
+import io.vicinal.protocol.SortKey;
 import io.vicinal.protocol.TicketDocument;
 import io.vicinal.protocol.TicketDocument.RecordsDocument;
 import io.vicinal.protocol.TransactionDocument;
@@ -349,7 +352,26 @@ public final class RemoteCollection implements VectorCollection {
    */
   public List<ScanEndpoint> planScan(ScanRequest request) {
     request.projection().check(schema());
-    byte[] command = Json.write(FlightCommand.of(ScanDocument.of(name(), request).reading(read)));
+    return plan(ScanDocument.of(name(), request));
+  }
+
+  /**
+   * As above, with the first records of each endpoint in an order.
+   *
+   * @param request has a limit of 1 to {@value ScanDocument#MAX_ORDERED}
+   */
+  public List<ScanEndpoint> planScan(ScanRequest request, List<SortKey> order) {
+    return plan(ScanDocument.of(name(), request).orderedBy(order));
+  }
+
+  /** As above, with one row at each endpoint: the aggregates of its records that pass. */
+  public List<ScanEndpoint> planAggregates(
+      Optional<Filter> filter, List<AggregateDocument> wanted) {
+    return plan(ScanDocument.of(name(), filter, wanted));
+  }
+
+  private List<ScanEndpoint> plan(ScanDocument scan) {
+    byte[] command = Json.write(FlightCommand.of(scan.reading(read)));
     FlightInfo info =
         connection.attempt(
             Effect.NONE,

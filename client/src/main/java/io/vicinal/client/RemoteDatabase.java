@@ -138,6 +138,14 @@ public final class RemoteDatabase implements VectorDatabase {
     return BatchStream.open(connection, endpoint.ticket());
   }
 
+  /**
+   * How often the calling thread has attempted a request again, on any connection. Many tasks share
+   * a connection; the difference of two counts is what one of them had to repeat in between.
+   */
+  public static long retriesOfThisThread() {
+    return Connection.retriesOfThisThread();
+  }
+
   /** The allocator that batches of this connection live in. */
   public BufferAllocator allocator() {
     return connection.allocator();

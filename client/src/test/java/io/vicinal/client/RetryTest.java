@@ -27,6 +27,15 @@ final class RetryTest {
     assertThat(after(ErrorCode.UNAVAILABLE, ErrorCode.TOO_LARGE)).isEqualTo(ErrorCode.TOO_LARGE);
   }
 
+  @Test
+  void aThreadCountsEveryAttemptButTheFirst() {
+    long before = RemoteDatabase.retriesOfThisThread();
+
+    after(ErrorCode.UNAVAILABLE, ErrorCode.UNAVAILABLE, ErrorCode.TOO_LARGE);
+
+    assertThat(RemoteDatabase.retriesOfThisThread() - before).isEqualTo(2);
+  }
+
   private static ErrorCode after(ErrorCode... failures) {
     Iterator<ErrorCode> next = List.of(failures).iterator();
     RetryPolicy policy =

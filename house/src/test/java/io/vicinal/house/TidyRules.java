@@ -36,6 +36,8 @@ final class TidyRules {
           "options of an engine, each with a method that changes it alone",
           "FusedDocument",
           "the body of a request, whose keys are its parameters",
+          "ScanDocument",
+          "the body of a request, whose keys are its parameters",
           "SearchDocument",
           "the body of a request, whose keys are its parameters",
           "SearchOptions",

@@ -4,8 +4,10 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Projection;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.api.filter.FilterText;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -23,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * @param limit at most so many records, of all shards together if none is named; all if absent. A
  *     scan that is planned for several readers has the limit at each of its endpoints
  * @param read how the shards are read; by the defaults if absent
+ * @param orderBy the order of which the first records are wanted, in it; needs a limit of 1 to
+ *     {@value #MAX_ORDERED}. Any records, in any order, if absent
+ * @param aggregates what is wanted in place of the records: one row, with a column for each
  */
 public record ScanDocument(
     String collection,
@@ -31,9 +36,13 @@ public record ScanDocument(
     @Nullable Projection fields,
     @Nullable String filter,
     @Nullable Long limit,
-    @Nullable ReadDocument read) {
+    @Nullable ReadDocument read,
+    @Nullable List<SortKey> orderBy,
+    @Nullable List<AggregateDocument> aggregates) {
+  /** The largest limit of a scan in an order: a node keeps so many records on its heap. */
+  public static final int MAX_ORDERED = 10_000;
 
-  /** Refuses a document without collection and a negative shard. */
+  /** Refuses a document without collection, a negative shard, and keys that exclude each other. */
   public ScanDocument {
     collection = Required.present(collection, "collection");
     if (shard != null && shard < 0) {
@@ -44,11 +53,24 @@ public record ScanDocument(
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT, "shards is " + shards + "; expected 1 or more");
     }
+    orderBy = orderBy == null ? null : Required.elements(orderBy, "orderBy");
+    if (orderBy != null && (limit == null || limit < 1 || limit > MAX_ORDERED)) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "key 'orderBy' with limit " + limit + "; expected a limit of 1.." + MAX_ORDERED);
+    }
+    aggregates = aggregates == null ? null : Required.elements(aggregates, "aggregates");
+    if (aggregates != null && (aggregates.isEmpty() || fields != null || limit != null)) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "key 'aggregates' is empty, or stands beside 'fields', 'limit' or 'orderBy'; expected one"
+              + " or more, and none of these");
+    }
   }
 
   /** The scan of a whole collection. */
   public static ScanDocument all(String collection) {
-    return new ScanDocument(collection, null, null, null, null, null, null);
+    return new ScanDocument(collection, null, null, null, null, null, null, null, null);
   }
 
   /** The document of a request. */
@@ -60,7 +82,22 @@ public record ScanDocument(
         request.projection(),
         request.filter().map(FilterText::toSql).orElse(null),
         request.limit().isPresent() ? request.limit().getAsLong() : null,
+        null,
+        null,
         null);
+  }
+
+  /** The aggregates of the records that pass a filter. */
+  public static ScanDocument of(
+      String collection, Optional<Filter> filter, List<AggregateDocument> aggregates) {
+    String condition = filter.map(FilterText::toSql).orElse(null);
+    return new ScanDocument(collection, null, null, null, condition, null, null, null, aggregates);
+  }
+
+  /** This scan, which has a limit, of the first records in an order. */
+  public ScanDocument orderedBy(List<SortKey> order) {
+    return new ScanDocument(
+        collection, shard, shards, fields, filter, limit, read, order, aggregates);
   }
 
   /**
@@ -73,7 +110,15 @@ public record ScanDocument(
    */
   public ScanDocument ofShard(String name, int number, int count, int first) {
     return new ScanDocument(
-        name, number, count == first ? null : count, fields, filter, limit, read);
+        name,
+        number,
+        count == first ? null : count,
+        fields,
+        filter,
+        limit,
+        read,
+        orderBy,
+        aggregates);
   }
 
   /**
@@ -86,7 +131,8 @@ public record ScanDocument(
 
   /** This scan with read options, or without any. */
   public ScanDocument reading(@Nullable ReadDocument options) {
-    return new ScanDocument(collection, shard, shards, fields, filter, limit, options);
+    return new ScanDocument(
+        collection, shard, shards, fields, filter, limit, options, orderBy, aggregates);
   }
 
   /** What is returned beside the id. */
@@ -94,7 +140,7 @@ public record ScanDocument(
     return fields == null ? Projection.ALL : fields;
   }
 
-  /** The request, without its shard. */
+  /** The request, without its shard, its order and its aggregates. */
   public ScanRequest toRequest() {
     return new ScanRequest(
         Optional.ofNullable(filter).map(FilterParser::parse),

@@ -44,6 +44,7 @@ final class ValueTypesModule extends SimpleModule {
     constants(Storage.class);
     constants(IdType.class);
     constants(SearchMode.class);
+    constants(AggregateDocument.Kind.class);
     constants(ReadLevel.class);
     constants(ShardOutcome.class);
     constants(Way.class);

@@ -7,7 +7,7 @@ public interface BatchSource extends AutoCloseable {
   /** The root that {@link #loadNext} fills: id, then the projected fields. */
   VectorSchemaRoot root();
 
-  /** Loads the next batch, which has at least one row; false after the last. */
+  /** Loads the next batch; false after the last. Only a {@link ReducedScan} has empty ones. */
   boolean loadNext();
 
   /** Frees the root and what the scan holds; idempotent. */

@@ -5,6 +5,7 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.FusedRequest;
+import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.FilterBinding;
@@ -227,18 +228,27 @@ final class VicinalFlightProducer implements FlightProducer {
 
   private Supplier<BatchSource> open(BatchDatabase batches, ScanDocument scan) {
     BatchCollection collection = scanned(batches, scan);
-    Integer shard = scan.shard();
     checkShard(scan, collection);
+    Reduction reduction = Reduction.of(scan, collection.collection().schema()).orElse(null);
+    if (reduction == null) {
+      return () -> records(collection, scan, scan.toRequest());
+    }
+    ScanRequest input = reduction.input(scan.toRequest());
+    return () -> new ReducedScan(records(collection, scan, input), reduction, limits.allocator());
+  }
+
+  /** What a request finds in the shards of a scan. */
+  private BatchSource records(BatchCollection collection, ScanDocument scan, ScanRequest request) {
+    Integer shard = scan.shard();
     if (shard == null && collection.shards() > 1) {
       // The one shard of one has every record.
-      return () -> collection.scanSplit(0, 1, scan.toRequest(), limits.allocator());
+      return collection.scanSplit(0, 1, request, limits.allocator());
     }
     int one = shard == null ? 0 : shard;
     int planned = scan.shardsOr(collection.firstShards(), collection.shards());
-    if (planned < collection.shards()) {
-      return () -> collection.scanSplit(one, planned, scan.toRequest(), limits.allocator());
-    }
-    return () -> collection.scan(one, scan.toRequest(), limits.allocator());
+    return planned < collection.shards()
+        ? collection.scanSplit(one, planned, request, limits.allocator())
+        : collection.scan(one, request, limits.allocator());
   }
 
   private Supplier<BatchSource> open(BatchDatabase batches, RecordsDocument records) {
@@ -329,7 +339,7 @@ final class VicinalFlightProducer implements FlightProducer {
             .toList();
     CollectionStatistics statistics = collection.collection().statistics();
     return new FlightInfo(
-        ArrowSchemas.records(fields, scan.projection()),
+        columns(scan, fields),
         FlightDescriptor.path(scan.collection()),
         endpoints,
         shard == null ? statistics.bytes() : UNKNOWN,
@@ -338,7 +348,13 @@ final class VicinalFlightProducer implements FlightProducer {
 
   private static Schema schema(BatchDatabase batches, ScanDocument scan) {
     CollectionSpec spec = batches.collection(scan.collection()).collection().spec();
-    return ArrowSchemas.records(spec.schema(), scan.projection());
+    return columns(scan, spec.schema());
+  }
+
+  private static Schema columns(ScanDocument scan, CollectionSchema schema) {
+    return Reduction.of(scan, schema)
+        .map(Reduction::columns)
+        .orElseGet(() -> ArrowSchemas.records(schema, scan.projection()));
   }
 
   private static ScanDocument scan(FlightDescriptor descriptor) {

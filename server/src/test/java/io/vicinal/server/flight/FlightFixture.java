@@ -9,6 +9,7 @@ import io.vicinal.api.ListType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.client.ConnectionOptions;
@@ -18,6 +19,7 @@ import io.vicinal.client.RetryPolicy;
 import io.vicinal.testkit.ExactDatabase;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
@@ -41,7 +43,11 @@ final class FlightFixture implements AutoCloseable {
   final RemoteDatabase database;
 
   FlightFixture(FlightOptions options) {
-    service = FlightService.start(BatchDatabase.ofRecords(stored), options, serverMemory);
+    this(options, BatchDatabase::ofRecords);
+  }
+
+  FlightFixture(FlightOptions options, Function<VectorDatabase, BatchDatabase> batches) {
+    service = FlightService.start(batches.apply(stored), options, serverMemory);
     database =
         RemoteDatabase.connect(
             ConnectionOptions.of(service.uri()).withRetry(RetryPolicy.NONE), clientMemory);
