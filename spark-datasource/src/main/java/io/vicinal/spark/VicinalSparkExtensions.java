@@ -4,6 +4,7 @@ import io.vicinal.spark.interop.Functions;
 import io.vicinal.spark.join.NearestByRule;
 import io.vicinal.spark.join.NearestPruning;
 import io.vicinal.spark.join.NearestStrategy;
+import io.vicinal.spark.table.RankingLabels;
 import org.apache.spark.sql.SparkSessionExtensions;
 import org.apache.spark.sql.SparkSessionExtensionsProvider;
 import scala.runtime.BoxedUnit;
@@ -21,6 +22,7 @@ public final class VicinalSparkExtensions implements SparkSessionExtensionsProvi
   public BoxedUnit apply(SparkSessionExtensions extensions) {
     extensions.injectPostHocResolutionRule(Functions.of(NearestByRule::new));
     extensions.injectOptimizerRule(Functions.of(session -> new NearestPruning()));
+    extensions.injectOptimizerRule(Functions.of(session -> new RankingLabels()));
     extensions.injectPlannerStrategy(Functions.of(session -> new NearestStrategy()));
     return BoxedUnit.UNIT;
   }

@@ -1,6 +1,5 @@
 package io.vicinal.server.flight;
 
-import java.util.stream.IntStream;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Projection;
 import io.vicinal.api.ScanRequest;
@@ -15,6 +14,7 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorSchemaRoot;

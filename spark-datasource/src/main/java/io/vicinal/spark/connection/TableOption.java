@@ -62,6 +62,8 @@ public enum TableOption {
   STREAM_DELETES("stream-deletes", "fail"),
   /** The most queries that a k-NN join sends at a time. */
   NEAREST_BATCH_ROWS("nearest-batch-rows", "256"),
+  /** Whether the search for ORDER BY a distance with a LIMIT may miss neighbours. */
+  ORDER_BY_SEARCH("order-by-search", "exact"),
   /** The width of the index search of a k-NN join; the field's own unless set. */
   NEAREST_EF("ef", null);
 

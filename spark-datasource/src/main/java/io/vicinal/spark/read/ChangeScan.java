@@ -14,6 +14,7 @@ import io.vicinal.spark.connection.CollectionHandle;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.spark.sql.connector.metric.CustomMetric;
 import org.apache.spark.sql.connector.read.Batch;
 import org.apache.spark.sql.connector.read.InputPartition;
 import org.apache.spark.sql.connector.read.PartitionReaderFactory;
@@ -105,6 +106,11 @@ public record ChangeScan(
     return ColumnarSupportMode.SUPPORTED;
   }
 
+  @Override
+  public CustomMetric[] supportedCustomMetrics() {
+    return ScanMetrics.all();
+  }
+
   private ChangeTasks tasks() {
     return tasks(collection, columns, ChangeSelection.ALL);
   }
@@ -115,7 +121,7 @@ public record ChangeScan(
     return new ChangeTasks(
         collection,
         rows.returning(Projection.of(fields.toArray(String[]::new))),
-        ScanPartition::new,
+        ShardPartition::new,
         new ScanReaders(collection.connection(), columns));
   }
 

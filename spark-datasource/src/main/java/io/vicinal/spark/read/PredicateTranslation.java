@@ -84,7 +84,7 @@ public final class PredicateTranslation {
 
   /** The predicate as a filter that the store accepts, if there is one. */
   private Optional<Translated> translate(Predicate predicate) {
-    if (predicate.name().equals("ALWAYS_TRUE") || isNeverNull(predicate)) {
+    if (isAlwaysTrue(predicate)) {
       return Optional.of(Translated.EVERYTHING);
     }
     return filter(predicate).filter(this::isAccepted).map(Translated::of);
@@ -119,12 +119,16 @@ public final class PredicateTranslation {
         || (other instanceof Filter.StartsWith starts && starts.field().equals(field));
   }
 
+  private boolean isAlwaysTrue(Predicate predicate) {
+    return predicate.name().equals("ALWAYS_TRUE")
+        || (predicate.name().equals("IS_NOT_NULL") && isNeverNull(predicate.children()[0]));
+  }
+
   /** Keys and vectors are in every record. */
-  private boolean isNeverNull(Predicate predicate) {
-    return predicate.name().equals("IS_NOT_NULL")
-        && column(predicate.children()[0])
-            .filter(name -> isId(name) || schema.findVectorField(name).isPresent())
-            .isPresent();
+  boolean isNeverNull(Expression expression) {
+    return column(expression)
+        .filter(name -> isId(name) || schema.findVectorField(name).isPresent())
+        .isPresent();
   }
 
   private Optional<Filter> filter(Predicate predicate) {
@@ -201,7 +205,7 @@ public final class PredicateTranslation {
   }
 
   /** A field whose values compare in the store as they do in Spark. */
-  private Optional<FieldReference> comparable(Expression expression) {
+  Optional<FieldReference> comparable(Expression expression) {
     return attribute(expression)
         .filter(
             field -> {
@@ -213,13 +217,15 @@ public final class PredicateTranslation {
             });
   }
 
-  private Optional<FieldReference> attribute(Expression expression) {
+  /** The key, or an attribute. */
+  Optional<FieldReference> attribute(Expression expression) {
     return column(expression)
         .filter(name -> isId(name) || schema.findAttribute(name).isPresent())
         .map(FieldReference::of);
   }
 
-  private static Optional<String> column(Expression expression) {
+  /** The name of a column. */
+  static Optional<String> column(Expression expression) {
     return expression instanceof NamedReference reference && reference.fieldNames().length == 1
         ? Optional.of(reference.fieldNames()[0])
         : Optional.empty();

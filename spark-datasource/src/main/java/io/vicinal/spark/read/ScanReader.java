@@ -1,39 +1,53 @@
 package io.vicinal.spark.read;
 
-import io.vicinal.client.BatchStream;
-import io.vicinal.client.ScanEndpoint;
+import io.vicinal.client.RemoteDatabase;
 import io.vicinal.spark.columns.ArrowColumns;
 import io.vicinal.spark.connection.ConnectionSettings;
-import io.vicinal.spark.connection.Connections;
+import org.apache.spark.sql.connector.metric.CustomTaskMetric;
 import org.apache.spark.sql.connector.read.PartitionReader;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.vectorized.ColumnarBatch;
 
 /** Shows the batches of a scan to Spark, as they come off the wire. */
 final class ScanReader implements PartitionReader<ColumnarBatch> {
-  private final BatchStream stream;
+  private final ScanPartition.Batches batches;
   private final ColumnarBatch batch;
+  private final ScanMetrics metrics;
 
-  private ScanReader(BatchStream stream, ColumnarBatch batch) {
-    this.stream = stream;
+  private ScanReader(ScanPartition.Batches batches, ColumnarBatch batch, ScanMetrics metrics) {
+    this.batches = batches;
     this.batch = batch;
+    this.metrics = metrics;
   }
 
-  static ScanReader open(ConnectionSettings connection, ScanEndpoint endpoint, StructType columns) {
-    BatchStream stream = Connections.to(connection.at(endpoint.uri())).openScan(endpoint);
+  static ScanReader open(ConnectionSettings connection, ScanPartition part, StructType columns) {
+    // The client repeats requests; a stream that breaks later is for Spark to try again.
+    long retriesBefore = RemoteDatabase.retriesOfThisThread();
+    ScanPartition.Batches batches = part.open(connection);
+    long retries = RemoteDatabase.retriesOfThisThread() - retriesBefore;
     try {
-      return new ScanReader(stream, ArrowColumns.batch(stream.root(), columns.fieldNames()));
+      return new ScanReader(
+          batches,
+          ArrowColumns.batch(batches.root(), columns.fieldNames()),
+          new ScanMetrics(retries, batches.distanceComputations()));
     } catch (RuntimeException e) {
-      stream.close();
+      batches.close();
       throw e;
     }
   }
 
+  /** Passes over batches without rows, by which a node shows that it is at work. */
   @Override
   public boolean next() {
-    boolean loaded = stream.loadNext();
-    batch.setNumRows(loaded ? stream.root().getRowCount() : 0);
-    return loaded;
+    while (batches.loadNext()) {
+      if (batches.root().getRowCount() > 0) {
+        batch.setNumRows(batches.root().getRowCount());
+        metrics.count(batches.root());
+        return true;
+      }
+    }
+    batch.setNumRows(0);
+    return false;
   }
 
   @Override
@@ -42,7 +56,12 @@ final class ScanReader implements PartitionReader<ColumnarBatch> {
   }
 
   @Override
+  public CustomTaskMetric[] currentMetricsValues() {
+    return metrics.values();
+  }
+
+  @Override
   public void close() {
-    stream.close();
+    batches.close();
   }
 }

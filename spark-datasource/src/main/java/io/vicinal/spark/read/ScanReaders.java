@@ -25,7 +25,7 @@ record ScanReaders(ConnectionSettings connection, StructType columns)
 
   @Override
   public PartitionReader<ColumnarBatch> createColumnarReader(InputPartition partition) {
-    return ScanReader.open(connection, ((ScanPartition) partition).endpoint(), columns);
+    return ScanReader.open(connection, (ScanPartition) partition, columns);
   }
 
   @Override

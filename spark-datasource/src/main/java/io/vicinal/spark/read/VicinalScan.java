@@ -4,17 +4,13 @@ import io.vicinal.api.Projection;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterText;
-import io.vicinal.client.ScanEndpoint;
 import io.vicinal.spark.columns.ArrowColumns;
 import io.vicinal.spark.columns.DistanceColumn;
 import io.vicinal.spark.connection.CollectionHandle;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.apache.spark.sql.connector.read.Batch;
 import org.apache.spark.sql.connector.read.InputPartition;
-import org.apache.spark.sql.connector.read.PartitionReaderFactory;
-import org.apache.spark.sql.connector.read.Scan;
 import org.apache.spark.sql.connector.read.Statistics;
 import org.apache.spark.sql.connector.read.SupportsReportStatistics;
 import org.apache.spark.sql.connector.read.streaming.MicroBatchStream;
@@ -36,7 +32,7 @@ public record VicinalScan(
     Optional<Filter> filter,
     OptionalLong limit,
     CaseInsensitiveStringMap options)
-    implements Scan, Batch, SupportsReportStatistics {
+    implements NodeScan, SupportsReportStatistics {
 
   @Override
   public StructType readSchema() {
@@ -45,14 +41,16 @@ public record VicinalScan(
 
   @Override
   public String description() {
-    return collection
-        + ", filter: "
-        + filter.map(FilterText::toSql).orElse("none")
-        + (limit.isPresent() ? ", limit of each shard: " + limit.getAsLong() : "");
+    return source() + (limit.isPresent() ? ", limit of each shard: " + limit.getAsLong() : "");
+  }
+
+  /** The collection and the filter, for people who read a plan. */
+  String source() {
+    return collection + ", filter: " + filter.map(FilterText::toSql).orElse("none");
   }
 
   @Override
-  public Batch toBatch() {
+  public VicinalScan records() {
     return this;
   }
 
@@ -65,19 +63,11 @@ public record VicinalScan(
   @Override
   public InputPartition[] planInputPartitions() {
     DistanceColumn.refuseIn(columns, "collection '" + collection.name() + "'");
-    List<ScanEndpoint> endpoints =
-        collection.open().planScan(new ScanRequest(filter, projection(), limit));
-    return endpoints.stream().map(ScanPartition::new).toArray(InputPartition[]::new);
+    return ShardPartition.of(collection.open().planScan(request()));
   }
 
-  @Override
-  public PartitionReaderFactory createReaderFactory() {
-    return new ScanReaders(collection.connection(), columns);
-  }
-
-  @Override
-  public ColumnarSupportMode columnarSupportMode() {
-    return ColumnarSupportMode.SUPPORTED;
+  ScanRequest request() {
+    return new ScanRequest(filter, projection(), limit);
   }
 
   /** Rows of the collection, filtered or not: how many pass a filter is not known beforehand. */

@@ -1,0 +1,86 @@
+package io.vicinal.spark.read;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.filter.FieldReference;
+import io.vicinal.protocol.AggregateDocument;
+import io.vicinal.protocol.AggregateDocument.Kind;
+import io.vicinal.spark.columns.SparkTypes;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.apache.spark.sql.connector.expressions.aggregate.AggregateFunc;
+import org.apache.spark.sql.connector.expressions.aggregate.Aggregation;
+import org.apache.spark.sql.connector.expressions.aggregate.Count;
+import org.apache.spark.sql.connector.expressions.aggregate.CountStar;
+import org.apache.spark.sql.connector.expressions.aggregate.Max;
+import org.apache.spark.sql.connector.expressions.aggregate.Min;
+import org.apache.spark.sql.connector.read.InputPartition;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructType;
+
+/** Counts, least and greatest values: a row of each shard, and Spark combines these. */
+record AggregateScan(VicinalScan records, List<AggregateDocument> aggregates) implements NodeScan {
+  /** The aggregates as the store's, if it computes all of them. */
+  static Optional<List<AggregateDocument>> translate(Aggregation wanted, CollectionSchema schema) {
+    AggregateFunc[] functions = wanted.aggregateExpressions();
+    PredicateTranslation fields = new PredicateTranslation(schema);
+    List<AggregateDocument> translated =
+        Arrays.stream(functions).flatMap(each -> translate(each, fields).stream()).toList();
+    return wanted.groupByExpressions().length == 0
+            && !translated.isEmpty()
+            && translated.size() == functions.length
+        ? Optional.of(translated)
+        : Optional.empty();
+  }
+
+  private static Optional<AggregateDocument> translate(
+      AggregateFunc function, PredicateTranslation fields) {
+    if (function instanceof CountStar) {
+      return Optional.of(new AggregateDocument(Kind.COUNT, null));
+    }
+    if (function instanceof Count count && !count.isDistinct()) {
+      return fields.isNeverNull(count.column())
+          ? Optional.of(new AggregateDocument(Kind.COUNT, null))
+          : of(Kind.COUNT, fields.attribute(count.column()));
+    }
+    if (function instanceof Min min) {
+      return of(Kind.MIN, fields.comparable(min.column()));
+    }
+    return function instanceof Max max
+        ? of(Kind.MAX, fields.comparable(max.column()))
+        : Optional.empty();
+  }
+
+  private static Optional<AggregateDocument> of(Kind function, Optional<FieldReference> field) {
+    return field.map(found -> new AggregateDocument(function, found.name()));
+  }
+
+  @Override
+  public StructType readSchema() {
+    StructType columns = new StructType();
+    for (AggregateDocument aggregate : aggregates) {
+      columns = columns.add(aggregate.column(), type(aggregate));
+    }
+    return columns;
+  }
+
+  private DataType type(AggregateDocument aggregate) {
+    return aggregate.function() == Kind.COUNT
+        ? DataTypes.LongType
+        : SparkTypes.table(records.collection().schema()).apply(aggregate.field()).dataType();
+  }
+
+  @Override
+  public InputPartition[] planInputPartitions() {
+    return ShardPartition.of(
+        records.collection().open().planAggregates(records.filter(), aggregates));
+  }
+
+  @Override
+  public String description() {
+    return records.description()
+        + ", aggregates of each shard: "
+        + aggregates.stream().map(AggregateDocument::column).toList();
+  }
+}

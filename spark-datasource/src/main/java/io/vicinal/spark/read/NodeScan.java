@@ -1,0 +1,32 @@
+package io.vicinal.spark.read;
+
+import org.apache.spark.sql.connector.metric.CustomMetric;
+import org.apache.spark.sql.connector.read.Batch;
+import org.apache.spark.sql.connector.read.PartitionReaderFactory;
+import org.apache.spark.sql.connector.read.Scan;
+
+/** A read whose partitions are {@link ScanPartition}s: Arrow batches that a node sends. */
+interface NodeScan extends Scan, Batch {
+  /** The records that it is about. */
+  VicinalScan records();
+
+  @Override
+  default Batch toBatch() {
+    return this;
+  }
+
+  @Override
+  default PartitionReaderFactory createReaderFactory() {
+    return new ScanReaders(records().collection().connection(), readSchema());
+  }
+
+  @Override
+  default ColumnarSupportMode columnarSupportMode() {
+    return ColumnarSupportMode.SUPPORTED;
+  }
+
+  @Override
+  default CustomMetric[] supportedCustomMetrics() {
+    return ScanMetrics.all();
+  }
+}

@@ -1,0 +1,62 @@
+package io.vicinal.spark.read;
+
+import io.vicinal.api.filter.FieldReference;
+import io.vicinal.protocol.ScanDocument;
+import io.vicinal.protocol.SortKey;
+import java.util.List;
+import java.util.Optional;
+import org.apache.spark.sql.connector.expressions.NullOrdering;
+import org.apache.spark.sql.connector.expressions.SortDirection;
+import org.apache.spark.sql.connector.expressions.SortOrder;
+import org.apache.spark.sql.connector.read.InputPartition;
+import org.apache.spark.sql.connector.read.Statistics;
+import org.apache.spark.sql.connector.read.SupportsReportStatistics;
+import org.apache.spark.sql.types.StructType;
+
+/**
+ * The first records of each shard by the key or by attributes, of which Spark takes the first.
+ *
+ * @param records with the limit
+ */
+record OrderedScan(VicinalScan records, List<SortKey> order)
+    implements NodeScan, SupportsReportStatistics {
+
+  /** The first of some records in an order, if the store can find them. */
+  static Optional<NodeScan> of(VicinalScan records, List<SortOrder> orders) {
+    PredicateTranslation fields = new PredicateTranslation(records.collection().schema());
+    List<SortKey> keys =
+        orders.stream()
+            .flatMap(each -> fields.comparable(each.expression()).map(at -> key(at, each)).stream())
+            .toList();
+    return keys.size() == orders.size() && records.limit().orElseThrow() <= ScanDocument.MAX_ORDERED
+        ? Optional.of(new OrderedScan(records, keys))
+        : Optional.empty();
+  }
+
+  private static SortKey key(FieldReference field, SortOrder order) {
+    return new SortKey(
+        field.name(),
+        order.direction() == SortDirection.DESCENDING,
+        order.nullOrdering() == NullOrdering.NULLS_FIRST);
+  }
+
+  @Override
+  public StructType readSchema() {
+    return records.columns();
+  }
+
+  @Override
+  public InputPartition[] planInputPartitions() {
+    return ShardPartition.of(records.collection().open().planScan(records.request(), order));
+  }
+
+  @Override
+  public Statistics estimateStatistics() {
+    return records.estimateStatistics();
+  }
+
+  @Override
+  public String description() {
+    return records.description() + ", ordered by " + order;
+  }
+}
