@@ -93,6 +93,15 @@ public final class MetricDistance {
     };
   }
 
+  /** A rank that none exceeds whose {@linkplain #toDistance distance} is at most the given one. */
+  public float greatestRank(float distance) {
+    return switch (metric) {
+      case EUCLIDEAN -> Math.nextUp(Math.nextUp(distance) * Math.nextUp(distance));
+      case COSINE -> distance < 2 ? distance : Float.POSITIVE_INFINITY;
+      case DOT, MANHATTAN -> distance;
+    };
+  }
+
   /**
    * Brings a vector into the form that ranks are computed from, in place.
    *

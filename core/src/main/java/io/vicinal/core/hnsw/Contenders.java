@@ -17,7 +17,7 @@ import java.util.Arrays;
  *
  * <p>Bounds are ranks as {@linkplain FloatOrder#sortable ints in float order}.
  */
-final class Contenders {
+final class Contenders implements QueryContest {
   private static final int LEAST_ROOM = 32;
 
   /** Of an entry: the lower and the upper bound of a row's rank, and the row. */
@@ -65,17 +65,13 @@ final class Contenders {
     return (int) Math.max(LEAST_ROOM, Math.min(2L * k, Integer.MAX_VALUE / ENTRY - 8));
   }
 
-  /** A rank that the k-th nearest row does not exceed; the largest int if none is known. */
-  int farthest() {
+  @Override
+  public int farthest() {
     return heaped == k ? heap[0] : Integer.MAX_VALUE;
   }
 
-  /**
-   * Adds a row whose rank is within bounds.
-   *
-   * @return whether {@link #farthest} is another now
-   */
-  boolean offer(int least, int most, int row) {
+  @Override
+  public boolean offer(int least, int most, int row) {
     int before = farthest();
     if (least > before) {
       return false;
@@ -88,8 +84,8 @@ final class Contenders {
     return farthest() != before;
   }
 
-  /** Adds a row by its rank. */
-  void offer(int row) {
+  @Override
+  public void offer(int row) {
     int rank = FloatOrder.sortable(rank(row));
     offer(rank, rank, row);
   }

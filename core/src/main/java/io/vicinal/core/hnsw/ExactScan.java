@@ -22,9 +22,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threads take blocks of rows that stay in the second-level cache while all queries pass by. A
  * row is read once for a batch of queries.
- *
- * <p>Implementation note: the centre is the median of a sample, component by component; a mean
- * would follow a single row that is very far away.
  */
 final class ExactScan {
   /** Below, comparing pairs is faster: a panel costs the same however few queries it has. */
@@ -34,7 +31,6 @@ final class ExactScan {
   private static final long BATCH_BYTES = 64 << 20;
 
   private static final int BATCH_QUERIES = 2048;
-  private static final int SAMPLE = 31;
 
   private final IndexVectors vectors;
   private final int rows;
@@ -68,7 +64,7 @@ final class ExactScan {
   /** Finds the nearest rows of each query, in the order of the queries. */
   List<HnswResult> nearest(List<float[]> queries) {
     List<HnswResult> results = new ArrayList<>();
-    float[] centre = centre();
+    float[] centre = Centre.of(bounds, vectors.dimension(), rows, vectors::copy);
     int batch = batch();
     for (int from = 0; from < queries.size(); from += batch) {
       List<float[]> some = queries.subList(from, Math.min(queries.size(), from + batch));
@@ -87,6 +83,7 @@ final class ExactScan {
 
   private List<HnswResult> nearest(List<float[]> queries, float[] centre) {
     int lanes = vectors.metric().tiles().panelQueries();
+    Contenders[] contenders = new Contenders[queries.size()];
     QueryPanel[] panels = new QueryPanel[(queries.size() + lanes - 1) / lanes];
     work.each(
         0,
@@ -94,7 +91,7 @@ final class ExactScan {
         panel -> {
           int from = panel * lanes;
           int to = Math.min(queries.size(), from + lanes);
-          panels[panel] = panel(queries.subList(from, to), centre);
+          panels[panel] = panel(queries, from, to, centre, contenders);
         });
     RowClaims claims = new RowClaims(rows, accept);
     work.run(() -> compare(claims, panels, centre));
@@ -104,7 +101,7 @@ final class ExactScan {
         0,
         results.length,
         query -> {
-          long[] nearest = panels[query / lanes].nearest(query % lanes);
+          long[] nearest = contenders[query].nearest();
           results[query] =
               HnswResult.of(
                   nearest, nearest.length, vectors.metric(), compared, SearchPlan.EXACT_SCAN);
@@ -112,46 +109,41 @@ final class ExactScan {
     return Arrays.asList(results);
   }
 
-  private QueryPanel panel(List<float[]> queries, float[] centre) {
+  /** The panel of some of the queries, whose contenders it puts into their places. */
+  private QueryPanel panel(
+      List<float[]> queries, int from, int to, float[] centre, Contenders[] contenders) {
+    // One for all: a panel's contenders are looked at by one thread at a time.
+    VectorQuery ranks = vectors.newQuery();
     List<float[]> prepared = new ArrayList<>();
-    for (float[] query : queries) {
+    for (int query = from; query < to; query++) {
       float[] padded = new float[vectors.width()];
-      vectors.prepare(query, padded);
+      vectors.prepare(queries.get(query), padded);
       prepared.add(padded);
+      contenders[query] = new Contenders(ranks, padded, k);
     }
-    return new QueryPanel(vectors, bounds, prepared, centre, k);
+    return new QueryPanel(
+        vectors.metric().tiles(),
+        bounds,
+        prepared,
+        centre,
+        Arrays.copyOfRange(contenders, from, to));
   }
 
   /** A thread's part: blocks of rows, each against all panels. */
   private void compare(RowClaims claims, QueryPanel[] panels, float[] centre) {
-    RowBlock block = new RowBlock(vectors, bounds, centre, rows / work.threads());
+    RowPlace place = new RowPlace();
+    RowBlock block = new RowBlock(vectors.metric(), bounds, centre, rows / work.threads());
     for (int count = claims.claim(block.rows); count > 0; count = claims.claim(block.rows)) {
-      block.load(count);
+      block.clear();
+      for (int i = 0; i < count; i++) {
+        vectors.locate(block.rows[i], place);
+        block.add(place.array(), place.offset());
+      }
       // Threads begin at different panels, so that they rarely wait for each other.
       int first = block.rows[0] / block.rows.length % panels.length;
       for (int i = 0; i < panels.length; i++) {
         panels[(first + i) % panels.length].compare(block);
       }
     }
-  }
-
-  private float[] centre() {
-    float[] centre = new float[vectors.width()];
-    if (bounds.usesCentre()) {
-      int sampled = Math.min(SAMPLE, rows);
-      float[][] vectorsOfRows = new float[sampled][vectors.dimension()];
-      for (int j = 0; j < sampled; j++) {
-        vectors.copy((int) ((long) rows * j / sampled), vectorsOfRows[j]);
-      }
-      float[] sample = new float[sampled];
-      for (int i = 0; i < vectors.dimension(); i++) {
-        for (int j = 0; j < sampled; j++) {
-          sample[j] = vectorsOfRows[j][i];
-        }
-        Arrays.sort(sample);
-        centre[i] = sample[sampled / 2];
-      }
-    }
-    return centre;
   }
 }

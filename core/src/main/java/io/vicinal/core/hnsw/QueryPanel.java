@@ -18,7 +18,7 @@ final class QueryPanel {
   private final float[] packed;
   private final double[] bases;
   private final double[] lengths;
-  private final Contenders[] contenders;
+  private final QueryContest[] contests;
 
   /** Of the block that is looked through: the slack of each query, and the least score. */
   private final double[] slacks;
@@ -30,22 +30,24 @@ final class QueryPanel {
    *
    * @param queries prepared and padded, at most as many as a panel has
    * @param centre taken away from each query
-   * @param k at most the number of rows
+   * @param contests one for each query
    */
   QueryPanel(
-      IndexVectors vectors, RankBounds bounds, List<float[]> queries, float[] centre, int k) {
+      TileKernels tiles,
+      RankBounds bounds,
+      List<float[]> queries,
+      float[] centre,
+      QueryContest[] contests) {
     this.bounds = bounds;
-    this.tiles = vectors.metric().tiles();
-    int width = vectors.width();
+    this.tiles = tiles;
+    int width = centre.length;
     int lanes = tiles.panelQueries();
     this.packed = new float[width * lanes];
     this.bases = new double[queries.size()];
     this.lengths = new double[queries.size()];
-    this.contenders = new Contenders[queries.size()];
+    this.contests = contests;
     this.slacks = new double[queries.size()];
     this.limits = new float[lanes];
-    // One for all: a panel's contenders are looked at by one thread at a time.
-    VectorQuery ranks = vectors.newQuery();
     for (int query = 0; query < queries.size(); query++) {
       float[] vector = queries.get(query);
       double sum = 0;
@@ -56,7 +58,6 @@ final class QueryPanel {
       }
       bases[query] = bounds.base(sum);
       lengths[query] = Math.sqrt(sum);
-      contenders[query] = new Contenders(ranks, vector, k);
     }
     Arrays.fill(limits, NO_LIMIT);
   }
@@ -70,7 +71,7 @@ final class QueryPanel {
   }
 
   private void lookThrough(RowBlock block) {
-    for (int query = 0; query < contenders.length; query++) {
+    for (int query = 0; query < contests.length; query++) {
       // No for NaN, too.
       if (lengths[query] + block.longest() <= RankBounds.LONGEST) {
         slacks[query] = bounds.slack(lengths[query], block.longest());
@@ -78,7 +79,7 @@ final class QueryPanel {
       } else {
         limits[query] = NO_LIMIT;
         for (int i = 0; i < block.size(); i++) {
-          contenders[query].offer(block.rows[i]);
+          contests[query].offer(block.rows[i]);
         }
       }
     }
@@ -93,7 +94,7 @@ final class QueryPanel {
   private void lookAt(RowBlock block, int index) {
     int at = index * tiles.panelQueries();
     float bias = block.bias(index);
-    for (int query = 0; query < contenders.length; query++) {
+    for (int query = 0; query < contests.length; query++) {
       float score = block.sums[at + query] + bias;
       if (score >= limits[query]) {
         offer(query, score, block.rows[index]);
@@ -106,18 +107,13 @@ final class QueryPanel {
     double slack = slacks[query] + bounds.share() * Math.abs(rank);
     int least = FloatOrder.sortable(Math.nextDown((float) (rank - slack)));
     int most = FloatOrder.sortable(Math.nextUp((float) (rank + slack)));
-    if (contenders[query].offer(least, most, row)) {
+    if (contests[query].offer(least, most, row)) {
       setLimit(query);
     }
   }
 
   private void setLimit(int query) {
-    float farthest = FloatOrder.number(contenders[query].farthest());
+    float farthest = FloatOrder.number(contests[query].farthest());
     limits[query] = bounds.limit(farthest, slacks[query], bases[query]);
-  }
-
-  /** The nearest rows of a query, once every block was compared. */
-  synchronized long[] nearest(int query) {
-    return contenders[query].nearest();
   }
 }

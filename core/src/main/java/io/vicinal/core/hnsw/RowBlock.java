@@ -1,5 +1,7 @@
 package io.vicinal.core.hnsw;
 
+import io.vicinal.api.Metric;
+import io.vicinal.core.distance.MetricDistance;
 import io.vicinal.core.distance.TileKernels;
 import java.util.Arrays;
 
@@ -13,10 +15,9 @@ final class RowBlock {
 
   private static final int MOST_ROWS = 256;
 
-  private final IndexVectors vectors;
+  private final Metric metric;
   private final RankBounds bounds;
   private final TileKernels tiles;
-  private final RowPlace place = new RowPlace();
 
   /** The rows in slices of about as many components each, and the centre in the same ones. */
   private final float[][] slices;
@@ -24,7 +25,7 @@ final class RowBlock {
   private final float[][] centres;
   private final float[] biases;
 
-  /** The ordinals of the rows, to be filled before {@link #load}. */
+  /** The ordinals of the rows, to be filled by who {@linkplain #add adds} them. */
   final int[] rows;
 
   /** The sums of a tile, by row, then query. */
@@ -36,15 +37,15 @@ final class RowBlock {
   /**
    * A block without rows.
    *
-   * @param centre taken away from each row
+   * @param centre taken away from each row, and as wide as a padded one
    * @param share of a thread in all rows: a block has no more, so that each thread gets one
    */
-  RowBlock(IndexVectors vectors, RankBounds bounds, float[] centre, int share) {
-    this.vectors = vectors;
+  RowBlock(MetricDistance metric, RankBounds bounds, float[] centre, int share) {
+    this.metric = metric.metric();
     this.bounds = bounds;
-    this.tiles = vectors.metric().tiles();
+    this.tiles = metric.tiles();
     this.centres = sliced(centre, tiles.sliceWidth());
-    int room = room(vectors.width(), share);
+    int room = room(centre.length, share);
     this.slices = new float[centres.length][room * tiles.sliceWidth()];
     this.biases = new float[room];
     this.rows = new int[room];
@@ -66,28 +67,23 @@ final class RowBlock {
     return Math.max(1, most / TileKernels.TILE_ROWS) * TileKernels.TILE_ROWS;
   }
 
-  /** Copies the first {@code count} of the {@link #rows}. */
-  void load(int count) {
+  /** Forgets the rows. */
+  void clear() {
     longest = 0;
-    for (int i = 0; i < count; i++) {
-      float squares = copy(i);
-      biases[i] = bounds.bias(squares);
-      // NaN, of components that overflow, is passed on by max.
-      longest = Math.max(longest, bounds.length(squares));
-    }
-    size = count;
+    size = 0;
   }
 
-  /** Returns the sum of the squares of what was copied. */
-  private float copy(int index) {
-    vectors.locate(rows[index], place);
+  /** Copies a prepared, padded row; there is room for as many as {@link #rows} has. */
+  void add(float[] array, int offset) {
     float squares = 0;
-    int at = place.offset();
+    int at = offset;
     for (int i = 0; i < slices.length; i++) {
-      squares += tiles.centre(place.array(), at, centres[i], slices[i], index * tiles.sliceWidth());
+      squares += tiles.centre(array, at, centres[i], slices[i], size * tiles.sliceWidth());
       at += centres[i].length;
     }
-    return squares;
+    biases[size++] = bounds.bias(squares);
+    // NaN, of components that overflow, is passed on by max.
+    longest = Math.max(longest, bounds.length(squares));
   }
 
   int size() {
@@ -111,7 +107,7 @@ final class RowBlock {
     int first = 0;
     for (int i = 0; i < slices.length; i++) {
       int width = centres[i].length;
-      switch (vectors.metric().metric()) {
+      switch (metric) {
         case EUCLIDEAN, COSINE, DOT -> tiles.products(slices[i], count, panel, first, width, sums);
         case MANHATTAN -> tiles.differences(slices[i], count, panel, first, width, sums);
       }

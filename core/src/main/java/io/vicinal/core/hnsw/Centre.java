@@ -1,0 +1,42 @@
+package io.vicinal.core.hnsw;
+
+import java.util.Arrays;
+
+/**
+ * The point that a scan takes away from queries and rows, so that their scores do not lose their
+ * digits only because all are far from the origin.
+ *
+ * <p>Implementation note: it is the median of a sample, component by component; a mean would follow
+ * a single vector that is very far away.
+ */
+final class Centre {
+  private static final int SAMPLE = 31;
+
+  private Centre() {}
+
+  /** Copies a vector, by its number, to an array of its dimension. */
+  interface Vectors {
+    void copy(int number, float[] into);
+  }
+
+  /** The padded centre of one vector or more; the origin where the bounds use none. */
+  static float[] of(RankBounds bounds, int dimension, int count, Vectors vectors) {
+    float[] centre = new float[IndexVectors.width(dimension)];
+    if (bounds.usesCentre()) {
+      int sampled = Math.min(SAMPLE, count);
+      float[][] sample = new float[sampled][dimension];
+      for (int j = 0; j < sampled; j++) {
+        vectors.copy(IndexVectors.spread(j, sampled, count), sample[j]);
+      }
+      float[] components = new float[sampled];
+      for (int i = 0; i < dimension; i++) {
+        for (int j = 0; j < sampled; j++) {
+          components[j] = sample[j][i];
+        }
+        Arrays.sort(components);
+        centre[i] = components[sampled / 2];
+      }
+    }
+    return centre;
+  }
+}

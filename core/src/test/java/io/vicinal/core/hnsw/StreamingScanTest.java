@@ -1,0 +1,107 @@
+package io.vicinal.core.hnsw;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vicinal.api.Metric;
+import io.vicinal.core.distance.MetricDistance;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+final class StreamingScanTest {
+  private static final int QUERIES = 37;
+  private static final int ROWS = 700;
+
+  private final Random random = new Random(ExactScanContract.SEED);
+
+  /** Keeps the distances of the k nearest rows within a distance. */
+  private record Nearest(float[] vector, int k, float within, PriorityQueue<Float> kept)
+      implements StreamingScan.Query {
+    @Override
+    public float farthest() {
+      return kept.size() < k ? within : kept.element();
+    }
+
+    @Override
+    public void offer(int place, float distance) {
+      if (distance <= within) {
+        kept.add(distance);
+      }
+      if (kept.size() > k) {
+        kept.remove();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(Metric.class)
+  void offersEveryRowThatComparingPairsFinds(Metric metric) {
+    for (float offset : new float[] {0, 1e4f, 1e17f}) {
+      int dimension = 1 + random.nextInt(300);
+      List<float[]> rows = Stream.generate(() -> vector(dimension, offset)).limit(ROWS).toList();
+      List<Nearest> queries =
+          Stream.generate(() -> query(metric, vector(dimension, offset), rows))
+              .limit(QUERIES)
+              .toList();
+
+      StreamingScan scan = StreamingScan.around(metric, queries);
+      StreamingScan.Panels panels = scan.pack(queries);
+      for (float[] row : rows) {
+        scan.add(row);
+        if (scan.isFull()) {
+          scan.compare(panels);
+        }
+      }
+      scan.compare(panels);
+
+      for (Nearest query : queries) {
+        assertThat(query.kept().stream().sorted())
+            .isNotEmpty()
+            .containsExactlyElementsOf(
+                distances(metric, query.vector(), rows).stream()
+                    .filter(distance -> distance <= query.within())
+                    .limit(query.k())
+                    .toList());
+      }
+    }
+  }
+
+  /** Every other one wants no row beyond one of its nearest. */
+  private Nearest query(Metric metric, float[] vector, List<float[]> rows) {
+    float within =
+        random.nextBoolean()
+            ? Float.POSITIVE_INFINITY
+            : distances(metric, vector, rows).get(random.nextInt(20));
+    return new Nearest(
+        vector, 1 + random.nextInt(20), within, new PriorityQueue<>(Comparator.reverseOrder()));
+  }
+
+  private static List<Float> distances(Metric metric, float[] query, List<float[]> rows) {
+    MetricDistance distance = MetricDistance.of(metric);
+    float[] prepared = prepared(distance, query);
+    return rows.stream()
+        .map(row -> distance.rank(prepared, 0, prepared(distance, row), 0, prepared.length))
+        .map(distance::toDistance)
+        .sorted()
+        .toList();
+  }
+
+  private static float[] prepared(MetricDistance distance, float[] vector) {
+    float[] padded = Arrays.copyOf(vector, IndexVectors.width(vector.length));
+    distance.prepare(padded, 0, vector.length);
+    return padded;
+  }
+
+  private float[] vector(int dimension, float offset) {
+    float[] vector = new float[dimension];
+    for (int i = 0; i < dimension; i++) {
+      vector[i] = offset + (float) random.nextGaussian() * Math.max(1, offset / 1e4f);
+    }
+    return vector;
+  }
+}
