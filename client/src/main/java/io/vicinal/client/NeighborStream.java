@@ -64,8 +64,11 @@ public final class NeighborStream implements AutoCloseable {
   }
 
   static NeighborStream open(Connection connection, NearestDocument search, int dimension) {
-    VectorSchemaRoot queries =
-        VectorSchemaRoot.create(NearestColumns.queries(dimension), connection.allocator());
+    Schema columns =
+        search.filterColumn() == null
+            ? NearestColumns.queries(dimension)
+            : NearestColumns.filteredQueries(dimension);
+    VectorSchemaRoot queries = VectorSchemaRoot.create(columns, connection.allocator());
     FlightCommand command = FlightCommand.of(search);
     SendWindow window = new SendWindow();
     ReadCall call = null;
@@ -88,7 +91,7 @@ public final class NeighborStream implements AutoCloseable {
     }
   }
 
-  /** The columns of batches of queries: {@value NearestColumns#VECTOR}. */
+  /** The columns of batches of queries: {@value NearestColumns#VECTOR}, and perhaps filters. */
   public Schema querySchema() {
     return queries.getSchema();
   }
@@ -96,8 +99,8 @@ public final class NeighborStream implements AutoCloseable {
   /**
    * Sends a batch of queries.
    *
-   * @param batch the one column of {@link #querySchema}. It stays the caller's, who may close or
-   *     clear it at once, but must not write to its memory before it is answered
+   * @param batch the columns of {@link #querySchema}. It stays the caller's, who may close or clear
+   *     it at once, but must not write to its memory before it is answered
    * @throws IllegalStateException if {@value #MAX_UNANSWERED} batches wait for their answer
    * @throws io.vicinal.api.VicinalException what ended the stream; {@link
    *     io.vicinal.api.ErrorCode#UNAVAILABLE} also if the node took nothing for the request timeout

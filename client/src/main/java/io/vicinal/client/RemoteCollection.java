@@ -41,6 +41,7 @@ import io.vicinal.protocol.FusedBatches;
 import io.vicinal.protocol.FusedCall;
 import io.vicinal.protocol.FusedDocument;
 import io.vicinal.protocol.Json;
+import io.vicinal.protocol.NearestColumns;
 import io.vicinal.protocol.NewSnapshot;
 import io.vicinal.protocol.ReadDocument;
 import io.vicinal.protocol.ScanDocument;
@@ -400,6 +401,19 @@ public final class RemoteCollection implements VectorCollection {
    *     query vectors to come, which {@link #search} takes
    */
   public NeighborStream nearest(SearchOptions options) {
+    return nearest(NearestDocument.of(name(), options, read));
+  }
+
+  /**
+   * As {@link #nearest}, for queries that each have a condition in SQL, or null, in the column
+   * {@value NearestColumns#FILTER}. Their neighbours pass that beside the filter of the options.
+   */
+  public NeighborStream nearestFiltered(SearchOptions options) {
+    return nearest(new NearestDocument(name(), options, read, NearestColumns.FILTER));
+  }
+
+  private NeighborStream nearest(NearestDocument command) {
+    SearchOptions options = command.search();
     if (options.query(schema()).isPresent()) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
@@ -407,7 +421,7 @@ public final class RemoteCollection implements VectorCollection {
     }
     options.toRequest(schema(), DenseVector.of());
     int dimension = options.vectorField(schema()).dimension();
-    return NeighborStream.open(connection, new NearestDocument(name(), options, read), dimension);
+    return NeighborStream.open(connection, command, dimension);
   }
 
   /** The allocator that batches of this collection live in. */

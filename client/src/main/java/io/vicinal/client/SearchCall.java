@@ -49,7 +49,7 @@ final class SearchCall {
     this.options = SearchOptions.of(request);
     // A node reports on the shards only to those who send read options.
     this.search =
-        new NearestDocument(
+        NearestDocument.of(
             collection,
             options,
             read == null && request.explained() ? ReadDocument.of(ReadOptions.DEFAULT) : read);

@@ -42,13 +42,23 @@ public record FlightCommand(@Nullable ScanDocument scan, @Nullable NearestDocume
    * @param collection the collection searched
    * @param search what is wanted of each query
    * @param read how the shards are read; by the defaults if absent
+   * @param filterColumn the column with a filter for each query; they have none if absent
    */
   public record NearestDocument(
-      String collection, SearchOptions search, @Nullable ReadDocument read) {
+      String collection,
+      SearchOptions search,
+      @Nullable ReadDocument read,
+      @Nullable String filterColumn) {
     /** Refuses a document that lacks one of the two. */
     public NearestDocument {
       collection = Required.present(collection, "collection");
       search = Required.present(search, "search");
+    }
+
+    /** Searches whose queries have no filters of their own. */
+    public static NearestDocument of(
+        String collection, SearchOptions search, @Nullable ReadDocument read) {
+      return new NearestDocument(collection, search, read, null);
     }
   }
 }

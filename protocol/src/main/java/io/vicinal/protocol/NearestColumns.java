@@ -15,7 +15,8 @@ import org.apache.arrow.vector.types.pojo.Schema;
  * The columns of a stream of searches.
  *
  * <pre>
- * queries     vector: fixed_size_list or list of float32; other columns are ignored
+ * queries     vector: fixed_size_list or list of float32; a filter: utf8, if the command names its
+ *             column; other columns are ignored
  * neighbours  _query: int32, _rank: int32, _distance: float32, id, the fields projected
  *             and, where they are grouped, _group: as the attribute, last
  * </pre>
@@ -26,6 +27,9 @@ import org.apache.arrow.vector.types.pojo.Schema;
 public final class NearestColumns {
   /** The column of query vectors. A column named as the field searched will do as well. */
   public static final String VECTOR = "vector";
+
+  /** The column of filters, as the Java client names it. */
+  public static final String FILTER = "filter";
 
   /** The number of the query, from 0, over all batches of the stream. */
   public static final String QUERY = "_query";
@@ -46,6 +50,12 @@ public final class NearestColumns {
     Field item = new Field("item", FieldType.notNullable(float32()), null);
     FieldType vector = FieldType.notNullable(new ArrowType.FixedSizeList(dimension));
     return new Schema(List.of(new Field(VECTOR, vector, List.of(item))));
+  }
+
+  /** The columns of batches of queries that may each have a {@value #FILTER}. */
+  public static Schema filteredQueries(int dimension) {
+    Field filter = Field.nullable(FILTER, new ArrowType.Utf8());
+    return new Schema(List.of(queries(dimension).findField(VECTOR), filter));
   }
 
   /** The columns of batches of neighbours. */

@@ -101,6 +101,26 @@ public record SearchOptions(
     return with(vectorField, ef, recallTarget, mode, filter, fields);
   }
 
+  /** These options for neighbours that are no farther than a distance. */
+  public SearchOptions within(float distance) {
+    return new SearchOptions(
+        field,
+        k,
+        ef,
+        recallTarget,
+        mode,
+        filter,
+        fields,
+        offset,
+        distance,
+        groupBy,
+        groupSize,
+        mmr,
+        recommend,
+        sparse,
+        explain);
+  }
+
   /** These options with the width of the index search. */
   public SearchOptions withEf(int width) {
     return with(field, width, null, mode, filter, fields);

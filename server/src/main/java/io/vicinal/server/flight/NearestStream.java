@@ -1,7 +1,6 @@
 package io.vicinal.server.flight;
 
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Neighbor;
 import io.vicinal.api.ReadReport;
@@ -15,6 +14,8 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.ExplanationDocument;
 import io.vicinal.protocol.FlightCommand.NearestDocument;
 import io.vicinal.protocol.NearestProgress;
+import io.vicinal.protocol.NearestQuery;
+import io.vicinal.protocol.NeighborBatch;
 import io.vicinal.protocol.ReportDocument;
 import io.vicinal.protocol.SearchOptions;
 import java.util.List;
@@ -44,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 final class NearestStream {
   private final VectorCollection collection;
   private final SearchOptions options;
+  private final @Nullable String filterColumn;
   private final boolean reported;
   private final ClientBatches queries;
   private final RunningCalls.Call call;
@@ -68,6 +70,7 @@ final class NearestStream {
       FlightLimits limits) {
     this.collection = collection;
     this.options = command.search();
+    this.filterColumn = command.filterColumn();
     // Clients that know no read options refuse the key of the report.
     this.reported = command.read() != null;
     this.call = call;
@@ -137,7 +140,7 @@ final class NearestStream {
       }
       VectorField field = options.vectorField(schema);
       QueryGroups groups = new QueryGroups(options.selection().size(), options.projection());
-      for (List<DenseVector> batch = readBatch(field); batch != null; batch = readBatch(field)) {
+      for (List<NearestQuery> batch = readBatch(field); batch != null; batch = readBatch(field)) {
         answerBatch(batch, groups, neighbors);
       }
     }
@@ -146,7 +149,7 @@ final class NearestStream {
   private void answerOne(SearchQuery query, NeighborBatch neighbors) {
     // Whatever comes is refused, unless it is empty: any field will do.
     VectorField field = collection.schema().vectorFields().get(0);
-    for (List<DenseVector> batch = readBatch(field); batch != null; batch = readBatch(field)) {
+    for (List<NearestQuery> batch = readBatch(field); batch != null; batch = readBatch(field)) {
       if (!batch.isEmpty()) {
         throw new VicinalException(
             ErrorCode.INVALID_ARGUMENT,
@@ -164,7 +167,7 @@ final class NearestStream {
     }
   }
 
-  private void answerBatch(List<DenseVector> batch, QueryGroups groups, NeighborBatch neighbors) {
+  private void answerBatch(List<NearestQuery> batch, QueryGroups groups, NeighborBatch neighbors) {
     int from = 0;
     while (from < batch.size() && !cancelled) {
       int to = Math.min(batch.size(), from + groups.next());
@@ -226,7 +229,7 @@ final class NearestStream {
   }
 
   /** The next queries, or null after the last and when nobody wants answers any more. */
-  private @Nullable List<DenseVector> readBatch(VectorField field) {
+  private @Nullable List<NearestQuery> readBatch(VectorField field) {
     streamLock.lock();
     try {
       if (cancelled || !queries.next()) {
@@ -235,9 +238,9 @@ final class NearestStream {
       VectorSchemaRoot batch = queries.root();
       Limits.checkRows(batch.getRowCount(), maxBatchRows);
       Limits.checkQueries(received, batch.getRowCount());
-      List<DenseVector> vectors = QueryColumn.read(batch, field, received, allocator);
-      received += vectors.size();
-      return vectors;
+      List<NearestQuery> read = QueryColumns.read(batch, field, filterColumn, received, allocator);
+      received += read.size();
+      return read;
     } finally {
       streamLock.unlock();
     }

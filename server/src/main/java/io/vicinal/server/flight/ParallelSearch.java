@@ -5,6 +5,7 @@ import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.VectorCollection;
+import io.vicinal.protocol.NearestQuery;
 import io.vicinal.protocol.SearchOptions;
 import java.util.Arrays;
 import java.util.List;
@@ -43,7 +44,7 @@ final class ParallelSearch {
    * The results of the queries, in their order. When {@code cancelled} turns true the rest is not
    * searched, and their results are empty.
    */
-  List<SearchResult> run(List<DenseVector> queries, BooleanSupplier cancelled) {
+  List<SearchResult> run(List<NearestQuery> queries, BooleanSupplier cancelled) {
     @Nullable SearchResult[] results = new SearchResult[queries.size()];
     AtomicInteger next = new AtomicInteger();
     int together = Math.min(MOST_TOGETHER, (results.length + threads - 1) / threads);
@@ -53,7 +54,8 @@ final class ParallelSearch {
               from < results.length && !cancelled.getAsBoolean();
               from = next.getAndAdd(together)) {
             int to = Math.min(results.length, from + together);
-            List<SearchResult> found = collection.searchEach(template, queries.subList(from, to));
+            List<SearchResult> found =
+                NearestQuery.search(template, queries.subList(from, to), collection::searchEach);
             for (int i = from; i < to; i++) {
               results[i] = found.get(i - from);
             }

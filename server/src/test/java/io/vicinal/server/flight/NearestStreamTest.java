@@ -9,6 +9,7 @@ import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.arrow.ColumnValues;
@@ -20,6 +21,7 @@ import io.vicinal.protocol.NearestColumns;
 import io.vicinal.protocol.SearchOptions;
 import io.vicinal.server.flight.CallObserver.EndedCall;
 import io.vicinal.testkit.ExactDatabase;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
@@ -28,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
+import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -86,6 +89,30 @@ class NearestStreamTest {
       assertThat(stream.answered()).isEqualTo(queries);
       assertThat(rows).isEqualTo((long) queries * k);
       assertThat(messages).isGreaterThan(1);
+    }
+  }
+
+  @Test
+  void givesEachQueryItsOwnFilterBesideThatOfTheStream() {
+    SearchOptions options = SearchOptions.nearest(10).where("id < 5");
+    List<String> filters = Arrays.asList("id > 2", null, "id = 7", "id > 2");
+    try (NeighborStream stream = database.collection("points").nearestFiltered(options);
+        VectorSchemaRoot batch = VectorSchemaRoot.create(stream.querySchema(), memory)) {
+      for (int i = 0; i < filters.size(); i++) {
+        ColumnValues.writeVector(
+            batch.getVector(NearestColumns.VECTOR), i, DenseVector.of(new float[DIMENSION]));
+        if (filters.get(i) != null) {
+          ColumnValues.write(
+              ScalarType.STRING, batch.getVector(NearestColumns.FILTER), i, filters.get(i));
+        }
+      }
+      batch.setRowCount(filters.size());
+      stream.send(batch);
+
+      assertThat(stream.loadNext()).isTrue();
+      FieldVector queries = stream.root().getVector(NearestColumns.QUERY);
+      assertThat(IntStream.range(0, queries.getValueCount()).mapToObj(queries::getObject))
+          .containsExactly(0, 0, 1, 1, 1, 1, 1, 3, 3);
     }
   }
 

@@ -8,26 +8,35 @@ import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.ColumnConversion;
 import io.vicinal.arrow.ColumnValues;
 import io.vicinal.protocol.NearestColumns;
+import io.vicinal.protocol.NearestQuery;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.FieldVector;
+import org.apache.arrow.vector.VarCharVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Field;
+import org.jspecify.annotations.Nullable;
 
-/** Finds and reads the query vectors of a batch. */
-final class QueryColumn {
-  private QueryColumn() {}
+/** Finds and reads the queries of a batch. */
+final class QueryColumns {
+  private QueryColumns() {}
 
   /**
-   * The query vectors of a batch, in the order of its rows.
+   * The queries of a batch, in the order of its rows.
    *
+   * @param filterColumn the column of their filters; they have none if null
    * @param first the number of the batch's first query, for messages
    */
-  static List<DenseVector> read(
-      VectorSchemaRoot batch, VectorField field, long first, BufferAllocator allocator) {
-    List<DenseVector> queries = new ArrayList<>(batch.getRowCount());
+  static List<NearestQuery> read(
+      VectorSchemaRoot batch,
+      VectorField field,
+      @Nullable String filterColumn,
+      long first,
+      BufferAllocator allocator) {
+    List<NearestQuery> queries = new ArrayList<>(batch.getRowCount());
     FieldVector column = find(batch, field);
+    VarCharVector filters = filterColumn == null ? null : filters(batch, filterColumn);
     try (FieldVector vectors =
         ColumnConversion.convert(column, ArrowSchemas.vector(field), allocator)) {
       for (int row = 0; row < batch.getRowCount(); row++) {
@@ -37,10 +46,24 @@ final class QueryColumn {
         }
         DenseVector query = ColumnValues.readVector(vectors, row);
         field.check(query, "query " + (first + row));
-        queries.add(query);
+        boolean filtered = filters != null && !filters.isNull(row);
+        queries.add(new NearestQuery(query, filtered ? filters.getObject(row).toString() : null));
       }
     }
     return queries;
+  }
+
+  private static VarCharVector filters(VectorSchemaRoot batch, String name) {
+    if (batch.getVector(name) instanceof VarCharVector filters) {
+      return filters;
+    }
+    throw new VicinalException(
+        ErrorCode.UNKNOWN_FIELD,
+        "a batch of queries with the columns "
+            + batch.getSchema().getFields()
+            + "; expected their filters in '"
+            + name
+            + "', of type utf8");
   }
 
   private static FieldVector find(VectorSchemaRoot batch, VectorField field) {

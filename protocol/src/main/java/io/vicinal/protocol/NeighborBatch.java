@@ -1,4 +1,4 @@
-package io.vicinal.server.flight;
+package io.vicinal.protocol;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
@@ -7,8 +7,6 @@ import io.vicinal.api.NeighborGroup;
 import io.vicinal.api.SearchResult;
 import io.vicinal.arrow.ColumnValues;
 import io.vicinal.arrow.RecordBatches;
-import io.vicinal.protocol.NearestColumns;
-import io.vicinal.protocol.SearchOptions;
 import java.util.List;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.FieldVector;
@@ -17,8 +15,8 @@ import org.apache.arrow.vector.IntVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.jspecify.annotations.Nullable;
 
-/** The one batch that neighbours are sent in, loaded again and again. */
-final class NeighborBatch implements AutoCloseable {
+/** The one batch that neighbours are handed over in, loaded again and again. For one thread. */
+public final class NeighborBatch implements AutoCloseable {
   private final RecordBatches records;
   private final @Nullable Attribute groupBy;
   private final VectorSchemaRoot root;
@@ -29,7 +27,8 @@ final class NeighborBatch implements AutoCloseable {
     this.root = root;
   }
 
-  static NeighborBatch create(
+  /** An empty batch with the {@linkplain NearestColumns#neighbors columns} of a search. */
+  public static NeighborBatch create(
       CollectionSchema schema, SearchOptions options, BufferAllocator allocator) {
     RecordBatches records = RecordBatches.of(schema, options.projection());
     return new NeighborBatch(
@@ -38,12 +37,13 @@ final class NeighborBatch implements AutoCloseable {
         VectorSchemaRoot.create(NearestColumns.neighbors(schema, options), allocator));
   }
 
-  VectorSchemaRoot root() {
+  /** The rows. */
+  public VectorSchemaRoot root() {
     return root;
   }
 
   /** Replaces the rows by the neighbours of the queries numbered from {@code firstQuery} on. */
-  void load(int firstQuery, List<SearchResult> results) {
+  public void load(int firstQuery, List<SearchResult> results) {
     int rows = results.stream().mapToInt(result -> result.neighbors().size()).sum();
     root.clear();
     root.getFieldVectors().forEach(column -> column.setInitialCapacity(rows));
