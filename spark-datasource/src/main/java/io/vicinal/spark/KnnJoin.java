@@ -1,202 +1,244 @@
 package io.vicinal.spark;
 
 import io.vicinal.api.ErrorCode;
-import io.vicinal.api.SearchMode;
+import io.vicinal.api.Metric;
 import io.vicinal.api.SearchRequest;
-import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.columns.SparkTypes;
-import io.vicinal.spark.join.NearestPlan;
-import io.vicinal.spark.join.NearestSearch;
-import io.vicinal.spark.join.NearestTarget;
+import io.vicinal.spark.interop.Aliases;
+import io.vicinal.spark.interop.Functions;
+import io.vicinal.spark.interop.Seqs;
+import io.vicinal.spark.join.NearestJoin;
+import io.vicinal.spark.join.StoredTables;
+import io.vicinal.spark.neighbors.NearestSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.catalyst.expressions.Alias;
+import org.apache.spark.sql.catalyst.expressions.And;
+import org.apache.spark.sql.catalyst.expressions.EqualNullSafe;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.plans.Cross$;
+import org.apache.spark.sql.catalyst.plans.logical.Distinct;
+import org.apache.spark.sql.catalyst.plans.logical.Join;
+import org.apache.spark.sql.catalyst.plans.logical.JoinHint;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.classic.SparkSession;
+import org.apache.spark.sql.functions;
 import org.jspecify.annotations.Nullable;
+import scala.Option;
 
 /**
- * A k-NN join of data sets, for what SQL's NEAREST BY cannot say: every metric, the width of the
- * search, a column with the distance.
+ * A k-NN join of data sets, for what SQL's NEAREST BY cannot say: a condition between a query and
+ * its neighbours, k of each group, a greatest distance, a recall target.
  *
  * <pre>{@code
  * Dataset<Row> joined =
- *     KnnJoin.of(adjectives, "embedding")
- *         .with(spark.table("vec.default.glosses").where("kind = 'noun'"), "embedding")
+ *     KnnJoin.of(documents.as("q"), "embedding")
+ *         .with(spark.table("vec.default.documents").as("t"), "embedding")
+ *         .where("t.tenant = q.tenant AND t.id <> q.id")
  *         .k(10)
  *         .withDistance("distance")
  *         .join();
  * }</pre>
  *
- * <p>The distance is that of the vector field's metric. Conditions on the target side hold before
- * neighbours are counted; conditions on the result hold after. Immutable.
+ * <p>Either side may be any data set. Where the targets are a collection or a directory of segments
+ * their index is searched, if that is cheaper than comparing all pairs. Conditions on the target
+ * side and those of {@link #where} hold before neighbours are counted; conditions on the result
+ * hold after. Errors are {@link VicinalException}s with {@link ErrorCode#INVALID_ARGUMENT}, or
+ * Spark's for columns that are not there. Immutable.
  *
  * @see VicinalSparkExtensions
  */
 public final class KnnJoin {
-  private final Dataset<?> queries;
-  private final String queryVector;
-  private final Options options;
+  private final Side queries;
+  private final @Nullable Side targets;
+  private final NearestSpec spec;
+  private final Clauses clauses;
 
-  private record Options(
-      @Nullable Dataset<?> targets,
-      String targetVector,
-      int k,
-      @Nullable Integer ef,
-      SearchMode mode,
-      boolean outer,
-      @Nullable String distance) {
-    static final Options NONE = new Options(null, "", 1, null, SearchMode.APPROXIMATE, false, null);
-
-    Options withTargets(Dataset<?> rows, String vector) {
-      return new Options(rows, vector, k, ef, mode, outer, distance);
+  private record Side(Dataset<?> rows, String vector) {
+    /** The vectors in a plan of these rows. */
+    Expression vectorIn(LogicalPlan plan, String role) {
+      Expression column = columnIn(plan, vector);
+      if (!column.dataType().sameType(SparkTypes.VECTOR)) {
+        throw invalid(
+            "column '"
+                + vector
+                + "' of the "
+                + role
+                + " has type "
+                + column.dataType().sql()
+                + "; expected ARRAY<FLOAT>");
+      }
+      return column;
     }
 
-    Options withK(int neighbors) {
-      return new Options(targets, targetVector, neighbors, ef, mode, outer, distance);
-    }
-
-    Options withEf(int width) {
-      return new Options(targets, targetVector, k, width, mode, outer, distance);
-    }
-
-    Options withMode(SearchMode search) {
-      return new Options(targets, targetVector, k, ef, search, outer, distance);
-    }
-
-    Options withOuter() {
-      return new Options(targets, targetVector, k, ef, mode, true, distance);
-    }
-
-    Options withDistance(String column) {
-      return new Options(targets, targetVector, k, ef, mode, outer, column);
+    Expression columnIn(LogicalPlan plan, String name) {
+      // For Spark's message if there is none.
+      rows.col(name);
+      return Aliases.strip(plan.resolveQuoted(name, plan.conf().resolver()).get());
     }
   }
 
-  private KnnJoin(Dataset<?> queries, String queryVector, Options options) {
+  private record Clauses(
+      @Nullable Metric metric,
+      Column condition,
+      @Nullable String group,
+      @Nullable String distance) {
+    static final Clauses NONE = new Clauses(null, functions.lit(true), null, null);
+  }
+
+  private KnnJoin(Side queries, @Nullable Side targets, NearestSpec spec, Clauses clauses) {
     this.queries = queries;
-    this.queryVector = queryVector;
-    this.options = options;
+    this.targets = targets;
+    this.spec = spec;
+    this.clauses = clauses;
   }
 
   /**
-   * A join of these queries.
+   * A join of these queries, which may be a stream.
    *
    * @param queryVector their column of vectors, of type {@code ARRAY<FLOAT>}
    */
   public static KnnJoin of(Dataset<?> queries, String queryVector) {
-    return new KnnJoin(queries, queryVector, Options.NONE);
+    return new KnnJoin(new Side(queries, queryVector), null, NearestSpec.NEAREST, Clauses.NONE);
   }
 
   /**
-   * This join with these targets.
+   * This join with these targets, which are no stream.
    *
-   * @param targets a table of the catalog or a read of format {@code vicinal}, with columns chosen
-   *     or computed from it, and conditions that the store can evaluate
-   * @param targetVector the vector field
+   * @param targetVector their column of vectors, of type {@code ARRAY<FLOAT>}
    */
-  public KnnJoin with(Dataset<?> targets, String targetVector) {
-    return with(options.withTargets(targets, targetVector));
+  public KnnJoin with(Dataset<?> rows, String targetVector) {
+    if (rows.isStreaming()) {
+      throw invalid("the targets of a k-NN join are a stream; expected a table or a batch");
+    }
+    return new KnnJoin(queries, new Side(rows, targetVector), spec, clauses);
   }
 
   /**
-   * This join with k neighbours for each query; 1 unless set.
-   *
-   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if it is not 1..{@value
-   *     SearchRequest#MAX_K}
+   * This join with k neighbours for each query, 1 to {@value SearchRequest#MAX_K}; 1 unless set.
    */
   public KnnJoin k(int k) {
-    return with(options.withK(checked("k", k)));
+    return wanting(spec.withK(k));
+  }
+
+  /** This join by a metric; unless set, that of the vector field that the targets' column is. */
+  public KnnJoin by(Metric metric) {
+    return having(new Clauses(metric, clauses.condition, clauses.group, clauses.distance));
   }
 
   /**
-   * This join with another width of the index search; the field's own unless set.
-   *
-   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if it is not 1..{@value
-   *     SearchRequest#MAX_K}
+   * This join with one more condition, over the columns of both sides, that a target has to meet to
+   * count as a neighbour of a query.
    */
-  public KnnJoin ef(int ef) {
-    return with(options.withEf(checked("ef", ef)));
+  public KnnJoin where(Column condition) {
+    return having(
+        new Clauses(
+            clauses.metric, clauses.condition.and(condition), clauses.group, clauses.distance));
   }
 
-  /** This join comparing each query with every target that passes the conditions. */
+  /** As {@link #where(Column)}, in SQL. */
+  public KnnJoin where(String condition) {
+    return where(functions.expr(condition));
+  }
+
+  /**
+   * This join with k neighbours for each value that a column has among the targets, null included.
+   * A query is searched for once for each value; {@link #leftOuter} keeps it for each without
+   * neighbours.
+   */
+  public KnnJoin perGroup(String targetColumn) {
+    return having(new Clauses(clauses.metric, clauses.condition, targetColumn, clauses.distance));
+  }
+
+  /** This join without the neighbours that are farther than a distance. */
+  public KnnJoin within(double maxDistance) {
+    return wanting(spec.within((float) maxDistance));
+  }
+
+  /** This join with another width of the index search, 1 to {@value SearchRequest#MAX_K}. */
+  public KnnJoin ef(int ef) {
+    return wanting(spec.withEf(ef));
+  }
+
+  /** This join searching an index as widely as finds that share of the neighbours, 0.5 to 0.999. */
+  public KnnJoin recallTarget(double recall) {
+    return wanting(spec.withRecallTarget(recall));
+  }
+
+  /** This join finding the true neighbours. */
   public KnnJoin exact() {
-    return with(options.withMode(SearchMode.EXACT));
+    return wanting(spec.exact());
   }
 
   /** This join keeping queries without neighbours, with nulls in the place of a target. */
   public KnnJoin leftOuter() {
-    return with(options.withOuter());
+    return wanting(spec.leftOuter());
   }
 
   /** This join with a column, of type {@code FLOAT}, of the distance. */
   public KnnJoin withDistance(String column) {
-    return with(options.withDistance(column));
+    return having(new Clauses(clauses.metric, clauses.condition, clauses.group, column));
   }
 
   /**
-   * The columns of the queries, those of the targets, and the distance if wanted. Neighbours of a
-   * query come nearest first.
-   *
-   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if the targets are more than the
-   *     store can serve, or the target column is no vector field
+   * The columns of the queries, those of the targets, and the distance if wanted. The neighbours of
+   * a query follow each other, nearest first.
    */
   public Dataset<Row> join() {
-    Dataset<?> targets = options.targets;
     if (targets == null) {
       throw invalid("a k-NN join without targets; expected a call of with(…)");
     }
-    SparkSession session = (SparkSession) queries.sparkSession();
-    LogicalPlan targetPlan = targets.queryExecution().analyzed();
-    NearestTarget target =
-        NearestTarget.of(targetPlan, session)
-            .orElseThrow(() -> invalid("the targets of a k-NN join are " + NearestTarget.LIMITS));
-    NamedExpression column = resolved(targets, options.targetVector);
-    VectorField field =
-        target
-            .vectorField(column.toAttribute())
+    // Spark tells the columns of both sides apart, and resolves the condition, as for any join.
+    LogicalPlan pairs =
+        queries.rows().join(targets.rows(), clauses.condition).queryExecution().analyzed();
+    NearestJoin join =
+        nearest((Join) pairs.find(Functions.of(Join.class::isInstance)).get(), targets);
+    List<NamedExpression> columns = new ArrayList<>();
+    join.columnsOfBothSides().stream().filter(pairs.outputSet()::contains).forEach(columns::add);
+    if (clauses.distance != null) {
+      columns.add(Aliases.of(join.distance(), clauses.distance));
+    }
+    return org.apache.spark.sql.classic.Dataset.ofRows(
+        (SparkSession) queries.rows().sparkSession(), new Project(Seqs.of(columns), join));
+  }
+
+  private NearestJoin nearest(Join sides, Side among) {
+    Expression query = queries.vectorIn(sides.left(), "queries");
+    Expression target = among.vectorIn(sides.right(), "targets");
+    LogicalPlan asking = sides.left();
+    Expression condition = sides.condition().get();
+    if (clauses.group != null) {
+      Expression group = among.columnIn(sides.right(), clauses.group);
+      Alias wanted = Aliases.of(group, "_group");
+      LogicalPlan groups = new Distinct(new Project(Seqs.of(wanted), sides.right()));
+      asking = new Join(asking, groups, Cross$.MODULE$, Option.empty(), JoinHint.NONE());
+      condition = new And(condition, new EqualNullSafe(wanted.toAttribute(), group));
+    }
+    Metric metric =
+        Optional.ofNullable(clauses.metric)
+            .or(() -> StoredTables.metric(sides.right(), target))
             .orElseThrow(
                 () ->
                     invalid(
                         "column '"
-                            + options.targetVector
-                            + "' of the targets is no vector field; expected one of "
-                            + target.scan().collection().schema().vectorFields().stream()
-                                .map(VectorField::name)
-                                .toList()));
-    LogicalPlan queryPlan = queries.queryExecution().analyzed();
-    Expression query = (Expression) resolved(queries, queryVector);
-    if (!query.dataType().sameType(SparkTypes.VECTOR)) {
-      throw invalid(
-          "column '"
-              + queryVector
-              + "' of the queries has type "
-              + query.dataType().sql()
-              + "; expected ARRAY<FLOAT>");
-    }
-    NearestPlan plan = new NearestPlan(queryPlan, target.distinctFrom(queryPlan), options.outer);
-    if (options.distance != null) {
-      plan.withDistance(options.distance);
-    }
-    NearestSearch search = target.search(field, options.k, options.mode, options.ef);
-    return org.apache.spark.sql.classic.Dataset.ofRows(session, plan.build(query, search));
+                            + among.vector()
+                            + "' of the targets is no vector field, which would have a metric; expected a call of by(…)"));
+    return NearestJoin.of(asking, query, sides.right(), target, condition, spec.by(metric));
   }
 
-  private KnnJoin with(Options changed) {
-    return new KnnJoin(queries, queryVector, changed);
+  private KnnJoin wanting(NearestSpec changed) {
+    return new KnnJoin(queries, targets, changed, clauses);
   }
 
-  private static NamedExpression resolved(Dataset<?> rows, String column) {
-    return ((org.apache.spark.sql.classic.Dataset<?>) rows).resolve(column);
-  }
-
-  private static int checked(String name, int value) {
-    if (value < 1 || value > SearchRequest.MAX_K) {
-      throw invalid(name + " is " + value + "; expected 1.." + SearchRequest.MAX_K);
-    }
-    return value;
+  private KnnJoin having(Clauses changed) {
+    return new KnnJoin(queries, targets, spec, changed);
   }
 
   private static VicinalException invalid(String message) {

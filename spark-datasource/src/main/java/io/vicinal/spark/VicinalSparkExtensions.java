@@ -1,18 +1,25 @@
 package io.vicinal.spark;
 
 import io.vicinal.spark.interop.Functions;
+import io.vicinal.spark.join.HintRule;
+import io.vicinal.spark.join.LiftTargetColumns;
 import io.vicinal.spark.join.NearestByRule;
-import io.vicinal.spark.join.NearestPruning;
 import io.vicinal.spark.join.NearestStrategy;
+import io.vicinal.spark.join.PushIntoJoin;
+import io.vicinal.spark.join.VectorSearchFunction;
+import io.vicinal.spark.join.VectorSearchRule;
 import io.vicinal.spark.table.RankingLabels;
 import org.apache.spark.sql.SparkSessionExtensions;
 import org.apache.spark.sql.SparkSessionExtensionsProvider;
+import org.apache.spark.sql.catalyst.FunctionIdentifier;
+import scala.Tuple3;
 import scala.runtime.BoxedUnit;
 
 /**
- * Makes k-NN joins part of Spark SQL: {@code JOIN … NEAREST … BY} over a collection runs on its
- * index. Sessions find it by themselves when the jar is on their class path; naming it in {@code
- * spark.sql.extensions} does no harm. {@code spark.vicinal.nearestBy.enabled = false} turns it off.
+ * Makes k-NN joins part of Spark SQL: {@code JOIN … NEAREST … BY} runs on an index or as a blocked
+ * scan, and there is the table function {@code vector_search}. Sessions find it by themselves when
+ * the jar is on their class path; naming it in {@code spark.sql.extensions} does no harm. {@code
+ * spark.vicinal.nearestBy.enabled = false} leaves NEAREST BY to Spark.
  */
 public final class VicinalSparkExtensions implements SparkSessionExtensionsProvider {
   /** Spark creates it by reflection. */
@@ -20,10 +27,18 @@ public final class VicinalSparkExtensions implements SparkSessionExtensionsProvi
 
   @Override
   public BoxedUnit apply(SparkSessionExtensions extensions) {
-    extensions.injectPostHocResolutionRule(Functions.of(NearestByRule::new));
-    extensions.injectOptimizerRule(Functions.of(session -> new NearestPruning()));
     extensions.injectOptimizerRule(Functions.of(session -> new RankingLabels()));
-    extensions.injectPlannerStrategy(Functions.of(session -> new NearestStrategy()));
+    extensions.injectTableFunction(
+        new Tuple3<>(
+            FunctionIdentifier.apply(VectorSearchFunction.NAME),
+            VectorSearchFunction.description(),
+            Functions.of(VectorSearchFunction::call)));
+    extensions.injectPostHocResolutionRule(Functions.of(session -> new NearestByRule()));
+    extensions.injectPostHocResolutionRule(Functions.of(VectorSearchRule::new));
+    extensions.injectPostHocResolutionRule(Functions.of(session -> new HintRule()));
+    extensions.injectOptimizerRule(Functions.of(session -> new PushIntoJoin()));
+    extensions.injectOptimizerRule(Functions.of(session -> new LiftTargetColumns()));
+    extensions.injectPlannerStrategy(Functions.of(NearestStrategy::new));
     return BoxedUnit.UNIT;
   }
 }

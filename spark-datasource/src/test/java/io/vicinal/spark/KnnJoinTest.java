@@ -36,7 +36,7 @@ final class KnnJoinTest {
     Dataset<Row> joined = join().k(4).exact().withDistance("far").join();
     assertThat(joined.columns())
         .containsExactly("id", "v", "kind", "size", "id", "v", "kind", "size", "far");
-    assertThat(SparkFixture.plan(joined)).contains("exact scan of collection knn", "manhattan");
+    assertThat(SparkFixture.plan(joined)).contains("exact", "collection knn", "manhattan");
     String expected =
         "SELECT q.id, t.id, "
             + L1
@@ -59,7 +59,7 @@ final class KnnJoinTest {
   @Test
   void searchesAsWideAsAsked() {
     Dataset<Row> joined = join().k(3).ef(77).join();
-    assertThat(SparkFixture.plan(joined)).contains("HNSW index", "ef = 77");
+    assertThat(SparkFixture.plan(joined)).contains("approximate", "ef = 77");
     assertThat(joined.count()).isEqualTo(90);
   }
 
@@ -92,14 +92,13 @@ final class KnnJoinTest {
     Dataset<Row> targets = spark.session().table("vec.default.knn");
     assertThatThrownBy(() -> KnnJoin.of(queries, "v").join())
         .hasMessageContaining("a k-NN join without targets");
+    assertThatThrownBy(() -> join().recallTarget(1)).hasMessageContaining("recallTarget is 1.0");
     assertThatThrownBy(() -> KnnJoin.of(queries, "v").with(queries, "v").join())
-        .hasMessageContaining("the targets of a k-NN join are more than a collection");
-    assertThatThrownBy(
-            () -> KnnJoin.of(queries, "v").with(targets.where("size % 3 = 1"), "v").join())
-        .hasMessageContaining("a condition that the store can evaluate");
-    assertThatThrownBy(() -> KnnJoin.of(queries, "v").with(targets, "size").join())
         .hasMessageContaining(
-            "column 'size' of the targets is no vector field; expected one of [v]");
+            "is no vector field, which would have a metric; expected a call of by");
+    assertThatThrownBy(() -> KnnJoin.of(queries, "v").with(targets, "size").join())
+        .hasMessageContaining("column 'size' of the targets has type INT");
+    assertThatThrownBy(() -> join().where("t.none = q.id").join()).hasMessageContaining("`none`");
     assertThatThrownBy(() -> KnnJoin.of(queries, "size").with(targets, "v").join())
         .hasMessageContaining("column 'size' of the queries has type INT; expected ARRAY<FLOAT>");
     assertThatThrownBy(() -> KnnJoin.of(queries, "w").with(targets, "v").join())

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Joins on the index against Spark's own cross product, which the switch brings back. */
 @ExtendWith(SparkFixture.Extension.class)
 final class NearestByIT {
-  private static final String INDEXED = NearestTables.INDEXED;
+  private static final String OURS = NearestTables.OURS;
   private static final String BY_DISTANCE = NearestTables.BY_DISTANCE;
 
   private final SparkFixture spark;
@@ -56,7 +56,7 @@ final class NearestByIT {
             + " "
             + function
             + "(t.v, q.v)";
-    assertThat(spark.plan(join)).contains(INDEXED, "exact scan of collection " + table);
+    assertThat(spark.plan(join)).contains(OURS, "exact", "collection " + table, "strategy: probe");
     assertSameRows(join);
   }
 
@@ -75,7 +75,7 @@ final class NearestByIT {
             + " "
             + function
             + "(q.v, t.v)";
-    assertThat(spark.plan(join)).contains(INDEXED, "HNSW index of collection " + table);
+    assertThat(spark.plan(join)).contains(OURS, "approximate", "collection " + table);
     Set<Row> found = new HashSet<>(spark.rows(join));
     Set<Row> expected = new HashSet<>(NearestTables.crossProduct(spark, join));
     expected.retainAll(found);
@@ -89,7 +89,7 @@ final class NearestByIT {
             + " WHERE kind = 'noun' AND size BETWEEN 2 AND 6) t EXACT NEAREST 5"
             + BY_DISTANCE;
     assertThat(spark.plan(join))
-        .contains(INDEXED, "pre-filter: kind = 'noun' AND size >= 2 AND size <= 6");
+        .contains(OURS, "pre-filter: kind = 'noun' AND size >= 2 AND size <= 6");
     assertSameRows(join);
   }
 
@@ -99,7 +99,7 @@ final class NearestByIT {
         "SELECT q.id, t.id FROM near_queries q JOIN vec.default.near_euclidean t EXACT NEAREST 5"
             + BY_DISTANCE
             + " WHERE t.kind = 'noun' AND q.size > 4";
-    assertThat(spark.plan(join)).contains(INDEXED, "pre-filter: none");
+    assertThat(spark.plan(join)).contains(OURS, "pre-filter: none");
     assertSameRows(join);
   }
 
@@ -110,7 +110,7 @@ final class NearestByIT {
             + " coalesce(kind, 'none') AS label FROM vec.default.near_euclidean) t"
             + " EXACT NEAREST 2"
             + BY_DISTANCE;
-    assertThat(spark.plan(join)).contains(INDEXED + " LeftOuter");
+    assertThat(spark.plan(join)).contains(OURS + " LeftOuter");
     assertSameRows(join);
     assertThat(spark.rows(join)).filteredOn(row -> row.getInt(0) == 2).hasSize(1);
   }
@@ -120,7 +120,7 @@ final class NearestByIT {
     String join =
         "SELECT q.n, t.id FROM odd_queries q JOIN vec.default.near_euclidean t EXACT NEAREST 2"
             + BY_DISTANCE;
-    assertThat(spark.plan(join)).contains(INDEXED + " Inner");
+    assertThat(spark.plan(join)).contains(OURS + " Inner");
     assertSameRows(join);
   }
 
@@ -129,7 +129,7 @@ final class NearestByIT {
     String join =
         "SELECT q.n, t.id FROM odd_queries q LEFT JOIN vec.default.near_cosine t EXACT NEAREST 2"
             + " BY SIMILARITY vector_cosine_similarity(q.v, t.v)";
-    assertThat(spark.plan(join)).contains(INDEXED);
+    assertThat(spark.plan(join)).contains(OURS);
     assertSameRows(join);
   }
 
@@ -140,7 +140,7 @@ final class NearestByIT {
             + " 5000"
             + BY_DISTANCE
             + " GROUP BY q.n";
-    assertThat(spark.plan(join)).contains(INDEXED);
+    assertThat(spark.plan(join)).contains(OURS);
     assertThat(spark.rows(join).stream().map(Row::toString))
         .containsExactlyInAnyOrder("[1,300]", "[3,300]", "[5,300]");
   }
@@ -151,14 +151,14 @@ final class NearestByIT {
         "WITH nouns AS (SELECT id AS number, v AS vector FROM vec.default.near_euclidean WHERE kind"
             + " = 'noun') SELECT q.id, n.number FROM near_queries q JOIN nouns n EXACT NEAREST 3 BY"
             + " DISTANCE vector_l2_distance(q.v, n.vector)";
-    assertThat(spark.plan(common)).contains(INDEXED, "pre-filter: kind = 'noun'");
+    assertThat(spark.plan(common)).contains(OURS, "pre-filter: kind = 'noun'");
     assertSameRows(common);
     spark.sql(
         "CREATE OR REPLACE TEMP VIEW verbs AS SELECT * FROM vec.default.near_euclidean WHERE kind ="
             + " 'verb'");
     String view =
         "SELECT q.id, t.id FROM near_queries q JOIN verbs t EXACT NEAREST 3" + BY_DISTANCE;
-    assertThat(spark.plan(view)).contains(INDEXED, "pre-filter: kind = 'verb'");
+    assertThat(spark.plan(view)).contains(OURS, "pre-filter: kind = 'verb'");
     assertSameRows(view);
   }
 
@@ -169,7 +169,7 @@ final class NearestByIT {
             + " EXACT NEAREST 2"
             + BY_DISTANCE
             + " WHERE q.id < 20";
-    assertThat(spark.plan(join)).contains(INDEXED);
+    assertThat(spark.plan(join)).contains(OURS);
     assertSameRows(join);
     Dataset<Row> joined = spark.sql(join).toDF("a", "b");
     List<Row> rows = joined.collectAsList();
@@ -186,7 +186,7 @@ final class NearestByIT {
     String join =
         "SELECT q.id, t.id FROM near_queries q JOIN vec.default.near_euclidean t EXACT NEAREST 2 BY"
             + " DISTANCE vector_l2_distance(vector_normalize(q.v), t.v)";
-    assertThat(spark.plan(join)).contains(INDEXED);
+    assertThat(spark.plan(join)).contains(OURS);
     assertSameRows(join);
   }
 
@@ -196,7 +196,7 @@ final class NearestByIT {
         "SELECT q.n, t._distance, vector_l2_distance(q.v, t.v) FROM odd_queries q JOIN"
             + " vec.default.near_euclidean t EXACT NEAREST 4"
             + BY_DISTANCE;
-    assertThat(spark.plan(join)).contains(INDEXED);
+    assertThat(spark.plan(join)).contains(OURS);
     List<Row> rows = spark.rows(join);
     assertThat(rows).hasSize(12);
     assertThat(rows)
@@ -207,30 +207,77 @@ final class NearestByIT {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
+      quoteCharacter = '`',
       value = {
-        // Another metric than the field's.
-        "vec.default.near_cosine | DISTANCE vector_l2_distance(q.v, t.v)",
-        // The farthest.
-        "vec.default.near_euclidean | SIMILARITY vector_l2_distance(q.v, t.v)",
-        // No function of ours.
-        "vec.default.near_euclidean | DISTANCE abs(q.size - t.size)",
-        // A condition that the store does not know.
-        "(SELECT * FROM vec.default.near_euclidean WHERE length(kind) = 4)"
-            + " | DISTANCE vector_l2_distance(q.v, t.v)",
-        // A computed vector.
-        "vec.default.near_euclidean | DISTANCE vector_l2_distance(q.v, vector_normalize(t.v))",
-        // Not the whole collection.
-        "(SELECT * FROM vec.default.near_euclidean LIMIT 10)"
-            + " | DISTANCE vector_l2_distance(q.v, t.v)",
+        "vec.default.near_cosine | t.v | vector field 'v' has metric cosine",
+        "(SELECT * FROM vec.default.near_euclidean WHERE length(kind) = 4) | t.v | the store cannot evaluate",
+        "vec.default.near_euclidean | vector_normalize(t.v) | is no vector field",
+        "(SELECT * FROM vec.default.near_euclidean ORDER BY id LIMIT 10) | t.v | no plain read",
+        "odd_queries | t.v | no plain read",
       })
-  void leavesToSparkWhatTheIndexCannotAnswer(String target, String ranking) {
+  void scansWhereTheIndexCannotAnswer(String target, String vector, String reason) {
     String join =
-        "SELECT q.id, t.id FROM near_queries q JOIN "
+        "SELECT q.id, t.v FROM near_queries q JOIN "
             + target
-            + " t APPROX NEAREST 2 BY "
+            + " t APPROX NEAREST 2 BY DISTANCE vector_l2_distance(q.v, "
+            + vector
+            + ")";
+
+    assertThat(spark.plan(join)).contains("strategy: scan (no index, for ", reason);
+    assertSameRows(join);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "SIMILARITY vector_l2_distance(q.v, t.v)",
+        "DISTANCE abs(q.size - t.size)",
+        "DISTANCE vector_l2_distance(q.v, if(q.size > 1, t.v, q.v))"
+      })
+  void leavesToSparkWhatIsNoOrderOfAMetric(String ranking) {
+    String join =
+        "SELECT q.id, t.id FROM near_queries q JOIN vec.default.near_euclidean t APPROX NEAREST 2 BY "
             + ranking;
-    assertThat(spark.plan(join)).doesNotContain(INDEXED);
-    assertThat(spark.rows(join)).hasSize(80);
+
+    assertThat(spark.plan(join)).doesNotContain(OURS);
+  }
+
+  @Test
+  void ranksByTheFunctionsOfTheCatalog() {
+    String join =
+        "SELECT q.id, t.id FROM near_queries q JOIN vec.default.near_cosine t EXACT NEAREST 3 BY DISTANCE vec.system.cosine_distance(q.v, t.v)";
+
+    assertThat(spark.plan(join)).contains("strategy: probe");
+    assertSameRows(join);
+  }
+
+  @Test
+  void scansComputedColumnsAndTellsTheirDistance() {
+    String join =
+        "SELECT /*+ KNN_SCAN */ q.n, t.label, t.far - vector_l2_distance(q.v, t.v) FROM odd_queries q LEFT JOIN (SELECT v, coalesce(kind, 'none') AS label, _distance AS far FROM vec.default.near_euclidean) t EXACT NEAREST 2"
+            + BY_DISTANCE;
+
+    assertThat(spark.plan(join)).contains("strategy: scan (by the hint KNN_SCAN)");
+    List<Row> rows = spark.rows(join);
+    assertThat(rows)
+        .filteredOn(row -> row.isNullAt(1))
+        .map(Row::toString)
+        .containsExactlyInAnyOrder("[2,null,null]", "[4,null,null]");
+    assertThat(rows)
+        .filteredOn(row -> !row.isNullAt(1))
+        .hasSize(6)
+        .allMatch(row -> Math.abs(row.getFloat(2)) < 1e-4);
+  }
+
+  @Test
+  void refusesPlainVectorsOfTwoDimensions() {
+    String join =
+        "SELECT q.id FROM near_queries q JOIN (SELECT array_repeat(0f, 3) AS v) t EXACT NEAREST 2"
+            + BY_DISTANCE;
+
+    assertThatThrownBy(() -> spark.rows(join))
+        .hasStackTraceContaining("a target of a k-NN join: dimension 3; expected 24");
   }
 
   @Test

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Joins on the index, and how they are planned. {@link NearestByIT} has all kinds of them. */
 @ExtendWith(SparkFixture.Extension.class)
 final class NearestByPlansIT {
-  private static final String INDEXED = NearestTables.INDEXED;
+  private static final String OURS = NearestTables.OURS;
   private static final String BY_DISTANCE = NearestTables.BY_DISTANCE;
 
   private final SparkFixture spark;
@@ -41,7 +41,7 @@ final class NearestByPlansIT {
         "SELECT q.id, t.id, t.kind FROM (SELECT * FROM near_queries WHERE id < 5) q JOIN"
             + " vec.default.near_euclidean t EXACT NEAREST 3"
             + BY_DISTANCE;
-    assertThat(spark.plan(join)).contains(INDEXED);
+    assertThat(spark.plan(join)).contains(OURS);
     assertThat(spark.rows(join))
         .hasSize(15)
         .containsExactlyInAnyOrderElementsOf(NearestTables.crossProduct(spark, join));
@@ -54,7 +54,7 @@ final class NearestByPlansIT {
             + BY_DISTANCE;
     spark.session().conf().set(NearestSettings.ENABLED, "false");
     try {
-      assertThat(spark.plan(join)).doesNotContain(INDEXED);
+      assertThat(spark.plan(join)).doesNotContain(OURS);
     } finally {
       spark.session().conf().unset(NearestSettings.ENABLED);
     }
@@ -84,8 +84,40 @@ final class NearestByPlansIT {
         "SELECT q.id, t.id FROM near_queries q JOIN vec.default.near_euclidean WITH ('ef' = 123) t"
             + " APPROX NEAREST 2"
             + BY_DISTANCE;
-    assertThat(spark.plan(join)).contains(INDEXED, "ef = 123");
+    assertThat(spark.plan(join)).contains(OURS, "ef = 123");
     assertThat(spark.rows(join)).hasSize(80);
+  }
+
+  @Test
+  void choosesByCost() {
+    String many = "(SELECT array_repeat(float(id), 24) AS v FROM range(1000000))";
+    String join = " q JOIN vec.default.near_euclidean t EXACT NEAREST 2" + BY_DISTANCE;
+
+    assertThat(spark.plan("SELECT t.id FROM near_queries" + join))
+        .contains("strategy: probe (by cost", "about 40 queries and about 300 targets");
+    assertThat(spark.plan("SELECT t.id FROM " + many + join)).contains("strategy: scan (by cost");
+    assertThat(
+            spark.plan(
+                "SELECT t.v FROM near_queries q JOIN " + many + " t EXACT NEAREST 2" + BY_DISTANCE))
+        .contains("strategy: partitioned scan", "VicinalNearestMerge");
+    assertThat(spark.plan("SELECT /*+ KNN_SEGMENTS */ t.id FROM near_queries" + join))
+        .contains("strategy: probe (the hint KNN_SEGMENTS does not apply; by cost");
+  }
+
+  @Test
+  void searchesOnlyForTheQueriesThatAreWanted() {
+    Dataset<Row> joined =
+        spark.sql(
+            "SELECT q.id, t.id FROM near_queries q JOIN vec.default.near_euclidean WITH ('nearest-audit-every' = 2, 'nearest-streams' = 1, 'recall-target' = 0.99) t APPROX NEAREST 3"
+                + BY_DISTANCE
+                + " WHERE q.id < 10");
+
+    assertThat(joined.collectAsList()).hasSize(30);
+    assertThat(SparkFixture.plan(joined))
+        .contains("recall target 0.99", "Exchange SinglePartition");
+    assertThat(NearestTables.metric(joined, "numQueries")).isEqualTo(10);
+    assertThat(NearestTables.metric(joined, "numTrueNeighbors")).isEqualTo(15);
+    assertThat(NearestTables.metric(joined, "numTrueNeighborsFound")).isEqualTo(15);
   }
 
   @Test
@@ -99,13 +131,13 @@ final class NearestByPlansIT {
     String noTargets =
         "SELECT q.n, t.id FROM odd_queries q LEFT JOIN vec.default.near_empty t APPROX NEAREST 3"
             + BY_DISTANCE;
-    assertThat(spark.plan(noTargets)).contains(INDEXED);
+    assertThat(spark.plan(noTargets)).contains(OURS);
     assertThat(spark.rows(noTargets)).hasSize(5).allMatch(row -> row.isNullAt(1));
     String noQueries =
         "SELECT q.id, t.id FROM (SELECT * FROM near_queries WHERE rand() > 2) q JOIN"
             + " vec.default.near_euclidean t APPROX NEAREST 3"
             + BY_DISTANCE;
-    assertThat(spark.plan(noQueries)).contains(INDEXED);
+    assertThat(spark.plan(noQueries)).contains(OURS);
     assertThat(spark.rows(noQueries)).isEmpty();
   }
 

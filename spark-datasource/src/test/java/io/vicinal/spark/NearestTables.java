@@ -2,14 +2,20 @@ package io.vicinal.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.join.NearestSettings;
 import java.util.List;
+import java.util.stream.Stream;
+import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.execution.SparkPlan;
+import org.apache.spark.sql.execution.adaptive.AdaptiveSparkPlanExec;
+import org.apache.spark.sql.execution.adaptive.QueryStageExec;
 
 /** Collections to join with and views of queries, and Spark's own way of joining them. */
 final class NearestTables {
-  /** The node of a plan that joins on the index. */
-  static final String INDEXED = "VicinalNearestJoin";
+  /** The node of a plan that joins in one of our ways. */
+  static final String OURS = "VicinalNearestJoin";
 
   static final String BY_DISTANCE = " BY DISTANCE vector_l2_distance(q.v, t.v)";
 
@@ -35,11 +41,28 @@ final class NearestTables {
             + " UNION ALL SELECT 5, array_repeat(0f, 24)");
   }
 
+  /** A metric of the k-NN join in a query that has run. */
+  static long metric(Dataset<Row> query, String name) {
+    return metric(query.queryExecution().executedPlan(), name).findFirst().orElseThrow();
+  }
+
+  private static Stream<Long> metric(SparkPlan plan, String name) {
+    if (plan instanceof AdaptiveSparkPlanExec adaptive) {
+      return metric(adaptive.executedPlan(), name);
+    }
+    if (plan instanceof QueryStageExec stage) {
+      return metric(stage.plan(), name);
+    }
+    return plan.nodeName().equals(OURS)
+        ? Stream.of(plan.metrics().apply(name).value())
+        : Seqs.toList(plan.children()).stream().flatMap(child -> metric(child, name));
+  }
+
   /** The rows of a join as Spark's cross product finds them, which the switch brings back. */
   static List<Row> crossProduct(SparkFixture spark, String join) {
     spark.session().conf().set(NearestSettings.ENABLED, "false");
     try {
-      assertThat(spark.plan(join)).doesNotContain(INDEXED);
+      assertThat(spark.plan(join)).doesNotContain(OURS);
       return spark.rows(join);
     } finally {
       spark.session().conf().unset(NearestSettings.ENABLED);

@@ -39,7 +39,11 @@ final class UserGuideTest {
           }
         });
     assertThat(table("session setting"))
-        .containsExactly(Map.entry(NearestSettings.ENABLED, "true"));
+        .containsExactly(
+            Map.entry(NearestSettings.ENABLED, "true"),
+            Map.entry(NearestSettings.TASKS, "the default parallelism"),
+            Map.entry(NearestSettings.BLOCK, "64"),
+            Map.entry(NearestSettings.BROADCAST, "1024"));
   }
 
   @Test

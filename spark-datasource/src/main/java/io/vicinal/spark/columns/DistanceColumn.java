@@ -16,8 +16,8 @@ import org.apache.spark.sql.types.MetadataBuilder;
 import org.apache.spark.sql.types.StructType;
 
 /**
- * The metadata column with the distance of a neighbour from its query. It has a value in k-NN joins
- * that run on the index, and nowhere else.
+ * The metadata column with the distance of a neighbour from its query. It has a value on the target
+ * side of a k-NN join, and nowhere else.
  */
 public final class DistanceColumn implements MetadataColumn {
   /** The name, which no attribute can have. */
@@ -55,9 +55,9 @@ public final class DistanceColumn implements MetadataColumn {
   }
 
   /** The column in the output of a join. Queries ask for it by name; a star leaves it out. */
-  public static Attribute attribute(boolean nullable) {
+  public static Attribute attribute() {
     Metadata hidden = new MetadataBuilder().putString(METADATA_COLUMN, NAME).build();
     return new AttributeReference(
-        NAME, DataTypes.FloatType, nullable, hidden, NamedExpression.newExprId(), Seqs.of());
+        NAME, DataTypes.FloatType, false, hidden, NamedExpression.newExprId(), Seqs.of());
   }
 }

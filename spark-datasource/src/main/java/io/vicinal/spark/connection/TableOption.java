@@ -64,6 +64,14 @@ public enum TableOption {
   NEAREST_BATCH_ROWS("nearest-batch-rows", "256"),
   /** Whether the search for ORDER BY a distance with a LIMIT may miss neighbours. */
   ORDER_BY_SEARCH("order-by-search", "exact"),
+  /**
+   * How many tasks of a k-NN join probe each node; one for each partition of queries unless set.
+   */
+  NEAREST_STREAMS("nearest-streams", null),
+  /** One of so many queries of a k-NN join is searched for exactly too, to measure the recall. */
+  NEAREST_AUDIT("nearest-audit-every", null),
+  /** In place of a width: the share of the true neighbours that a k-NN join is to find. */
+  NEAREST_RECALL("recall-target", null),
   /** The width of the index search of a k-NN join; the field's own unless set. */
   NEAREST_EF("ef", null);
 
@@ -129,6 +137,19 @@ public enum TableOption {
    */
   public Optional<Integer> findPositive(CaseInsensitiveStringMap options, int most) {
     return find(options).map(text -> positive(text, most));
+  }
+
+  /**
+   * The value as a fraction, if there is one.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION} if it is no number
+   */
+  public Optional<Double> findNumber(CaseInsensitiveStringMap options) {
+    try {
+      return find(options).map(Double::valueOf);
+    } catch (NumberFormatException e) {
+      throw invalid("option '" + key + "' is '" + options.get(key) + "'; expected a number", e);
+    }
   }
 
   /**

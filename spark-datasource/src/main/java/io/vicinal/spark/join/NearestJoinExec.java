@@ -1,9 +1,15 @@
 package io.vicinal.spark.join;
 
 import io.vicinal.spark.interop.Seqs;
+import io.vicinal.spark.neighbors.Cell;
+import io.vicinal.spark.neighbors.JoinMetrics;
+import io.vicinal.spark.neighbors.JoinParts;
+import io.vicinal.spark.neighbors.JoinTask;
+import io.vicinal.spark.neighbors.NearestSpec;
+import io.vicinal.spark.neighbors.NeighborSource;
+import io.vicinal.spark.neighbors.PartialRows;
 import java.util.List;
-import java.util.Objects;
-import org.apache.spark.api.java.JavaRDD;
+import java.util.Optional;
 import org.apache.spark.rdd.RDD;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
@@ -15,123 +21,143 @@ import org.apache.spark.sql.execution.SparkPlan;
 import org.apache.spark.sql.execution.metric.SQLMetric;
 import org.jspecify.annotations.Nullable;
 import scala.collection.immutable.IndexedSeq;
-import scala.collection.immutable.Map;
 import scala.collection.immutable.Seq;
 
-/** Runs a k-NN join: each task sends its queries to the node and joins what comes back. */
-public final class NearestJoinExec extends SparkPlan {
+/**
+ * Runs a k-NN join, a task for each {@link Cell}. Its children are the queries and, unless an index
+ * stands in for them, the targets. Where a task sees a part of the targets only, it puts out {@link
+ * PartialRows} for a {@link NearestMergeExec}.
+ */
+public final class NearestJoinExec extends PhysicalNode {
   private static final long serialVersionUID = 1L;
 
-  private final SparkPlan child;
+  private final Seq<SparkPlan> sides;
   private final JoinParts parts;
-  private transient @Nullable Map<String, SQLMetric> metrics;
+  private final NeighborSource source;
+  private final Choice choice;
+  private final Seq<Attribute> partial;
+  private transient @Nullable JoinMetrics metrics;
 
-  /** A join; see {@link NearestJoin}. Spark makes copies by reflection on the parameters. */
+  /**
+   * For Spark's copies; see {@link JoinParts}.
+   *
+   * @param partial the columns of partial rows; none if it puts out joined ones
+   */
   public NearestJoinExec(
-      SparkPlan child,
-      Expression query,
-      NearestSearch search,
-      Seq<Attribute> targets,
-      boolean outer) {
-    this(child, new JoinParts(query, search, targets, outer));
+      Seq<SparkPlan> sides,
+      Seq<Expression> operands,
+      Seq<Attribute> neighbor,
+      NearestSpec spec,
+      NeighborSource source,
+      Choice choice,
+      Seq<Attribute> partial) {
+    this.sides = sides;
+    this.parts = new JoinParts(operands, neighbor, spec);
+    this.source = source;
+    this.choice = choice;
+    this.partial = partial;
   }
 
-  NearestJoinExec(SparkPlan child, JoinParts parts) {
-    this.child = child;
-    this.parts = parts;
+  static NearestJoinExec of(
+      List<SparkPlan> sides, JoinParts parts, NeighborSource source, Choice choice) {
+    Seq<Attribute> partial =
+        choice.strategy().isPartitioned() ? PartialRows.columns(parts) : Seqs.of();
+    return new NearestJoinExec(
+        Seqs.of(sides), parts.operands(), parts.neighbor(), parts.spec(), source, choice, partial);
   }
 
   @Override
   public RDD<InternalRow> doExecute() {
-    List<Attribute> columns = Seqs.toList(parts.targets());
-    NearestTask task =
-        new NearestTask(
-            parts.search(),
-            new NearestTask.Layout(child.output(), parts.query(), columns, output(), parts.outer()),
-            NearestMetrics.of(metrics()));
-    JavaRDD<InternalRow> joined = child.execute().toJavaRDD().mapPartitions(task);
-    return joined.rdd();
+    Optional<SparkPlan> targets = Seqs.toList(sides).stream().skip(1).findFirst();
+    JoinTask task =
+        new JoinTask(
+            parts,
+            queries().output(),
+            targets.map(SparkPlan::output).orElse(Seqs.of()),
+            source,
+            joinMetrics());
+    // Without a partition of targets there would be no task to keep the queries of an outer join.
+    RDD<InternalRow> rows =
+        targets
+            .map(SparkPlan::execute)
+            .filter(read -> read.getNumPartitions() > 0)
+            .orElseGet(() -> CellRdd.noRows(sparkContext(), source.parts()));
+    return new CellRdd(queries().execute(), rows, task, choice.strategy());
   }
 
-  @Override
-  public synchronized Map<String, SQLMetric> metrics() {
+  private SparkPlan queries() {
+    return sides.head();
+  }
+
+  private synchronized JoinMetrics joinMetrics() {
     if (metrics == null) {
-      metrics = NearestMetrics.create(sparkContext());
+      metrics = JoinMetrics.create(sparkContext());
     }
     return metrics;
   }
 
   @Override
-  public Seq<Attribute> output() {
-    return parts.output(child.output());
+  public scala.collection.immutable.Map<String, SQLMetric> metrics() {
+    return Seqs.map(joinMetrics().named());
   }
 
+  @Override
+  public Seq<Attribute> output() {
+    return partial.isEmpty() ? parts.output(queries().output()) : partial;
+  }
+
+  /** Without a child for the targets, their columns come from the index. */
   @Override
   public AttributeSet producedAttributes() {
-    return parts.produced();
+    return AttributeSet.apply(
+        Seqs.<Expression>of(
+            Seqs.toList(AttributeSet.apply(expressions()).toSeq()).stream()
+                .filter(column -> !inputSet().contains(column))
+                .toList()));
   }
 
-  /** Rows stay where their query is. */
+  /** Joined rows stay where their query is. */
   @Override
   public Partitioning outputPartitioning() {
-    return child.outputPartitioning();
+    return partial.isEmpty() ? queries().outputPartitioning() : super.outputPartitioning();
   }
 
-  /** Rows stay in the order of their queries. */
+  /** Joined rows stay in the order of their queries. */
   @Override
   public Seq<SortOrder> outputOrdering() {
-    return child.outputOrdering();
+    return partial.isEmpty() ? queries().outputOrdering() : Seqs.of();
   }
 
   @Override
   public Seq<SparkPlan> children() {
-    return Seqs.of(child);
+    return sides;
   }
 
   @Override
   public SparkPlan withNewChildrenInternal(IndexedSeq<SparkPlan> children) {
-    return new NearestJoinExec(children.head(), parts);
+    return new NearestJoinExec(
+        children.toList(),
+        parts.operands(),
+        parts.neighbor(),
+        parts.spec(),
+        source,
+        choice,
+        partial);
   }
 
   @Override
   public String nodeName() {
-    return JoinParts.NAME;
+    return NearestJoin.NAME;
   }
 
   @Override
   public String simpleString(int maxFields) {
-    return parts.toString();
+    return nodeName() + " " + parts + ", " + source + ", " + choice;
   }
 
   @Override
-  public String verboseStringWithOperatorId() {
-    return formattedNodeName() + "\n" + simpleString(Integer.MAX_VALUE) + "\n";
-  }
-
-  @Override
-  public int productArity() {
-    return JoinParts.ARITY;
-  }
-
-  @Override
-  public Object productElement(int index) {
-    return parts.element(child, index);
-  }
-
-  @Override
-  public boolean canEqual(Object other) {
-    return other instanceof NearestJoinExec;
-  }
-
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof NearestJoinExec that
-        && child.equals(that.child)
-        && parts.equals(that.parts);
-  }
-
-  @Override
-  public int hashCode() {
-    return Objects.hash(child, parts);
+  List<Object> elements() {
+    return List.of(
+        sides, parts.operands(), parts.neighbor(), parts.spec(), source, choice, partial);
   }
 }

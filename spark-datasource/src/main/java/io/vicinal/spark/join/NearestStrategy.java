@@ -2,17 +2,27 @@ package io.vicinal.spark.join;
 
 import io.vicinal.spark.interop.Seqs;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.classic.SparkSession;
 import org.apache.spark.sql.execution.SparkPlan;
 import org.apache.spark.sql.execution.SparkStrategy;
 import scala.collection.immutable.Seq;
 
 /** Plans k-NN joins. */
 public final class NearestStrategy extends SparkStrategy {
+  private final SparkSession session;
+
+  /** The strategy of a session. */
+  public NearestStrategy(org.apache.spark.sql.SparkSession session) {
+    this.session = (SparkSession) session;
+  }
+
   @Override
   public Seq<SparkPlan> apply(LogicalPlan plan) {
-    if (!(plan instanceof NearestJoin join)) {
-      return Seqs.of();
+    if (plan instanceof VectorSearch search) {
+      throw search.misplaced();
     }
-    return Seqs.of(new NearestJoinExec(planLater(join.child()), join.parts()));
+    return plan instanceof NearestJoin join
+        ? Seqs.of(new JoinPlanner(join, session, this::planLater).plan())
+        : Seqs.of();
   }
 }

@@ -1,62 +1,59 @@
 package io.vicinal.spark.join;
 
 import io.vicinal.api.Metric;
-import io.vicinal.spark.interop.Seqs;
-import java.util.List;
+import io.vicinal.spark.functions.DistanceCall;
 import java.util.Optional;
-import org.apache.spark.sql.catalyst.expressions.Attribute;
-import org.apache.spark.sql.catalyst.expressions.AttributeSet;
+import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.VectorCosineSimilarity;
 import org.apache.spark.sql.catalyst.expressions.VectorInnerProduct;
 import org.apache.spark.sql.catalyst.expressions.VectorL2Distance;
-import org.apache.spark.sql.catalyst.plans.NearestByDirection;
 import org.apache.spark.sql.catalyst.plans.NearestByDistance$;
 import org.apache.spark.sql.catalyst.plans.logical.NearestByJoin;
 
 /**
- * What a NEAREST BY join ranks by, if an index can rank by the same.
+ * What a NEAREST BY join ranks by, if that is the order of a metric.
  *
  * @param metric the metric with the same order
  * @param query the vector of a query, over the left side
- * @param target the vector column of the right side
+ * @param target the vector of a target, over the right side
  */
-record RankingExpression(Metric metric, Expression query, Attribute target) {
-
-  /** The ranking of a join, if it is one of Spark's vector functions of both sides. */
+record RankingExpression(Metric metric, Expression query, Expression target) {
+  /** The ranking of a join, if it is a vector function, Spark's or ours, of both sides. */
   static Optional<RankingExpression> of(NearestByJoin join) {
     Expression ranking = join.rankingExpression();
-    Optional<Metric> metric = metric(ranking, join.direction());
-    if (metric.isEmpty() || !ranking.deterministic()) {
+    if (!ranking.deterministic()) {
       return Optional.empty();
     }
-    List<Expression> arguments = Seqs.toList(ranking.children());
-    return of(metric.get(), arguments.get(0), arguments.get(1), join)
-        .or(() -> of(metric.get(), arguments.get(1), arguments.get(0), join));
+    boolean byDistance = join.direction().equals(NearestByDistance$.MODULE$);
+    return (byDistance ? distance(ranking) : similarity(ranking))
+        .flatMap(
+            call ->
+                Stream.of(
+                        new RankingExpression(call.metric(), call.left(), call.right()),
+                        new RankingExpression(call.metric(), call.right(), call.left()))
+                    .filter(order -> order.fits(join))
+                    .findFirst());
   }
 
-  private static Optional<RankingExpression> of(
-      Metric metric, Expression query, Expression target, NearestByJoin join) {
-    AttributeSet left = join.left().outputSet();
-    AttributeSet right = join.right().outputSet();
-    return target instanceof Attribute column
-            && right.contains(column)
-            && query.references().subsetOf(left)
-        ? Optional.of(new RankingExpression(metric, query, column))
+  private boolean fits(NearestByJoin join) {
+    return query.references().subsetOf(join.left().outputSet())
+        && target.references().subsetOf(join.right().outputSet());
+  }
+
+  private static Optional<DistanceCall> distance(Expression ranking) {
+    return ranking instanceof VectorL2Distance call
+        ? Optional.of(new DistanceCall(Metric.EUCLIDEAN, call.left(), call.right()))
+        : DistanceCall.of(ranking);
+  }
+
+  /** The distance that falls where a similarity rises. */
+  private static Optional<DistanceCall> similarity(Expression ranking) {
+    if (ranking instanceof VectorCosineSimilarity call) {
+      return Optional.of(new DistanceCall(Metric.COSINE, call.left(), call.right()));
+    }
+    return ranking instanceof VectorInnerProduct call
+        ? Optional.of(new DistanceCall(Metric.DOT, call.left(), call.right()))
         : Optional.empty();
-  }
-
-  private static Optional<Metric> metric(Expression ranking, NearestByDirection direction) {
-    boolean distance = direction.equals(NearestByDistance$.MODULE$);
-    if (ranking instanceof VectorL2Distance) {
-      return distance ? Optional.of(Metric.EUCLIDEAN) : Optional.empty();
-    }
-    if (ranking instanceof VectorCosineSimilarity) {
-      return distance ? Optional.empty() : Optional.of(Metric.COSINE);
-    }
-    if (ranking instanceof VectorInnerProduct) {
-      return distance ? Optional.empty() : Optional.of(Metric.DOT);
-    }
-    return Optional.empty();
   }
 }

@@ -110,6 +110,12 @@ public final class TableProperties {
     return properties;
   }
 
+  /** The metric of a column by the properties of its table, if it is a vector field. */
+  public static Optional<Metric> metricOf(Map<String, String> properties, String column) {
+    return Optional.ofNullable(properties.get(metric(column)))
+        .map(text -> constant(metric(column), text, Metric.values()));
+  }
+
   /** A metric as properties and messages name it. */
   public static String name(Metric metric) {
     return name((Enum<?>) metric);

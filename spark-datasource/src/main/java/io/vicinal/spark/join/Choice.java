@@ -1,0 +1,53 @@
+package io.vicinal.spark.join;
+
+import java.io.Serializable;
+import java.util.Locale;
+
+/**
+ * How a join is run, and why.
+ *
+ * @param reason for people who read a plan
+ */
+record Choice(JoinStrategy strategy, String reason) implements Serializable {
+  private static final long serialVersionUID = 1L;
+
+  /** The strategy that a hint asks for if it can run the join, or else the cheapest. */
+  static Choice of(NearestJoin join, IndexAccess access, JoinCosts costs, int tasks) {
+    Choice cheapest = cheapest(join, access, costs, tasks);
+    if (join.hint().isEmpty()) {
+      return cheapest;
+    }
+    JoinStrategy hinted = join.hint().get();
+    boolean applies =
+        hinted.isScan()
+            || (access instanceof IndexAccess.Open open
+                && open.index().strategies(join.conf()).contains(hinted));
+    return applies
+        ? new Choice(hinted, "by the hint " + hinted.hint())
+        : new Choice(
+            cheapest.strategy, "the hint " + hinted.hint() + " does not apply; " + cheapest.reason);
+  }
+
+  private static Choice cheapest(NearestJoin join, IndexAccess access, JoinCosts costs, int tasks) {
+    JoinStrategy scan =
+        costs.hasFewQueries(tasks) ? JoinStrategy.PARTITIONED_SCAN : JoinStrategy.SCAN;
+    if (access instanceof IndexAccess.Closed closed) {
+      return new Choice(scan, "no index, for " + closed.reason() + "; " + costs);
+    }
+    TargetIndex index = ((IndexAccess.Open) access).index();
+    double searching = costs.search(index, join.parts().spec().mode());
+    return new Choice(
+        searching <= costs.scan() ? index.strategies(join.conf()).get(0) : scan,
+        String.format(
+            Locale.ROOT,
+            "by cost, %.2f s on the index and %.2f s by a scan for %s",
+            searching,
+            costs.scan(),
+            costs));
+  }
+
+  @Override
+  public String toString() {
+    return "strategy: " + strategy + " (" + reason + ")";
+  }
+}

@@ -1,0 +1,100 @@
+package io.vicinal.spark.join;
+
+import io.vicinal.spark.neighbors.IndexSearch;
+import io.vicinal.spark.neighbors.IndexSettings;
+import io.vicinal.spark.neighbors.JoinKeys;
+import io.vicinal.spark.neighbors.TargetScan;
+import java.util.List;
+import java.util.function.Function;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.physical.Partitioning;
+import org.apache.spark.sql.catalyst.plans.physical.RoundRobinPartitioning;
+import org.apache.spark.sql.catalyst.plans.physical.SinglePartition$;
+import org.apache.spark.sql.classic.SparkSession;
+import org.apache.spark.sql.execution.SortExec;
+import org.apache.spark.sql.execution.SparkPlan;
+import org.apache.spark.sql.execution.exchange.REPARTITION_BY_NUM$;
+import org.apache.spark.sql.execution.exchange.ShuffleExchangeExec;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import scala.Option;
+
+/**
+ * Makes the physical plan of a k-NN join, with the shuffles that its strategy needs.
+ *
+ * <p>The shuffles are by number, which Spark leaves as they are: by their bytes it would take the
+ * queries of an hour's work for those of one task. A side that several tasks read is shuffled even
+ * to one partition, so that it is computed once and they all see the same rows.
+ */
+final class JoinPlanner {
+  private static final Logger logger = LoggerFactory.getLogger(JoinPlanner.class);
+
+  private final NearestJoin join;
+  private final Function<LogicalPlan, SparkPlan> later;
+  private final int tasks;
+  private final IndexAccess access;
+  private final JoinCosts costs;
+  private final Choice choice;
+
+  JoinPlanner(NearestJoin join, SparkSession session, Function<LogicalPlan, SparkPlan> later) {
+    if (!join.queries().outputSet().intersect(join.targets().outputSet()).isEmpty()) {
+      throw new IllegalStateException("both sides of a k-NN join have the same column:\n" + join);
+    }
+    this.join = join;
+    this.later = later;
+    this.tasks = NearestSettings.tasks(session);
+    this.access = IndexAccess.of(join);
+    this.costs = JoinCosts.of(join, access);
+    this.choice = Choice.of(join, access, costs, tasks);
+  }
+
+  SparkPlan plan() {
+    logger.info("k-NN join {}: {}", join.parts(), choice);
+    NearestJoinExec cells =
+        access instanceof IndexAccess.Open open && !choice.strategy().isScan()
+            ? search(open)
+            : scan();
+    return choice.strategy().isPartitioned()
+        ? NearestMergeExec.of(cells, join.queries().output(), join.parts())
+        : cells;
+  }
+
+  private NearestJoinExec search(IndexAccess.Open open) {
+    TargetIndex index = open.index();
+    TargetIndex.Placement placement = index.place(choice.strategy(), tasks);
+    SparkPlan queries = later.apply(join.queries());
+    IndexSettings settings =
+        NearestSettings.search(index.options(), open.field().name(), index.filter());
+    return NearestJoinExec.of(
+        List.of(placement.queryParts().map(parts -> shuffled(queries, parts)).orElse(queries)),
+        open.parts(),
+        new IndexSearch(placement.location(), settings),
+        choice);
+  }
+
+  private NearestJoinExec scan() {
+    SparkPlan queries = later.apply(join.queries());
+    SparkPlan targets = inRunsOfKeys(later.apply(join.targets()));
+    List<SparkPlan> sides =
+        choice.strategy().isPartitioned()
+            ? List.of(shuffled(queries, costs.travellingParts(tasks)), targets)
+            : List.of(shuffled(queries, costs.scanParts(tasks)), shuffled(targets, 1));
+    return NearestJoinExec.of(
+        sides, join.parts(), new TargetScan(NearestSettings.blockMegabytes(join.conf())), choice);
+  }
+
+  private SparkPlan inRunsOfKeys(SparkPlan targets) {
+    List<Expression> keys =
+        JoinKeys.of(join.parts().condition(), join.queries().output()).targets();
+    return keys.isEmpty() || keys.stream().anyMatch(SubqueryExpression::hasSubquery)
+        ? targets
+        : new SortExec(NearestMergeExec.ascending(keys), false, targets, 0);
+  }
+
+  private static SparkPlan shuffled(SparkPlan rows, int parts) {
+    Partitioning evenly = parts == 1 ? SinglePartition$.MODULE$ : new RoundRobinPartitioning(parts);
+    return new ShuffleExchangeExec(evenly, rows, REPARTITION_BY_NUM$.MODULE$, Option.empty());
+  }
+}

@@ -1,0 +1,131 @@
+package io.vicinal.spark.join;
+
+import io.vicinal.spark.interop.Seqs;
+import io.vicinal.spark.neighbors.JoinParts;
+import io.vicinal.spark.neighbors.NearestSpec;
+import io.vicinal.spark.neighbors.PartialRows;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import org.apache.spark.api.java.JavaRDD;
+import org.apache.spark.api.java.function.FlatMapFunction;
+import org.apache.spark.rdd.RDD;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.expressions.Ascending$;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.AttributeSet;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.NullsFirst$;
+import org.apache.spark.sql.catalyst.expressions.SortOrder;
+import org.apache.spark.sql.catalyst.plans.physical.ClusteredDistribution;
+import org.apache.spark.sql.catalyst.plans.physical.Distribution;
+import org.apache.spark.sql.execution.SparkPlan;
+import org.apache.spark.sql.execution.metric.SQLMetric;
+import org.apache.spark.sql.execution.metric.SQLMetrics;
+import org.jspecify.annotations.Nullable;
+import scala.Option;
+import scala.collection.immutable.IndexedSeq;
+import scala.collection.immutable.Seq;
+
+/** Merges the {@link PartialRows} of a k-NN join into its joined rows. */
+public final class NearestMergeExec extends PhysicalNode {
+  private static final long serialVersionUID = 1L;
+
+  private final SparkPlan child;
+  private final Seq<Attribute> queries;
+  private final JoinParts parts;
+  private transient @Nullable SQLMetric rows;
+
+  /**
+   * For Spark's copies; see {@link JoinParts}.
+   *
+   * @param queries the columns of the query side
+   */
+  public NearestMergeExec(
+      SparkPlan child, Seq<Attribute> queries, Seq<Attribute> neighbor, NearestSpec spec) {
+    this.child = child;
+    this.queries = queries;
+    this.parts = new JoinParts(Seqs.of(), neighbor, spec);
+  }
+
+  static NearestMergeExec of(NearestJoinExec partial, Seq<Attribute> queries, JoinParts parts) {
+    return new NearestMergeExec(partial, queries, parts.neighbor(), parts.spec());
+  }
+
+  static Seq<SortOrder> ascending(List<? extends Expression> keys) {
+    return Seqs.of(
+        keys.stream()
+            .map(key -> new SortOrder(key, Ascending$.MODULE$, NullsFirst$.MODULE$, Seqs.of()))
+            .toList());
+  }
+
+  @Override
+  public RDD<InternalRow> doExecute() {
+    JavaRDD<InternalRow> sorted = child.execute().toJavaRDD();
+    return sorted.mapPartitions(merge(parts, queries, rows())).rdd();
+  }
+
+  /** Static, so that the function does not take the plan along to the executors. */
+  private static FlatMapFunction<Iterator<InternalRow>, InternalRow> merge(
+      JoinParts parts, Seq<Attribute> queries, SQLMetric count) {
+    return sorted -> PartialRows.merge(sorted, parts, queries, count);
+  }
+
+  @Override
+  public Seq<Distribution> requiredChildDistribution() {
+    Expression hash = PartialRows.order(child.output()).get(0);
+    return Seqs.of(new ClusteredDistribution(Seqs.of(hash), false, Option.empty()));
+  }
+
+  @Override
+  public Seq<Seq<SortOrder>> requiredChildOrdering() {
+    return Seqs.of(List.of(ascending(PartialRows.order(child.output()))));
+  }
+
+  private synchronized SQLMetric rows() {
+    if (rows == null) {
+      rows = SQLMetrics.createMetric(sparkContext(), "number of output rows");
+    }
+    return rows;
+  }
+
+  @Override
+  public scala.collection.immutable.Map<String, SQLMetric> metrics() {
+    return Seqs.map(Map.of("numOutputRows", rows()));
+  }
+
+  @Override
+  public Seq<Attribute> output() {
+    return parts.output(queries);
+  }
+
+  @Override
+  public AttributeSet producedAttributes() {
+    return outputSet();
+  }
+
+  @Override
+  public Seq<SparkPlan> children() {
+    return Seqs.of(child);
+  }
+
+  @Override
+  public SparkPlan withNewChildrenInternal(IndexedSeq<SparkPlan> children) {
+    return new NearestMergeExec(children.head(), queries, parts.neighbor(), parts.spec());
+  }
+
+  @Override
+  public String nodeName() {
+    return "VicinalNearestMerge";
+  }
+
+  @Override
+  public String simpleString(int maxFields) {
+    return nodeName() + " k = " + parts.spec().k();
+  }
+
+  @Override
+  List<Object> elements() {
+    return List.of(child, queries, parts.neighbor(), parts.spec());
+  }
+}

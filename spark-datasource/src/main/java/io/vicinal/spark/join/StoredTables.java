@@ -1,0 +1,69 @@
+package io.vicinal.spark.join;
+
+import io.vicinal.api.Metric;
+import io.vicinal.spark.columns.DistanceColumn;
+import io.vicinal.spark.interop.Seqs;
+import io.vicinal.spark.table.TableProperties;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.apache.spark.sql.catalyst.expressions.Alias;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.Cast;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.plans.logical.Filter;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.Project;
+import org.apache.spark.sql.connector.catalog.SupportsMetadataColumns;
+import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
+
+/** Finds collections and directories of segments in plans that are not optimized to the end. */
+public final class StoredTables {
+  private StoredTables() {}
+
+  /** The table of ours that a plan reads, if all else in it are columns and conditions. */
+  static Optional<DataSourceV2Relation> below(LogicalPlan plan) {
+    if (plan instanceof Project || plan instanceof Filter) {
+      return below(plan.children().head());
+    }
+    return plan instanceof DataSourceV2Relation relation && isOurs(relation)
+        ? Optional.of(relation)
+        : Optional.empty();
+  }
+
+  private static boolean isOurs(DataSourceV2Relation relation) {
+    return relation.table() instanceof SupportsMetadataColumns table
+        && Arrays.stream(table.metadataColumns()).anyMatch(DistanceColumn.class::isInstance);
+  }
+
+  /** The metric of the vector field that a column of a plan is, under whatever name. */
+  public static Optional<Metric> metric(LogicalPlan plan, Expression column) {
+    Expression uncast = column instanceof Cast cast ? cast.child() : column;
+    if (!(uncast instanceof Attribute wanted)) {
+      return Optional.empty();
+    }
+    if (plan instanceof DataSourceV2Relation relation) {
+      return named(Seqs.toList(relation.output()), wanted)
+          .filter(own -> isOurs(relation))
+          .flatMap(own -> TableProperties.metricOf(relation.table().properties(), own.name()));
+    }
+    Expression source =
+        plan instanceof Project project
+                && named(Seqs.toList(project.projectList()), wanted).orElse(null)
+                    instanceof Alias alias
+            ? alias.child()
+            : wanted;
+    return Seqs.toList(plan.children()).stream()
+        .flatMap(child -> metric(child, source).stream())
+        .findFirst();
+  }
+
+  private static Optional<NamedExpression> named(
+      List<? extends NamedExpression> columns, Attribute wanted) {
+    return columns.stream()
+        .filter(column -> column.exprId().equals(wanted.exprId()))
+        .map(NamedExpression.class::cast)
+        .findFirst();
+  }
+}

@@ -1,0 +1,66 @@
+package io.vicinal.spark.neighbors;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.protocol.NearestColumns;
+import io.vicinal.spark.columns.ArrowColumns;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.arrow.vector.FieldVector;
+import org.apache.arrow.vector.Float4Vector;
+import org.apache.arrow.vector.IntVector;
+import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.vectorized.ColumnarBatch;
+
+/** The batch of neighbours that came last, as rows of Spark's, and how far it has been read. */
+final class AnswerRows {
+  private final ColumnarBatch batch;
+  private final IntVector queries;
+  private final Float4Vector distances;
+  private final FieldVector ids;
+  private int position;
+
+  /** Shows a root that is loaded again and again, with the columns of a join's neighbours. */
+  AnswerRows(VectorSchemaRoot root, JoinParts parts) {
+    Stream<String> brought = parts.brought().stream().map(Attribute::name);
+    this.batch =
+        ArrowColumns.batch(
+            root,
+            Stream.concat(Stream.of(NearestColumns.DISTANCE), brought).toArray(String[]::new));
+    this.queries = (IntVector) root.getVector(NearestColumns.QUERY);
+    this.distances = (Float4Vector) root.getVector(NearestColumns.DISTANCE);
+    this.ids = root.getVector(CollectionSchema.ID);
+  }
+
+  /** Begins at the first row of what the root holds now. */
+  void rewind(int rows) {
+    batch.setNumRows(rows);
+    position = 0;
+  }
+
+  /** The places of the k nearest neighbours of a query, which is after those asked for before. */
+  int[] neighborsOf(long query, int k, Set<String> excluded) {
+    while (position < batch.numRows() && queries.get(position) < query) {
+      position++;
+    }
+    int first = position;
+    while (position < batch.numRows() && queries.get(position) == query) {
+      position++;
+    }
+    return IntStream.range(first, position)
+        .filter(place -> excluded.isEmpty() || !excluded.contains(ids.getObject(place).toString()))
+        .limit(k)
+        .toArray();
+  }
+
+  /** The neighbour in a place; the same object each time. */
+  InternalRow row(int place) {
+    return batch.getRow(place);
+  }
+
+  float distance(int place) {
+    return distances.get(place);
+  }
+}

@@ -1,0 +1,45 @@
+package io.vicinal.spark.neighbors;
+
+import io.vicinal.api.Projection;
+import io.vicinal.api.SearchRequest;
+import io.vicinal.protocol.SearchOptions;
+import io.vicinal.spark.columns.ArrowColumns;
+import java.io.Serializable;
+import java.util.List;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How the tasks of a join search an index.
+ *
+ * @param field the vector field
+ * @param filter the condition, in SQL, that the neighbours of all queries pass; none if null
+ * @param batchRows the most queries that are searched for at a time
+ * @param auditEvery one of so many queries is searched for exactly too; none if 0
+ */
+public record IndexSettings(String field, @Nullable String filter, int batchRows, int auditEvery)
+    implements Serializable {
+  private static final long serialVersionUID = 1L;
+
+  /** The search of a join, for some more neighbours than it wants. */
+  SearchOptions toOptions(JoinParts parts, int more) {
+    NearestSpec spec = parts.spec();
+    List<String> fields =
+        ArrowColumns.fields(parts.brought().stream().map(Attribute::name).toList());
+    SearchOptions options =
+        SearchOptions.nearest(Math.min(spec.k() + more, SearchRequest.MAX_K))
+            .in(field)
+            .in(spec.mode())
+            .returning(Projection.of(fields.toArray(String[]::new)));
+    if (spec.ef() != null) {
+      options = options.withEf(spec.ef());
+    }
+    if (spec.recallTarget() != null) {
+      options = options.withRecallTarget(spec.recallTarget());
+    }
+    if (spec.hasMaxDistance()) {
+      options = options.within(spec.maxDistance());
+    }
+    return filter == null ? options : options.where(filter);
+  }
+}

@@ -1,0 +1,70 @@
+package io.vicinal.spark.neighbors;
+
+import java.io.Serializable;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.spark.SparkContext;
+import org.apache.spark.sql.execution.metric.SQLMetric;
+import org.apache.spark.sql.execution.metric.SQLMetrics;
+
+/**
+ * What a k-NN join counts, as Spark's user interface shows it.
+ *
+ * @param named all metrics, by the names that programs find them by
+ */
+public record JoinMetrics(Map<String, SQLMetric> named) implements Serializable {
+  private static final long serialVersionUID = 1L;
+
+  /** New metrics. */
+  public static JoinMetrics create(SparkContext spark) {
+    return new JoinMetrics(
+        Map.of(
+            "numQueries", SQLMetrics.createMetric(spark, "number of query vectors"),
+            "numOutputRows", SQLMetrics.createMetric(spark, "number of output rows"),
+            "numDistanceComputations",
+                SQLMetrics.createMetric(spark, "number of distances computed"),
+            "waitingTime",
+                SQLMetrics.createNanoTimingMetric(spark, "time waiting for the index", -1),
+            "peakMemory", SQLMetrics.createSizeMetric(spark, "largest block of queries", -1),
+            "numTrueNeighbors",
+                SQLMetrics.createMetric(spark, "true neighbours of sampled queries"),
+            "numTrueNeighborsFound", SQLMetrics.createMetric(spark, "true neighbours found"),
+            "recall", SQLMetrics.createAverageMetric(spark, "recall in percent")));
+  }
+
+  /** The rows that come out. */
+  public SQLMetric rows() {
+    return metric("numOutputRows");
+  }
+
+  SQLMetric queries() {
+    return metric("numQueries");
+  }
+
+  SQLMetric distances() {
+    return metric("numDistanceComputations");
+  }
+
+  SQLMetric waitingNanos() {
+    return metric("waitingTime");
+  }
+
+  /** Notes the bytes of a block of queries. */
+  void held(long bytes) {
+    SQLMetric peak = metric("peakMemory");
+    peak.set(Math.max(peak.value(), bytes));
+  }
+
+  /** Notes how many of the true neighbours of a query were found. */
+  void recalled(int found, int wanted) {
+    SQLMetric allFound = metric("numTrueNeighborsFound");
+    SQLMetric allWanted = metric("numTrueNeighbors");
+    allFound.add(found);
+    allWanted.add(wanted);
+    metric("recall").set(100.0 * allFound.value() / allWanted.value());
+  }
+
+  private SQLMetric metric(String name) {
+    return Objects.requireNonNull(named.get(name), name);
+  }
+}

@@ -1,0 +1,82 @@
+package io.vicinal.spark.neighbors;
+
+import io.vicinal.spark.interop.Conjunctions;
+import io.vicinal.spark.interop.Seqs;
+import java.io.Serializable;
+import java.util.List;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.Expression;
+import scala.collection.immutable.Seq;
+
+/**
+ * What a k-NN join consists of beside its two sides, the same in logical plans, in physical ones
+ * and in tasks. The expressions are in two sequences, where Spark's rules find and rewrite them.
+ *
+ * @param operands the {@link #query}, the {@link #target} and the {@link #condition}
+ * @param neighbor the columns of a neighbour: its {@link #distance}, then some of the target side
+ * @param spec what is wanted
+ */
+public record JoinParts(Seq<Expression> operands, Seq<Attribute> neighbor, NearestSpec spec)
+    implements Serializable {
+  private static final long serialVersionUID = 1L;
+
+  /** The vector of a query, over the query side. */
+  public Expression query() {
+    return operands.apply(0);
+  }
+
+  /** The vector of a target, over the target side. */
+  public Expression target() {
+    return operands.apply(1);
+  }
+
+  /** What a target has to meet to count as a neighbour of a query, over both sides. */
+  public Expression condition() {
+    return operands.apply(2);
+  }
+
+  /** The column of the distance. */
+  public Attribute distance() {
+    return neighbor.head();
+  }
+
+  /** The columns of the target side that the join brings. */
+  public List<Attribute> brought() {
+    return Seqs.toList(neighbor).subList(1, neighbor.size());
+  }
+
+  /** These parts with other columns of the target side. */
+  public JoinParts bringing(List<Attribute> columns) {
+    return new JoinParts(operands, Seqs.concat(List.of(distance()), columns), spec);
+  }
+
+  /** These parts with another vector of the targets and another condition. */
+  public JoinParts comparing(Expression target, Expression condition) {
+    return new JoinParts(Seqs.of(query(), target, condition), neighbor, spec);
+  }
+
+  /** The columns of a neighbour as the join shows them. */
+  public List<Attribute> shown() {
+    return Seqs.toList(neighbor).stream()
+        .map(column -> column.withNullability(spec.outer() || column.nullable()))
+        .toList();
+  }
+
+  /** The columns of the join: those of the queries, then those of the neighbours. */
+  public Seq<Attribute> output(Seq<Attribute> queries) {
+    return Seqs.concat(Seqs.toList(queries), shown());
+  }
+
+  /** For people who read a plan. */
+  @Override
+  public String toString() {
+    return spec
+        + ", query "
+        + query()
+        + ", target "
+        + target()
+        + (Conjunctions.split(condition()).isEmpty() ? "" : ", condition " + condition())
+        + ", columns "
+        + brought();
+  }
+}

@@ -1,0 +1,118 @@
+package io.vicinal.spark.neighbors;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Metric;
+import io.vicinal.api.SearchEffort;
+import io.vicinal.api.SearchMode;
+import io.vicinal.api.SearchRequest;
+import io.vicinal.api.VicinalException;
+import java.io.Serializable;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a k-NN join wants for each query, however it is found.
+ *
+ * @param metric of the distance
+ * @param k number of neighbours, 1 to {@value SearchRequest#MAX_K}
+ * @param mode whether an index may be searched
+ * @param ef width of the index search; that of the table's options or of its field if null
+ * @param recallTarget in place of ef: the share of the true neighbours to find
+ * @param maxDistance how far a neighbour may be; infinity for any distance
+ * @param outer whether queries without neighbours are kept
+ */
+public record NearestSpec(
+    Metric metric,
+    int k,
+    SearchMode mode,
+    @Nullable Integer ef,
+    @Nullable Double recallTarget,
+    float maxDistance,
+    boolean outer)
+    implements Serializable {
+  /** The one nearest by the euclidean distance, approximately, in an inner join. */
+  public static final NearestSpec NEAREST =
+      new NearestSpec(
+          Metric.EUCLIDEAN, 1, SearchMode.APPROXIMATE, null, null, Float.POSITIVE_INFINITY, false);
+
+  private static final long serialVersionUID = 1L;
+
+  /** Refuses numbers that are out of their range, as {@link ErrorCode#INVALID_ARGUMENT}. */
+  public NearestSpec {
+    requireCount("k", k);
+    if (ef != null) {
+      requireCount("ef", ef);
+    }
+    if (recallTarget != null) {
+      recallTarget = new SearchEffort.RecallTarget(recallTarget).recall();
+    }
+    if (!(maxDistance > Float.NEGATIVE_INFINITY)) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "the greatest distance is " + maxDistance + "; expected a number");
+    }
+  }
+
+  private static void requireCount(String name, int value) {
+    if (value < 1 || value > SearchRequest.MAX_K) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          name + " is " + value + "; expected 1.." + SearchRequest.MAX_K);
+    }
+  }
+
+  /** By another metric. */
+  public NearestSpec by(Metric other) {
+    return new NearestSpec(other, k, mode, ef, recallTarget, maxDistance, outer);
+  }
+
+  /** For another number of neighbours. */
+  public NearestSpec withK(int neighbors) {
+    return new NearestSpec(metric, neighbors, mode, ef, recallTarget, maxDistance, outer);
+  }
+
+  /** For the true neighbours. */
+  public NearestSpec exact() {
+    return new NearestSpec(metric, k, SearchMode.EXACT, ef, recallTarget, maxDistance, outer);
+  }
+
+  /** With a width in place of a recall target. */
+  public NearestSpec withEf(int width) {
+    return new NearestSpec(metric, k, mode, width, null, maxDistance, outer);
+  }
+
+  /** With a recall target in place of a width. */
+  public NearestSpec withRecallTarget(double recall) {
+    return new NearestSpec(metric, k, mode, null, recall, maxDistance, outer);
+  }
+
+  /** For neighbours that are no farther than a distance. */
+  public NearestSpec within(float distance) {
+    return new NearestSpec(metric, k, mode, ef, recallTarget, distance, outer);
+  }
+
+  /** Keeping the queries without neighbours. */
+  public NearestSpec leftOuter() {
+    return new NearestSpec(metric, k, mode, ef, recallTarget, maxDistance, true);
+  }
+
+  /** Whether neighbours may be too far. */
+  public boolean hasMaxDistance() {
+    return maxDistance != Float.POSITIVE_INFINITY;
+  }
+
+  /** For people who read a plan. */
+  @Override
+  public String toString() {
+    return (outer ? "LeftOuter" : "Inner")
+        + (mode == SearchMode.EXACT ? ", exact" : ", approximate")
+        + ", k = "
+        + k
+        + ", "
+        + metric.name().toLowerCase(Locale.ROOT)
+        + " distance"
+        + (hasMaxDistance() ? " up to " + maxDistance : "")
+        + (ef == null ? "" : ", ef = " + ef)
+        + (recallTarget == null ? "" : ", recall target " + recallTarget);
+  }
+}

@@ -1,0 +1,19 @@
+package io.vicinal.spark.neighbors;
+
+import java.io.Serializable;
+
+/** Where the tasks of a join find neighbours. Its text says so in a plan. */
+public abstract sealed class NeighborSource implements Serializable
+    permits TargetScan, IndexSearch {
+  private static final long serialVersionUID = 1L;
+
+  NeighborSource() {}
+
+  /** The number of parts that the targets are in, unless these are the partitions of a plan. */
+  public int parts() {
+    return 1;
+  }
+
+  /** The queries of a cell, in their order, with their neighbours among its targets. */
+  abstract NeighborCursor open(JoinTask task, Cell cell);
+}

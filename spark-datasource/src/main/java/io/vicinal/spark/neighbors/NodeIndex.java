@@ -1,0 +1,43 @@
+package io.vicinal.spark.neighbors;
+
+import io.vicinal.spark.connection.ConnectionSettings;
+import io.vicinal.spark.connection.Connections;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.apache.spark.TaskContext;
+
+/**
+ * The index of a collection that nodes serve.
+ *
+ * @param collection its name
+ * @param nodes one or more; tasks take turns at them
+ */
+public record NodeIndex(String collection, List<ConnectionSettings> nodes)
+    implements IndexLocation {
+  private static final long serialVersionUID = 1L;
+
+  /** Copies the nodes. */
+  public NodeIndex {
+    nodes = List.copyOf(nodes);
+  }
+
+  @Override
+  public int parts() {
+    return 1;
+  }
+
+  @Override
+  public SearchChannel open(Cell cell) {
+    // Another attempt goes to another node: that of the last may be down.
+    int turn = cell.queryPart() + TaskContext.get().attemptNumber();
+    return new NodeChannel(Connections.to(nodes.get(turn % nodes.size())).collection(collection));
+  }
+
+  @Override
+  public String toString() {
+    return "collection "
+        + collection
+        + " at "
+        + nodes.stream().map(ConnectionSettings::uri).collect(Collectors.joining(" and "));
+  }
+}

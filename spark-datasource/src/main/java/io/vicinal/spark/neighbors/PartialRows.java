@@ -1,0 +1,93 @@
+package io.vicinal.spark.neighbors;
+
+import io.vicinal.spark.interop.Seqs;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
+import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
+import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
+import org.apache.spark.sql.catalyst.types.DataTypeUtils;
+import org.apache.spark.sql.catalyst.util.GenericArrayData;
+import org.apache.spark.sql.execution.metric.SQLMetric;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructType;
+import org.jspecify.annotations.Nullable;
+import scala.collection.immutable.Seq;
+
+/**
+ * What a task finds in its part of the targets: a row for each query, with the columns
+ *
+ * <pre>
+ * hash       of the query
+ * query      its row, in Spark's binary form
+ * part       the number of the part
+ * neighbors  an array, nearest first
+ * </pre>
+ *
+ * <p>Sorted by the first three, the rows of a query are together, and can be {@linkplain #merge
+ * merged}. A query is known by its content and not by a number that it is given: a task that is run
+ * again may see its queries in another order, and equal queries have equal neighbours.
+ */
+public final class PartialRows extends RowIterator {
+  static final int QUERY = 1;
+  static final int PART = 2;
+  static final int NEIGHBORS = 3;
+
+  private final NeighborCursor cursor;
+  private final int part;
+  private final UnsafeProjection queries;
+  private final UnsafeProjection neighbors;
+  private final UnsafeProjection projection;
+
+  PartialRows(NeighborCursor cursor, JoinTask task, int part) {
+    super(task.metrics().rows());
+    this.cursor = cursor;
+    this.part = part;
+    this.queries = Projections.toBinary(task.queries());
+    this.neighbors = Projections.toBinary(task.parts().neighbor());
+    this.projection = Projections.toBinary(columns(task.parts()));
+  }
+
+  /** New columns for such rows of a join. */
+  public static Seq<Attribute> columns(JoinParts parts) {
+    StructType neighbor = DataTypeUtils.fromAttributes(parts.neighbor());
+    StructType columns =
+        new StructType()
+            .add("hash", DataTypes.IntegerType, false)
+            .add("query", DataTypes.BinaryType, false)
+            .add("part", DataTypes.IntegerType, false)
+            .add("neighbors", DataTypes.createArrayType(neighbor, false), false);
+    return Seqs.of(Seqs.toList(DataTypeUtils.toAttributes(columns)));
+  }
+
+  /** Those of the {@link #columns} that rows are sorted by; the first is what they meet by. */
+  public static List<Attribute> order(Seq<Attribute> columns) {
+    return Seqs.toList(columns).subList(0, NEIGHBORS);
+  }
+
+  /** The joined rows of sorted partial ones. */
+  public static Iterator<InternalRow> merge(
+      Iterator<InternalRow> sorted, JoinParts parts, Seq<Attribute> queries, SQLMetric count) {
+    return new JoinedRows(new MergeCursor(sorted, parts, queries.size()), parts, queries, count);
+  }
+
+  @Override
+  @Nullable InternalRow advance() {
+    InternalRow row = cursor.nextQuery();
+    if (row == null) {
+      return null;
+    }
+    List<InternalRow> found = new ArrayList<>();
+    for (InternalRow next = cursor.nextNeighbor(); next != null; next = cursor.nextNeighbor()) {
+      found.add(neighbors.apply(next).copy());
+    }
+    UnsafeRow query = queries.apply(row);
+    Object[] values = {
+      query.hashCode(), query.getBytes(), part, new GenericArrayData(found.toArray())
+    };
+    return projection.apply(new GenericInternalRow(values));
+  }
+}
