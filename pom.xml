@@ -67,6 +67,9 @@
     <netty.version>4.2.13.Final</netty.version>
     <nullaway.version>0.12.10</nullaway.version>
     <onnxruntime.version>1.28.0</onnxruntime.version>
+    <older.grpc.version>1.53.0</older.grpc.version>
+    <older.perfmark.version>0.25.0</older.perfmark.version>
+    <older.protobuf.version>3.21.12</older.protobuf.version>
     <parquet.version>1.17.0</parquet.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>

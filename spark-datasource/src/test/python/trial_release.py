@@ -1,0 +1,77 @@
+"""What the one jar does on the release of Spark that is installed: `bin/torture spark --pyspark`."""
+
+import pyspark
+import pytest
+
+RELEASE = tuple(int(number) for number in pyspark.__version__.split(".")[:2])
+
+
+@pytest.fixture
+def table(spark):
+    """Of 100 records on a line."""
+    spark.sql("CREATE TABLE vec.line (id BIGINT, v ARRAY<FLOAT>, n INT) TBLPROPERTIES"
+              " ('vector.v.dimension' = '2', 'vector.v.metric' = 'euclidean', 'shards' = '2')")
+    try:
+        spark.sql("INSERT INTO vec.line SELECT id, array(float(id), 0f), id % 2 FROM range(100)")
+        yield "vec.line"
+    finally:
+        spark.sql("DROP TABLE vec.line")
+
+
+def rows(spark, query):
+    return sorted(spark.sql(query).collect())
+
+
+def test_leaves_the_queries_of_others_alone(spark):
+    assert rows(spark, "SELECT sum(a.id) FROM range(10) a JOIN range(5) b USING (id)") == [(10,)]
+
+
+def test_lists_and_reads(spark, node, table):
+    assert "line" in [row.tableName for row in rows(spark, "SHOW TABLES IN vec")]
+    assert rows(spark, f"SELECT * FROM {table} WHERE id = 7") == [(7, [7.0, 0.0], 1)]
+    assert rows(spark, f"SELECT count(*), max(id) FROM {table} WHERE n = 0") == [(50, 98)]
+    assert spark.read.format("vicinal").options(uri=node, collection="line").load().count() == 100
+
+
+def test_loads_segments_and_keeps_dead_letters(spark, table, tmp_path):
+    (spark.range(25000).selectExpr("id", "if(id = 3, NULL, array(float(id), 0f)) AS v", "2 AS n")
+     .writeTo(table).options(onError="deadletter", deadLetterPath=str(tmp_path)).append())
+
+    assert rows(spark, f"SELECT n, count(*) FROM {table} GROUP BY n") == [(1, 1), (2, 24999)]
+    assert spark.read.json(str(tmp_path)).first().key == "3"
+
+
+def test_changes_records_and_keeps_snapshots(spark, table):
+    spark.sql("CALL vec.system.create_snapshot('line', 'before')")
+    spark.sql(f"DELETE FROM {table} WHERE id > 1")
+    spark.sql(f"UPDATE {table} SET n = 7 WHERE id = 0")
+    spark.sql(f"MERGE INTO {table} t USING (SELECT 1 AS id) s ON t.id = s.id"
+              " WHEN MATCHED THEN UPDATE SET n = 8")
+
+    assert rows(spark, f"SELECT id, n FROM {table}") == [(0, 7), (1, 8)]
+    assert rows(spark, f"SELECT count(*) FROM {table} VERSION AS OF 'before'") == [(100,)]
+
+
+def test_writes_a_stream(spark, table, tmp_path):
+    spark.table(table).selectExpr("id + 100 AS id", "v", "n").write.parquet(str(tmp_path / "in"))
+
+    (spark.readStream.schema(spark.table(table).schema).parquet(str(tmp_path / "in"))
+     .writeStream.option("checkpointLocation", str(tmp_path / "checkpoint"))
+     .trigger(availableNow=True).toTable(table).awaitTermination())
+
+    assert spark.table(table).count() == 200
+
+
+def test_has_functions_and_metadata_tables(spark, table):
+    assert rows(spark, f"SELECT vec.l2_distance(v, array(0f, 4f)) FROM {table} WHERE id = 3") == [(5,)]
+    assert spark.table(f"{table}.shards").count() == 2
+
+
+@pytest.mark.skipif(RELEASE < (4, 2), reason="NEAREST BY came with Spark 4.2")
+@pytest.mark.parametrize("kind", ["APPROX", "EXACT"])
+def test_joins_by_nearest(spark, table, kind):
+    query = (f"SELECT t.id FROM (SELECT array(41.9f, 0f) AS q) JOIN {table} t"
+             f" {kind} NEAREST 2 BY DISTANCE vector_l2_distance(q, t.v)")
+
+    assert "Vicinal" in spark.sql(f"EXPLAIN {query}").first().plan.replace("Vicinal collection", "")
+    assert rows(spark, query) == [(41,), (42,)]
