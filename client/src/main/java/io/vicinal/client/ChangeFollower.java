@@ -2,6 +2,7 @@ package io.vicinal.client;
 
 import io.vicinal.api.ChangeCounts;
 import io.vicinal.api.ChangeRange;
+import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
@@ -19,13 +20,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Cuts the life of a collection into ranges of changes, one after the other. For one thread.
  *
- * <p>A <em>position</em> is the name of a snapshot. Whoever follows a collection
+ * <p>A <em>position</em> is the name of a snapshot. A stream that follows a collection
  *
  * <ol>
- *   <li>{@linkplain #begin begins} with all its records, or at a position that he {@linkplain #mark
+ *   <li>{@linkplain #begin begins} with all its records, or at a position that it {@linkplain #mark
  *       marks};
- *   <li>asks again and again for the {@link #next} step after his position, reads its range, and
- *       stores the end of that as his position, together with what he made of the changes;
+ *   <li>asks again and again for the {@link #next} step after its position, reads its range, and
+ *       stores the end of that as its position, together with what it made of the changes;
  *   <li>then {@linkplain #release releases} what is before it.
  * </ol>
  *
@@ -53,8 +54,13 @@ public final class ChangeFollower {
    */
   public record Step(ChangeRange range, ChangeCounts counts) {}
 
-  /** A position, and the last sequence number at which the collection was seen to be the same. */
-  private record Mark(String position, long sequenceNumber, Instant renewAt) {}
+  /** A position, and the last snapshot that was found to have the same records. */
+  private record Mark(String position, Snapshot same, Instant renewAt) {
+    /** The count tells most restorations, after which sequence numbers are used again. */
+    boolean isAsItWas(CollectionStatistics now) {
+      return now.sequenceNumber() == same.sequenceNumber() && now.records() == same.records();
+    }
+  }
 
   ChangeFollower(RemoteCollection collection, String name, Duration keepFor, InstantSource clock) {
     if (!NAME.matcher(name).matches()) {
@@ -91,15 +97,14 @@ public final class ChangeFollower {
         Optional.ofNullable(newest)
             .filter(mark -> mark.position().equals(position))
             .filter(mark -> clock.instant().isBefore(mark.renewAt()));
-    if (fresh.isPresent()
-        && fresh.get().sequenceNumber() == collection.statistics().sequenceNumber()) {
+    if (fresh.isPresent() && fresh.get().isAsItWas(collection.statistics())) {
       return Optional.empty();
     }
     Snapshot now = keep();
     Step step = count(ChangeRange.between(position, now.name()));
     if (fresh.isPresent() && step.counts().equals(ChangeCounts.NONE)) {
       // What was written has changed no record, as staged parts and outdated versions do not.
-      newest = new Mark(position, now.sequenceNumber(), fresh.get().renewAt());
+      newest = new Mark(position, now, fresh.get().renewAt());
       delete(now.name());
       return Optional.empty();
     }
@@ -122,7 +127,7 @@ public final class ChangeFollower {
 
   private Snapshot moveTo(Snapshot position) {
     Instant renewAt = clock.instant().plus(keepFor.dividedBy(RENEWALS));
-    newest = new Mark(position.name(), position.sequenceNumber(), renewAt);
+    newest = new Mark(position.name(), position, renewAt);
     return position;
   }
 

@@ -13,6 +13,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Existing;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Projection;
@@ -106,6 +107,20 @@ class ChangeFollowerTest {
     assertThat(snapshots()).containsExactly("monday", ofAnother, step.range().to(), ahead);
     assertRefused(ErrorCode.UNKNOWN_SNAPSHOT, () -> restarted.next(stored), stored, "start anew");
     assertThat(snapshots()).hasSize(4);
+  }
+
+  @Test
+  void noticesARestorationThatComesToTheSameSequenceNumber() {
+    books.createSnapshot("two", Optional.empty());
+    books.delete(List.of(RecordId.of(2)));
+    books.createSnapshot("one", Optional.empty());
+    database.restoreCollection("books@two", "books", Existing.REPLACED);
+    ChangeFollower follower = books.changes().follower("f", HOUR);
+    String position = follower.mark();
+
+    database.restoreCollection("books@one", "books", Existing.REPLACED);
+
+    assertThat(follower.next(position).map(Step::counts)).contains(new ChangeCounts(0, 0, 1));
   }
 
   @Test

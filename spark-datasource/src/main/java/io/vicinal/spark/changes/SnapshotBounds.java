@@ -5,6 +5,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
+import io.vicinal.client.RemoteCollection;
 import io.vicinal.spark.connection.CollectionHandle;
 import java.time.Instant;
 import java.util.List;
@@ -35,7 +36,10 @@ public final class SnapshotBounds {
    *     ErrorCode#INVALID_ARGUMENT} if there is a start and no end
    */
   public static Optional<ChangeRange> resolve(CollectionHandle collection, ChangelogRange bounds) {
-    SnapshotBounds snapshots = new SnapshotBounds(collection.name(), collection.open().snapshots());
+    RemoteCollection remote = collection.open();
+    // Another node may have just made the snapshot that a moment means.
+    remote.awaitLatest();
+    SnapshotBounds snapshots = new SnapshotBounds(collection.name(), remote.snapshots());
     if (bounds instanceof VersionRange versions) {
       Instant start = snapshots.moment(versions.startingVersion());
       return Optional.of(
