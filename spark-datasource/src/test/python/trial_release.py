@@ -62,9 +62,41 @@ def test_writes_a_stream(spark, table, tmp_path):
     assert spark.table(table).count() == 200
 
 
+def test_reads_a_stream_of_changes(spark, table, tmp_path):
+    (spark.readStream.table(f"{table}.changes").writeStream.format("memory").queryName("followed")
+     .option("checkpointLocation", str(tmp_path)).trigger(availableNow=True).start()
+     .awaitTermination())
+
+    assert rows(spark, "SELECT _change_type, count(*) FROM followed GROUP BY 1") == [("insert", 100)]
+
+
+def test_writes_and_reads_a_directory(spark, table, tmp_path):
+    path = str(tmp_path / "segments")
+
+    spark.table(table).where("id > 0").write.format("vicinal").option("vector.v.dimension", 2).save(path)
+
+    assert spark.read.format("vicinal").load(path).where("n = 1").count() == 50
+
+
 def test_has_functions_and_metadata_tables(spark, table):
     assert rows(spark, f"SELECT vec.l2_distance(v, array(0f, 4f)) FROM {table} WHERE id = 3") == [(5,)]
     assert spark.table(f"{table}.shards").count() == 2
+
+
+def test_searches_in_order_of_a_distance(spark, table):
+    assert rows(spark, f"SELECT id FROM {table}"
+                       " ORDER BY vec.l2_distance(v, array(41.9f, 0f)) LIMIT 2") == [(41,), (42,)]
+    assert rows(spark, f"SELECT id FROM vector_search('{table}', array(41.9f, 0f), 2)") == [
+        (41,), (42,)]
+
+
+@pytest.mark.parametrize("strategy", ["probe", "scan", "partitioned scan"])
+def test_joins_laterally(spark, table, strategy):
+    query = (f"SELECT /*+ KNN_{strategy.replace(' ', '_')} */ q.id, t.id FROM range(1, 3) q,"
+             f" LATERAL vector_search('{table}', array(q.id * 10.1f, 0f), 1, filter => 'n = 1') t")
+
+    assert f"strategy: {strategy}" in spark.sql(f"EXPLAIN {query}").first().plan
+    assert rows(spark, query) == [(1, 11), (2, 21)]
 
 
 @pytest.mark.skipif(RELEASE < (4, 2), reason="NEAREST BY came with Spark 4.2")
@@ -73,5 +105,5 @@ def test_joins_by_nearest(spark, table, kind):
     query = (f"SELECT t.id FROM (SELECT array(41.9f, 0f) AS q) JOIN {table} t"
              f" {kind} NEAREST 2 BY DISTANCE vector_l2_distance(q, t.v)")
 
-    assert "Vicinal" in spark.sql(f"EXPLAIN {query}").first().plan.replace("Vicinal collection", "")
+    assert "VicinalNearestJoin" in spark.sql(f"EXPLAIN {query}").first().plan
     assert rows(spark, query) == [(41,), (42,)]

@@ -12,6 +12,7 @@ import io.vicinal.spark.table.RankingLabels;
 import org.apache.spark.sql.SparkSessionExtensions;
 import org.apache.spark.sql.SparkSessionExtensionsProvider;
 import org.apache.spark.sql.catalyst.FunctionIdentifier;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import scala.Tuple3;
 import scala.runtime.BoxedUnit;
 
@@ -33,12 +34,19 @@ public final class VicinalSparkExtensions implements SparkSessionExtensionsProvi
             FunctionIdentifier.apply(VectorSearchFunction.NAME),
             VectorSearchFunction.description(),
             Functions.of(VectorSearchFunction::call)));
-    extensions.injectPostHocResolutionRule(Functions.of(session -> new NearestByRule()));
+    if (hasNearestBy()) {
+      extensions.injectPostHocResolutionRule(Functions.of(session -> new NearestByRule()));
+    }
     extensions.injectPostHocResolutionRule(Functions.of(VectorSearchRule::new));
     extensions.injectPostHocResolutionRule(Functions.of(session -> new HintRule()));
     extensions.injectOptimizerRule(Functions.of(session -> new PushIntoJoin()));
     extensions.injectOptimizerRule(Functions.of(session -> new LiftTargetColumns()));
     extensions.injectPlannerStrategy(Functions.of(NearestStrategy::new));
     return BoxedUnit.UNIT;
+  }
+
+  /** Spark has none before 4.2, where a rule that looks for it would fail every query. */
+  private static boolean hasNearestBy() {
+    return LogicalPlan.class.getResource("NearestByJoin.class") != null;
   }
 }

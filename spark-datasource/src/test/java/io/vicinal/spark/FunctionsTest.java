@@ -68,7 +68,7 @@ final class FunctionsTest {
     assertThat(spark.rows("SELECT vec.l2_distance(array(0, 3), array(4.0, 0.0))"))
         .hasToString("[[5.0]]");
     assertThatThrownBy(() -> spark.rows("SELECT vec.l1_distance(array(1f), array(1f, 2f))"))
-        .hasMessageContainingAll("VECTOR_DIMENSION_MISMATCH", "l1_distance");
+        .hasMessageContaining("l1_distance of vectors of the dimensions");
     assertThatThrownBy(() -> spark.sql("SELECT vec.other.l1_distance(array(1f), array(1f))"))
         .hasMessageContaining("UNRESOLVED_ROUTINE");
   }

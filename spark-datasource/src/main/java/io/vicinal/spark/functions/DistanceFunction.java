@@ -1,12 +1,13 @@
 package io.vicinal.spark.functions;
 
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Metric;
+import io.vicinal.api.VicinalException;
 import io.vicinal.core.distance.MetricDistance;
 import io.vicinal.spark.columns.SparkTypes;
 import java.util.List;
 import java.util.Locale;
 import org.apache.spark.sql.catalyst.util.ArrayData;
-import org.apache.spark.sql.errors.QueryExecutionErrors;
 import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.jspecify.annotations.Nullable;
@@ -65,8 +66,10 @@ public sealed interface DistanceFunction extends SystemFunction<Float> {
     }
     int dimension = left.numElements();
     if (right.numElements() != dimension) {
-      throw QueryExecutionErrors.vectorDimensionMismatchError(
-          of(metric).name(), dimension, right.numElements());
+      throw new VicinalException(
+          ErrorCode.INVALID_VECTOR,
+          (of(metric).name() + " of vectors of the dimensions " + dimension + " and ")
+              + (right.numElements() + "; expected the same"));
     }
     float[] a = Components.prepared(left, metric);
     float[] b = Components.prepared(right, metric);

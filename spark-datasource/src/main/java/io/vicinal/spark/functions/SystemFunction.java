@@ -1,7 +1,9 @@
 package io.vicinal.spark.functions;
 
+import org.apache.spark.sql.connector.catalog.functions.BoundFunction;
 import org.apache.spark.sql.connector.catalog.functions.ScalarFunction;
-import org.apache.spark.sql.connector.catalog.functions.SimpleFunction;
+import org.apache.spark.sql.connector.catalog.functions.UnboundFunction;
+import org.apache.spark.sql.types.StructType;
 
 /**
  * A function of one signature, to which Spark casts the arguments.
@@ -11,7 +13,13 @@ import org.apache.spark.sql.connector.catalog.functions.SimpleFunction;
  *
  * @param <R> the class of its results
  */
-public interface SystemFunction<R> extends SimpleFunction, ScalarFunction<R> {
+public interface SystemFunction<R> extends UnboundFunction, ScalarFunction<R> {
+  /** As Spark's SimpleFunction does, which is not there before 4.2. */
+  @Override
+  default BoundFunction bind(StructType arguments) {
+    return this;
+  }
+
   @Override
   default String canonicalName() {
     return "vicinal." + name();

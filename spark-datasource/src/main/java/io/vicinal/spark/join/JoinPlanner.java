@@ -1,5 +1,6 @@
 package io.vicinal.spark.join;
 
+import io.vicinal.spark.interop.CaseClasses;
 import io.vicinal.spark.neighbors.IndexSearch;
 import io.vicinal.spark.neighbors.IndexSettings;
 import io.vicinal.spark.neighbors.JoinKeys;
@@ -19,7 +20,6 @@ import org.apache.spark.sql.execution.exchange.REPARTITION_BY_NUM$;
 import org.apache.spark.sql.execution.exchange.ShuffleExchangeExec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import scala.Option;
 
 /**
  * Makes the physical plan of a k-NN join, with the shuffles that its strategy needs.
@@ -95,6 +95,6 @@ final class JoinPlanner {
 
   private static SparkPlan shuffled(SparkPlan rows, int parts) {
     Partitioning evenly = parts == 1 ? SinglePartition$.MODULE$ : new RoundRobinPartitioning(parts);
-    return new ShuffleExchangeExec(evenly, rows, REPARTITION_BY_NUM$.MODULE$, Option.empty());
+    return CaseClasses.create(ShuffleExchangeExec.class, evenly, rows, REPARTITION_BY_NUM$.MODULE$);
   }
 }

@@ -1,5 +1,6 @@
 package io.vicinal.spark.join;
 
+import io.vicinal.spark.interop.CaseClasses;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.neighbors.JoinParts;
 import io.vicinal.spark.neighbors.NearestSpec;
@@ -23,7 +24,6 @@ import org.apache.spark.sql.execution.SparkPlan;
 import org.apache.spark.sql.execution.metric.SQLMetric;
 import org.apache.spark.sql.execution.metric.SQLMetrics;
 import org.jspecify.annotations.Nullable;
-import scala.Option;
 import scala.collection.immutable.IndexedSeq;
 import scala.collection.immutable.Seq;
 
@@ -74,7 +74,7 @@ public final class NearestMergeExec extends PhysicalNode {
   @Override
   public Seq<Distribution> requiredChildDistribution() {
     Expression hash = PartialRows.order(child.output()).get(0);
-    return Seqs.of(new ClusteredDistribution(Seqs.of(hash), false, Option.empty()));
+    return Seqs.of(CaseClasses.create(ClusteredDistribution.class, Seqs.of(hash), false));
   }
 
   @Override

@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.connector.catalog.procedures.BoundProcedure;
 import org.apache.spark.sql.connector.catalog.procedures.ProcedureParameter;
-import org.apache.spark.sql.connector.catalog.procedures.SimpleProcedure;
+import org.apache.spark.sql.connector.catalog.procedures.UnboundProcedure;
 import org.apache.spark.sql.connector.read.Scan;
 import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructType;
 
 /**
  * Something that {@code CALL CATALOG.system.NAME(…)} does.
@@ -25,7 +27,7 @@ record SystemProcedure(
     String description,
     List<ProcedureParameter> signature,
     Function<Arguments, List<Scan>> body)
-    implements SimpleProcedure {
+    implements UnboundProcedure, BoundProcedure {
 
   /** A parameter that takes a string. */
   static ProcedureParameter text(String name) {
@@ -37,6 +39,12 @@ record SystemProcedure(
     return ProcedureParameter.in(name, DataTypes.StringType)
         .defaultValue("CAST(NULL AS STRING)")
         .build();
+  }
+
+  /** As Spark's SimpleProcedure does, which is not there before 4.2. */
+  @Override
+  public BoundProcedure bind(StructType arguments) {
+    return this;
   }
 
   @Override

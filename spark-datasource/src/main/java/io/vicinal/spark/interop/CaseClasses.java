@@ -1,0 +1,33 @@
+package io.vicinal.spark.interop;
+
+import java.lang.reflect.Constructor;
+import java.util.Arrays;
+
+/**
+ * Creates Spark's case classes as Scala does, with defaults for the last parameters. Releases add
+ * such parameters, after which a constructor that was compiled against is no longer there.
+ */
+public final class CaseClasses {
+  private CaseClasses() {}
+
+  /**
+   * An instance of a case class that has one constructor.
+   *
+   * @param first the arguments up to those that have defaults
+   * @throws IllegalStateException if this release of Spark wants others
+   */
+  public static <T> T create(Class<T> type, Object... first) {
+    Constructor<?> constructor = type.getConstructors()[0];
+    Object[] arguments = Arrays.copyOf(first, constructor.getParameterCount());
+    try {
+      for (int i = first.length; i < arguments.length; i++) {
+        arguments[i] = type.getMethod("$lessinit$greater$default$" + (i + 1)).invoke(null);
+      }
+      return type.cast(constructor.newInstance(arguments));
+    } catch (ReflectiveOperationException | IllegalArgumentException e) {
+      throw new IllegalStateException(
+          "cannot call " + constructor + "; expected a release of Spark that the connector knows",
+          e);
+    }
+  }
+}
