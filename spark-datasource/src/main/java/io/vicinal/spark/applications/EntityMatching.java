@@ -1,0 +1,102 @@
+package io.vicinal.spark.applications;
+
+import static org.apache.spark.sql.functions.col;
+import static org.apache.spark.sql.functions.row_number;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.expressions.Window;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows of two tables that stand for the same thing. Immutable.
+ *
+ * <pre>{@code
+ * EntityMatching.of(offers, "offer", "embedding")
+ *     .with(products, "id", "embedding")
+ *     .searching(Neighborhood.of(5).within(0.3))
+ *     .oneToOne();
+ * }</pre>
+ *
+ * <p>Results have the columns {@code left_id}, {@code right_id} and {@code distance}. Of candidates
+ * that are equally far, the one with the lesser id is the better.
+ */
+public final class EntityMatching {
+  private static final String LEFT = "left_id";
+  private static final String RIGHT = "right_id";
+
+  private final Points left;
+  private final @Nullable Points right;
+  private final Neighborhood neighborhood;
+
+  private EntityMatching(Points left, @Nullable Points right, Neighborhood neighborhood) {
+    this.left = left;
+    this.right = right;
+    this.neighborhood = neighborhood;
+  }
+
+  /** Of the left rows, with their columns of ids and of vectors. */
+  public static EntityMatching of(Dataset<?> rows, String id, String vector) {
+    return new EntityMatching(new Points(rows, id, vector), null, Neighborhood.DEFAULT);
+  }
+
+  /** With the right rows, whose index is searched if they have one. */
+  public EntityMatching with(Dataset<?> rows, String id, String vector) {
+    return new EntityMatching(left, new Points(rows, id, vector), neighborhood);
+  }
+
+  /** With other candidates than the ten nearest at any distance. */
+  public EntityMatching searching(Neighborhood other) {
+    return new EntityMatching(left, right, other);
+  }
+
+  /** Each left row with each of its neighbours. */
+  public Dataset<Row> candidates() {
+    if (right == null) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT, "a matching without right rows; expected a call of with(…)");
+    }
+    return left.neighborsIn(right, neighborhood).toDF(LEFT, RIGHT, "distance");
+  }
+
+  /** The candidates that are the best both of their left and of their right row. */
+  public Dataset<Row> mutualBest() {
+    return mutualBestOf(candidates());
+  }
+
+  /**
+   * Runs the join, and takes the candidates from the nearest to the farthest, each unless one of
+   * its rows is taken. Unlike in {@link #mutualBest}, a row that loses its best gets its next.
+   *
+   * <p>That is the same as taking the mutually best of what is left, again and again (Preis, STACS
+   * 1999): as many rounds as the longest chain of rows that displace each other.
+   */
+  public Dataset<Row> oneToOne() {
+    Dataset<Row> open = Checkpoints.of(candidates());
+    Dataset<Row> matched = open.limit(0);
+    while (!open.isEmpty()) {
+      Dataset<Row> best = Checkpoints.of(mutualBestOf(open));
+      matched = matched.union(best);
+      open =
+          Checkpoints.of(
+              open.join(best, LEFT, "left_anti")
+                  .join(best, RIGHT, "left_anti")
+                  .select(LEFT, RIGHT, "distance"));
+    }
+    return matched;
+  }
+
+  private static Dataset<Row> mutualBestOf(Dataset<Row> pairs) {
+    return pairs
+        .withColumn("mutual", isBest(LEFT, RIGHT).and(isBest(RIGHT, LEFT)))
+        .where(col("mutual"))
+        .drop("mutual");
+  }
+
+  private static Column isBest(String side, String other) {
+    return row_number().over(Window.partitionBy(side).orderBy("distance", other)).equalTo(1);
+  }
+}
