@@ -91,6 +91,18 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- At the root of the jar, where Python looks if PySpark puts the jar on its path. -->
+      <resource>
+        <directory>src/main/python</directory>
+        <includes>
+          <include>*.py</include>
+        </includes>
+      </resource>
+    </resources>
     <plugins>
       <!--
         Users add one jar. What Spark has as well stays out: arrow-vector and arrow-memory, whose

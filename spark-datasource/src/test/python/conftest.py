@@ -3,6 +3,8 @@
 Files named trial_*.py take too long for bin/test; `bin/torture spark` runs them.
 """
 
+import importlib
+import sys
 import zipfile
 
 import pytest
@@ -34,6 +36,13 @@ def jar():
             if not any(other in jar.name for other in others)]
     assert len(jars) == 1, f"expected one packaged jar, found {jars}"
     return jars[0]
+
+
+@pytest.fixture(scope="session")
+def vicinal_spark(jar):
+    """The Python module, from the jar as `--py-files` puts it on the path."""
+    sys.path.append(str(jar))
+    return importlib.import_module("vicinal_spark")
 
 
 @pytest.fixture(scope="session")

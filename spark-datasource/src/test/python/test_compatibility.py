@@ -24,6 +24,12 @@ def client(spark):
     session.stop()
 
 
+def test_a_client_of_connect_is_told_what_to_use_for_the_python_module(client, vicinal_spark):
+    table = client.table("vec.connected")
+    with pytest.raises(RuntimeError, match="Spark Connect does not reach; expected a classic"):
+        vicinal_spark.knn_join(table, table, "v")
+
+
 def test_a_client_of_connect_reads_what_it_has_written(client):
     assert client.table("vec.connected").where("id = 7").collect() == [(7, [7.0, 0.0])]
     with pytest.raises(PySparkException, match="record 1, vector field 'v': dimension 1"):

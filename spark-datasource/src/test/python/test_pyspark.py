@@ -75,6 +75,22 @@ def test_joins_with_the_nearest_of_data_frames(spark, points):
     assert len({row.id for row in rows} & set(nearest(points, points[7][1], 5))) >= 4
 
 
+def test_joins_by_the_module_in_the_jar(spark, points, vicinal_spark):
+    table = spark.table("vec.default.points")
+    joined = vicinal_spark.knn_join(
+        table.where("id = 7"), table, "v", k=3, metric="euclidean", exact=True, distance="far",
+        where=(F.col("t.kind") == F.col("q.kind")) & (F.col("t.id") != F.col("q.id")))
+    found = joined.select("t.id", "far").collect()
+    others = [row for row in points if row[2] == "odd" and row[0] != 7]
+    assert [row.id for row in found] == nearest(others, points[7][1], 3)
+
+    scores = vicinal_spark.outlier_scores(table, "v", score="kth_distance", k=3, exact=True,
+                                          where="t.kind = q.kind")
+    assert scores.where("id = 7").first().score == pytest.approx(found[-1].far, rel=1e-5)
+    with pytest.raises(ValueError, match="metric is 'l3'; expected one of cosine, "):
+        vicinal_spark.knn_join(table, table, "v", metric="l3")
+
+
 def test_names_the_record_that_cannot_be_written(spark, points):
     frame = spark.createDataFrame([(900, [1.0, 2.0], "odd")], "id bigint, v array<float>, kind string")
     with pytest.raises(Exception, match="record 900, vector field 'v': dimension 2; expected 16"):

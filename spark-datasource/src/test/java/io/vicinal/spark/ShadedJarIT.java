@@ -28,7 +28,7 @@ final class ShadedJarIT {
               .toList();
       assertThat(strangers).isEmpty();
       assertThat(names(jar))
-          .contains("io/vicinal/spark/shaded/flight/FlightClient.class")
+          .contains("io/vicinal/spark/shaded/flight/FlightClient.class", "vicinal_spark.py")
           .noneMatch(name -> name.matches("META-INF/[^/]*\\.(SF|RSA|DSA)"))
           .noneMatch(name -> name.endsWith("module-info.class"));
     }

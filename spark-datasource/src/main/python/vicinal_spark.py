@@ -1,0 +1,174 @@
+"""Vicinal's k-NN join and its applications, for PySpark.
+
+The module is in the connector's jar: `--packages` makes it importable, and so does `--py-files`
+with the jar beside `--jars`. It calls the JVM, so it does not work over Spark Connect.
+
+Vectors are columns of type ARRAY<FLOAT>; ids differ from row to row and are not null. Each
+function takes these keywords, called `search`, that say which rows are the neighbours of a row:
+
+    k              how many; 10 unless given, and 1 in `knn_join`
+    metric         "cosine", "euclidean", "dot" or "manhattan"; unless given, that of the vector
+                   field that the targets' column is
+    where          a Column or SQL over the row `q` and its neighbour `t`, which holds before
+                   neighbours are counted
+    within         the greatest distance
+    exact          True for the true neighbours
+    ef             the width of the search of an index
+    recall_target  in place of `ef`: the share of the true neighbours to find, 0.5 to 0.999
+"""
+
+from pyspark.sql import Column, DataFrame
+from pyspark.sql.streaming import StreamingQuery
+
+__all__ = ["knn_join", "knnJoin", "near_duplicates", "match_entities", "outlier_scores",
+           "knn_graph", "audit_recall"]
+
+_METRICS = {name: name.upper() for name in ("cosine", "euclidean", "dot", "manhattan")}
+_MATCHES = {"candidates": "candidates", "mutual_best": "mutualBest", "one_to_one": "oneToOne"}
+_SCORES = {"mean_distance": "meanDistance", "kth_distance": "kthDistance",
+           "lof": "localOutlierFactor"}
+
+
+def knn_join(queries, targets, query_vector, target_vector=None, *, k=1, per_group=None,
+             left_outer=False, distance=None, aliases=("q", "t"), **search):
+    """Each query with its k nearest targets: the columns of both, nearest first.
+
+    The queries may be a stream. `target_vector` is `query_vector` unless given. `per_group` names
+    a column of the targets, for each of whose values there are k neighbours; `left_outer` keeps
+    queries without neighbours; `distance` names a column to add. `aliases` are the names of the
+    two sides in `where` and in the result; with None they keep those that they have.
+    """
+    session = queries.sparkSession
+    jvm = _jvm(session)
+    if aliases is not None:
+        queries, targets = queries.alias(aliases[0]), targets.alias(aliases[1])
+    join = jvm.io.vicinal.spark.KnnJoin.of(queries._jdf, query_vector)
+    join = _with_clauses(jvm, _with(join, targets._jdf, target_vector or query_vector), **search)
+    if per_group is not None:
+        join = join.perGroup(per_group)
+    if left_outer:
+        join = join.leftOuter()
+    if distance is not None:
+        join = join.withDistance(distance)
+    return DataFrame(join.k(k).join(), session)
+
+
+knnJoin = knn_join
+
+
+def near_duplicates(rows, vector, *, within, id="id", **search):
+    """For each row its `id`, the least id of its `cluster`, and the `size` of that.
+
+    A cluster is what links between rows and their neighbours `within` a distance connect.
+    """
+    session = rows.sparkSession
+    duplicates = _applications(session).NearDuplicates.of(rows._jdf, id, vector)
+    clusters = duplicates.searching(_neighborhood(session, **search)).clustersWithin(float(within))
+    return DataFrame(clusters, session)
+
+
+def match_entities(left, right, left_vector, right_vector=None, *, left_id="id", right_id="id",
+                   keep="candidates", **search):
+    """Pairs of `left_id` and `right_id`, with their `distance`.
+
+    `keep` is "candidates" for each left row with its neighbours, "mutual_best" for those of them
+    that are the best of both their rows, or "one_to_one" to take them from the nearest on, each
+    unless one of its rows is taken.
+    """
+    session = left.sparkSession
+    matching = _applications(session).EntityMatching.of(left._jdf, left_id, left_vector)
+    matching = _with(matching, right._jdf, right_id, right_vector or left_vector)
+    matching = matching.searching(_neighborhood(session, **search))
+    return DataFrame(getattr(matching, _chosen("keep", keep, _MATCHES))(), session)
+
+
+def outlier_scores(rows, vector, *, id="id", score="mean_distance", **search):
+    """For each row its `id` and a `score`: greater for a stranger one, null without neighbours.
+
+    `score` is the "mean_distance" or the "kth_distance" of the neighbours, or "lof", the local
+    outlier factor.
+    """
+    session = rows.sparkSession
+    scores = _applications(session).OutlierScores.of(rows._jdf, id, vector)
+    scores = scores.searching(_neighborhood(session, **search))
+    return DataFrame(getattr(scores, _chosen("score", score, _SCORES))(), session)
+
+
+def knn_graph(spark, table, vector, *, graph, checkpoint, every=None, **search):
+    """Starts and returns a streaming query that keeps the neighbours of a collection's records.
+
+    The collection `graph` is created unless it exists, and has the `id`, `neighbors` and
+    `distances` of each record of `table`; with a new `checkpoint` all of it is replaced. The query
+    looks for changes `every` so often, as in "1 minute", or else catches up once and ends.
+    """
+    triggers = _jvm(spark).org.apache.spark.sql.streaming.Trigger
+    trigger = triggers.AvailableNow() if every is None else triggers.ProcessingTime(every)
+    lists = _applications(spark).KnnGraph.of(spark._jsparkSession, table, vector)
+    lists = lists.searching(_neighborhood(spark, **search))
+    return StreamingQuery(lists.start(graph, str(checkpoint), trigger))
+
+
+def audit_recall(records, vector, *, ef, sample=1000, queries=None, query_id="id",
+                 query_vector=None, **search):
+    """For each width of the list `ef` the `recall` of an index, and the `least_recall` of a query.
+
+    `records` are a collection or a directory of segments. The queries are a `sample` of `queries`,
+    or else of the records, each of which looks for the others.
+    """
+    session = records.sparkSession
+    audit = _applications(session).RecallAudit.of(records._jdf, vector).sample(sample)
+    if queries is not None:
+        audit = audit.queries(queries._jdf, query_id, query_vector or vector)
+    audit = audit.searching(_neighborhood(session, **search))
+    return DataFrame(audit.at([int(width) for width in ef]), session)
+
+
+def _jvm(session):
+    # A session of Spark Connect raises an AttributeError of its own.
+    jvm = getattr(session, "_jvm", None)
+    if jvm is None:
+        raise RuntimeError(
+            "vicinal_spark calls the driver's JVM, which a session of Spark Connect does not"
+            " reach; expected a classic session, or NEAREST BY, nearestByJoin or vector_search")
+    from py4j.java_gateway import JavaClass  # which a client of Spark Connect may not have
+
+    if not isinstance(jvm.io.vicinal.spark.KnnJoin, JavaClass):
+        raise RuntimeError("the driver's JVM lacks the connector; expected --jars or --packages")
+    return jvm
+
+
+def _applications(session):
+    return _jvm(session).io.vicinal.spark.applications
+
+
+def _neighborhood(session, k=10, **clauses):
+    return _with_clauses(_jvm(session), _applications(session).Neighborhood.of(k), **clauses)
+
+
+def _with_clauses(jvm, search, metric=None, where=None, within=None, exact=False, ef=None,
+                  recall_target=None):
+    """A KnnJoin or a Neighborhood, which have these calls in common."""
+    if ef is not None and recall_target is not None:
+        raise ValueError(f"ef is {ef} and recall_target {recall_target}; expected one of them")
+    if metric is not None:
+        search = search.by(jvm.io.vicinal.api.Metric.valueOf(_chosen("metric", metric, _METRICS)))
+    if where is not None:
+        search = search.where(where._jc if isinstance(where, Column) else where)
+    if within is not None:
+        search = search.within(float(within))
+    if ef is not None:
+        search = search.ef(ef)
+    if recall_target is not None:
+        search = search.recallTarget(float(recall_target))
+    return search.exact() if exact else search
+
+
+def _with(builder, *arguments):
+    """Calls the method whose name is a keyword of Python."""
+    return getattr(builder, "with")(*arguments)
+
+
+def _chosen(keyword, value, choices):
+    if value not in choices:
+        raise ValueError(f"{keyword} is {value!r}; expected one of {', '.join(choices)}")
+    return choices[value]
