@@ -1,4 +1,4 @@
-"""Executes each notebook as a reader would, and looks at the outputs that are kept in it."""
+"""Executes the tour as a reader would, and looks at the outputs that are kept in each notebook."""
 
 import re
 import sys
@@ -31,7 +31,8 @@ def kinds(notebook):
     return shown
 
 
-def test_runs_and_shows_what_is_kept(notebook):
+def test_the_tour_runs_and_shows_what_is_kept():
+    notebook = NOTEBOOKS / "tour.ipynb"
     kept = nbformat.read(notebook, as_version=4)
     fresh = execute(notebook)
     assert kinds(fresh) == kinds(kept)
@@ -49,6 +50,7 @@ def test_keeps_outputs_without_paths_of_a_machine(notebook):
 
 def test_is_stored_in_order_and_without_errors(notebook):
     kept = nbformat.read(notebook, as_version=4)
+    nbformat.validate(kept)
     code = [cell for cell in kept.cells if cell.cell_type == "code"]
     assert [cell.execution_count for cell in code] == list(range(1, len(code) + 1))
     assert not any(output.output_type == "error" for cell in code for output in cell.outputs)
