@@ -151,17 +151,6 @@ class Loads:
                 "spark_cpu_seconds": processes.cpu_seconds(spark_session.process(self.spark))}
 
 
-def write_rows(file, settings):
-    """Returns queries of the same distribution."""
-    import pyarrow
-    import pyarrow.parquet
-
-    rows, queries = clusters.vectors(settings.rows, settings.dimension, SEED)
-    vectors = pyarrow.FixedSizeListArray.from_arrays(rows.reshape(-1), settings.dimension)
-    pyarrow.parquet.write_table(pyarrow.table({"id": range(settings.rows), "v": vectors}), file, row_group_size=5_000)
-    return queries
-
-
 def confine(pid, processors, priority=None):
     """All threads that a process has, and so those that it will have."""
     for thread in map(int, os.listdir(f"/proc/{pid}/task")):
@@ -185,7 +174,9 @@ def measure(settings, connector, folder):
             # The client runs beside Spark, and goes first: its own waiting would count as the node's.
             confine(spark_session.process(spark).pid, of_spark, LOWEST_PRIORITY)
             confine(os.getpid(), of_spark)
-        searches = Searches(node, write_rows(folder / "rows.parquet", settings), settings.rate)
+        rows, queries = clusters.vectors(settings.rows, settings.dimension, SEED)
+        spark_session.write_vectors(folder / "rows.parquet", rows)
+        searches = Searches(node, queries, settings.rate)
         return compare(Loads(spark, node, folder / "rows.parquet", settings), searches, settings.idle_seconds)
 
 

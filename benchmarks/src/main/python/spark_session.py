@@ -52,3 +52,12 @@ def session(connector, tasks, folder, settings):
 def process(spark):
     """Its JVM."""
     return spark.sparkContext._gateway.proc
+
+
+def write_vectors(file, rows):
+    """A Parquet file with the columns id, from 0, and v."""
+    import pyarrow
+    import pyarrow.parquet
+
+    vectors = pyarrow.FixedSizeListArray.from_arrays(rows.reshape(-1), rows.shape[1])
+    pyarrow.parquet.write_table(pyarrow.table({"id": range(len(rows)), "v": vectors}), file, row_group_size=5_000)

@@ -139,6 +139,7 @@ def test_the_command_of_a_page_names_no_place():
     (["ann", "--k", "101"], "bin/bench ann: --k is 101; expected 1..100"),
     (["kernels", "--nosuch"], "bin/bench kernels: unrecognized arguments: --nosuch"),
     (["log", "--commits", "0"], "bin/bench log: argument --commits: '0'; expected 1 or more"),
+    (["join", "--ways", "annoy"], "bin/bench join: --ways has 'annoy'; expected some of exact"),
     (["load", "--rows", "100"], "bin/bench load: --rows 100; expected 25000 or more"),
     (["restart", "--nosuch"], "bin/bench restart: unrecognized arguments: --nosuch"),
     (["ann", "--nosuch"], "bin/bench ann: unrecognized arguments: --nosuch"),

@@ -50,6 +50,43 @@ def _seconds(stat):
     return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
 
 
+class Meters:
+    """Processor time and resident memory of some processes together, and of all that some others have started."""
+
+    def __init__(self, pids, with_children):
+        self.pids, self.parents = pids, with_children
+
+    def cpu_seconds(self):
+        return sum(map(_seconds, self._read("stat")))
+
+    def forget_peak(self):
+        for pid in self._all():
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # Children end meanwhile.
+                pathlib.Path(f"/proc/{pid}/clear_refs").write_text("5")
+
+    def peak_bytes(self):
+        return sum(1024 * int(peak) for status in self._read("status") for peak in re.findall(r"VmHWM:\s*(\d+)", status))
+
+    def _read(self, name):
+        return [text for pid in self._all() for text in _texts(pid, name)]
+
+    def _all(self):
+        return [*self.pids, *(child for parent in self.parents for child in _descendants(parent))]
+
+
+def _texts(pid, pattern):
+    texts = []
+    for file in pathlib.Path(f"/proc/{pid}").glob(pattern):
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # Threads and children end meanwhile.
+            texts.append(file.read_text())
+    return texts
+
+
+def _descendants(parent):
+    children = [int(stat.split()[0]) for stat in _texts("", "[0-9]*/stat") if int(stat.rpartition(")")[2].split()[1]) == parent]
+    return children + [below for child in children for below in _descendants(child)]
+
+
 def machine_cpu_seconds():
     """Of all processes, with what other machines on the same hardware took."""
     user, nice, system, _, _, irq, soft, steal = map(int, pathlib.Path("/proc/stat").read_text().split()[1:9])

@@ -44,11 +44,14 @@ final class NearestNouns {
             example("The same, among feelings only", nearestFeelings())));
   }
 
-  /** The join that is measured: ids of the neighbours by id of the adjective. */
+  /**
+   * The join that is measured: ids of the neighbours by id of the adjective. The hint keeps it on
+   * the index, whose recall is reported, also where a scan would be cheaper.
+   */
   private Map<String, List<String>> join() {
     String sql =
         """
-        SELECT a.id, n.id AS neighbor
+        SELECT /*+ KNN_PROBE */ a.id, n.id AS neighbor
         FROM adjectives a
         JOIN %s n
           APPROX NEAREST %d BY SIMILARITY vector_cosine_similarity(a.embedding, n.embedding)
