@@ -17,8 +17,6 @@
     <vicinal.unit.forks>2</vicinal.unit.forks>
     <vicinal.it.forks>2</vicinal.it.forks>
     <vicinal.test.thread>SEPARATE_THREAD</vicinal.test.thread>
-    <!-- Some run the benchmarks, which are slow on any but the best code. -->
-    <vicinal.it.flags></vicinal.it.flags>
   </properties>
 
   <dependencies>
@@ -159,7 +157,23 @@
             <configuration>
               <excludes>
                 <exclude>**/LinearizabilityIT.java</exclude>
+                <exclude>**/bench/*IT.java</exclude>
               </excludes>
+            </configuration>
+          </execution>
+          <!-- The benchmarks are slow on any but the best code. -->
+          <execution>
+            <id>benchmarks</id>
+            <phase>integration-test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <skip>${skipITs}</skip>
+              <argLine>-Xmx${vicinal.test.heap} ${vicinal.jvm.flags}</argLine>
+              <includes>
+                <include>**/bench/*IT.java</include>
+              </includes>
             </configuration>
           </execution>
           <execution>
