@@ -7,6 +7,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.interop.Aliases;
 import io.vicinal.spark.interop.Functions;
+import io.vicinal.spark.interop.Plans;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.join.NearestJoin;
 import io.vicinal.spark.join.StoredTables;
@@ -21,8 +22,11 @@ import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.And;
 import org.apache.spark.sql.catalyst.expressions.EqualNullSafe;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.expressions.NamedExpression;
 import org.apache.spark.sql.catalyst.plans.Cross$;
+import org.apache.spark.sql.catalyst.plans.JoinType;
+import org.apache.spark.sql.catalyst.plans.LeftOuter$;
 import org.apache.spark.sql.catalyst.plans.logical.Distinct;
 import org.apache.spark.sql.catalyst.plans.logical.Join;
 import org.apache.spark.sql.catalyst.plans.logical.JoinHint;
@@ -206,7 +210,7 @@ public final class KnnJoin {
       columns.add(Aliases.of(join.distance(), clauses.distance));
     }
     return org.apache.spark.sql.classic.Dataset.ofRows(
-        (SparkSession) queries.rows().sparkSession(), new Project(Seqs.of(columns), join));
+        (SparkSession) queries.rows().sparkSession(), join.showing(columns));
   }
 
   private NearestJoin nearest(Join sides, Side among) {
@@ -216,10 +220,12 @@ public final class KnnJoin {
     Expression condition = sides.condition().get();
     if (clauses.group != null) {
       Expression group = among.columnIn(sides.right(), clauses.group);
-      Alias wanted = Aliases.of(group, "_group");
-      LogicalPlan groups = new Distinct(new Project(Seqs.of(wanted), sides.right()));
-      asking = new Join(asking, groups, Cross$.MODULE$, Option.empty(), JoinHint.NONE());
-      condition = new And(condition, new EqualNullSafe(wanted.toAttribute(), group));
+      LogicalPlan copy = Plans.renewed(among.rows());
+      Alias wanted = Aliases.of(among.columnIn(copy, clauses.group), "_group");
+      LogicalPlan groups = new Distinct(new Project(Seqs.of(wanted), copy));
+      JoinType type = spec.outer() ? LeftOuter$.MODULE$ : Cross$.MODULE$;
+      asking = new Join(asking, groups, type, Option.apply(Literal.TrueLiteral()), JoinHint.NONE());
+      condition = new And(condition, new EqualNullSafe(asking.output().last(), group));
     }
     Metric metric =
         Optional.ofNullable(clauses.metric)

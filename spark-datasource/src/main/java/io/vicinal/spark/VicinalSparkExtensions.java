@@ -2,6 +2,7 @@ package io.vicinal.spark;
 
 import io.vicinal.spark.interop.Functions;
 import io.vicinal.spark.join.HintRule;
+import io.vicinal.spark.join.JoinResult;
 import io.vicinal.spark.join.LiftTargetColumns;
 import io.vicinal.spark.join.NearestByRule;
 import io.vicinal.spark.join.NearestStrategy;
@@ -41,6 +42,7 @@ public final class VicinalSparkExtensions implements SparkSessionExtensionsProvi
     extensions.injectPostHocResolutionRule(Functions.of(session -> new HintRule()));
     extensions.injectOptimizerRule(Functions.of(session -> new PushIntoJoin()));
     extensions.injectOptimizerRule(Functions.of(session -> new LiftTargetColumns()));
+    extensions.injectPreCBORule(Functions.of(session -> new JoinResult.Insertion()));
     extensions.injectPlannerStrategy(Functions.of(NearestStrategy::new));
     return BoxedUnit.UNIT;
   }

@@ -1,6 +1,7 @@
 package io.vicinal.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.Metric;
 import io.vicinal.spark.connection.Connections;
@@ -75,12 +76,7 @@ final class JoinStrategiesIT {
   @ParameterizedTest
   @ValueSource(strings = {"probe", "segments", "partitioned segments", "scan", "partitioned scan"})
   void findsTheNearestThatPass(String strategy) {
-    Dataset<Row> targets =
-        (strategy.endsWith("segments")
-                ? spark.session().read().format("vicinal").load(directory)
-                : collection())
-            .where("size > 0")
-            .as("t");
+    Dataset<Row> targets = targetsFor(strategy).where("size > 0").as("t");
     String condition = "t.kind = q.kind AND t.id <> q.id AND t.size < 9";
 
     assertThat(pairs(join(targets).where(condition).within(4.4).leftOuter(), strategy))
@@ -116,6 +112,32 @@ final class JoinStrategiesIT {
     assertThat(pairs(joined)).containsExactlyInAnyOrderElementsOf(expected(condition, "inner"));
   }
 
+  /** Adaptive execution took the rows of the queries' shuffle for those of the join. */
+  @ParameterizedTest
+  @ValueSource(strings = {"segments", "scan", "partitioned scan"})
+  void keepsLimitsAndDistinctAboveOneQuery(String strategy) {
+    Dataset<Row> joined =
+        KnnJoin.of(queries.where("id = 10"), "v")
+            .with(targetsFor(strategy), "v")
+            .k(50)
+            .join()
+            .hint(hint(strategy))
+            .toDF("a", "b", "c", "d", "e", "id", "v", "kind", "size");
+
+    assertThat(joined.limit(5).collectAsList()).hasSize(5);
+    assertThat(joined.select("kind").distinct().collectAsList()).hasSize(2);
+  }
+
+  @Test
+  void takesSubqueriesInConditionsOnTheTargetsOnly() {
+    KnnJoin join = join(collection().as("t"));
+
+    assertThat(pairs(join.where("t.id IN (SELECT id FROM range(9))").join()))
+        .containsExactlyInAnyOrderElementsOf(expected("t.id < 9", "inner"));
+    assertThatThrownBy(() -> join.where("t.id + q.id IN (SELECT id FROM range(9))").join())
+        .hasMessageContaining("depends on the query; expected such a one without a subquery");
+  }
+
   @Test
   void findsKOfEachGroup() {
     List<String> expected = new ArrayList<>(expected("t.kind = 'noun'", "inner"));
@@ -124,6 +146,9 @@ final class JoinStrategiesIT {
 
     assertThat(pairs(join, "probe")).containsExactlyInAnyOrderElementsOf(expected);
     assertThat(pairs(join, "scan")).containsExactlyInAnyOrderElementsOf(expected);
+    Dataset<Row> none = collection().where("size < 0");
+    assertThat(join(none).perGroup("kind").leftOuter().join().select(none.col("id")).count())
+        .isEqualTo(48);
   }
 
   @ParameterizedTest
@@ -160,6 +185,12 @@ final class JoinStrategiesIT {
     assertThat(NearestTables.metric(joined, "numDistanceComputations")).isEqualTo(3000L * 3000);
   }
 
+  private Dataset<Row> targetsFor(String strategy) {
+    return strategy.endsWith("segments")
+        ? spark.session().read().format("vicinal").load(directory)
+        : collection();
+  }
+
   private Dataset<Row> collection() {
     return spark.session().table("vec.default.near_euclidean");
   }
@@ -168,8 +199,12 @@ final class JoinStrategiesIT {
     return KnnJoin.of(queries, "v").with(targets, "v").k(K).exact();
   }
 
+  private static String hint(String strategy) {
+    return "knn_" + strategy.replace(' ', '_');
+  }
+
   private static List<String> pairs(KnnJoin join, String strategy) {
-    Dataset<Row> hinted = join.join().hint("knn_" + strategy.replace(' ', '_'));
+    Dataset<Row> hinted = join.join().hint(hint(strategy));
     assertThat(SparkFixture.plan(hinted)).contains("strategy: " + strategy + " (by the hint");
     return pairs(hinted);
   }

@@ -211,7 +211,7 @@ final class NearestByIT {
       value = {
         "vec.default.near_cosine | t.v | vector field 'v' has metric cosine",
         "(SELECT * FROM vec.default.near_euclidean WHERE length(kind) = 4) | t.v | the store cannot evaluate",
-        "vec.default.near_euclidean | vector_normalize(t.v) | is no vector field",
+        "vec.default.near_euclidean | vector_normalize(t.v) | no plain read",
         "(SELECT * FROM vec.default.near_euclidean ORDER BY id LIMIT 10) | t.v | no plain read",
         "odd_queries | t.v | no plain read",
       })
@@ -268,6 +268,21 @@ final class NearestByIT {
         .filteredOn(row -> !row.isNullAt(1))
         .hasSize(6)
         .allMatch(row -> Math.abs(row.getFloat(2)) < 1e-4);
+  }
+
+  /** Both were taken for one plan, whose shuffle was used twice. */
+  @Test
+  void tellsJoinsApartThatBringDifferentColumns() {
+    spark.sql(
+        "CREATE TABLE vec.twins TBLPROPERTIES ('vector.v.dimension' = '24', 'vector.v.metric' = 'euclidean') AS SELECT id, v, 'a' AS a, 'b' AS b FROM near_queries");
+    String counts =
+        "SELECT t.%s, count(*) FROM near_queries q JOIN vec.twins t APPROX NEAREST 1"
+            + BY_DISTANCE
+            + " GROUP BY 1";
+
+    assertThat(spark.rows(counts.formatted("a") + " UNION ALL " + counts.formatted("b")))
+        .map(Row::toString)
+        .containsExactlyInAnyOrder("[a,40]", "[b,40]");
   }
 
   @Test

@@ -158,5 +158,11 @@ final class NearestByPlansIT {
     assertThat(joined.select("n", "_distance").collectAsList())
         .hasSize(80)
         .noneMatch(row -> row.isNullAt(1));
+    Dataset<Row> far = joined.select("n", "_distance");
+    assertThat(
+            far.as("a")
+                .join(far.as("b"), functions.expr("a.n = b.n AND a._distance < b._distance"))
+                .count())
+        .isEqualTo(40);
   }
 }

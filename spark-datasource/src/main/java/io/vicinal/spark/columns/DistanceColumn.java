@@ -50,7 +50,7 @@ public final class DistanceColumn implements MetadataColumn {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           ("column '" + NAME + "' of " + table + " is the distance from the query of a k-NN join;")
-              + " expected a join that runs on the index (EXPLAIN shows VicinalNearestJoin)");
+              + " expected it as a column of the targets of one (EXPLAIN shows VicinalNearestJoin)");
     }
   }
 

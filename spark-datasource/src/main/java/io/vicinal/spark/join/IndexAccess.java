@@ -9,7 +9,6 @@ import io.vicinal.spark.table.TableProperties;
 import java.util.List;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
-import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
@@ -56,9 +55,7 @@ sealed interface IndexAccess {
       return new Closed(
           "vector field '" + field.name() + "' has metric " + TableProperties.name(field.metric()));
     }
-    if (SubqueryExpression.hasSubquery(parts.condition())
-        || QueryConditions.of(parts.condition(), join.queries().output(), index.schema())
-            .isEmpty()) {
+    if (QueryConditions.of(parts.condition(), join.queries().output(), index.schema()).isEmpty()) {
       return new Closed("the store cannot evaluate the condition for each query");
     }
     NearestSpec spec = NearestSettings.withEffort(parts.spec(), index.options());

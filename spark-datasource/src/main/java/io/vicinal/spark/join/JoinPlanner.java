@@ -1,14 +1,13 @@
 package io.vicinal.spark.join;
 
 import io.vicinal.spark.interop.CaseClasses;
+import io.vicinal.spark.interop.Plans;
 import io.vicinal.spark.neighbors.IndexSearch;
-import io.vicinal.spark.neighbors.IndexSettings;
 import io.vicinal.spark.neighbors.JoinKeys;
 import io.vicinal.spark.neighbors.TargetScan;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.spark.sql.catalyst.expressions.Expression;
-import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.physical.Partitioning;
 import org.apache.spark.sql.catalyst.plans.physical.RoundRobinPartitioning;
@@ -25,8 +24,9 @@ import org.slf4j.LoggerFactory;
  * Makes the physical plan of a k-NN join, with the shuffles that its strategy needs.
  *
  * <p>The shuffles are by number, which Spark leaves as they are: by their bytes it would take the
- * queries of an hour's work for those of one task. A side that several tasks read is shuffled even
- * to one partition, so that it is computed once and they all see the same rows.
+ * queries of an hour's work for those of one task. The targets of a scan are shuffled even to one
+ * partition, so that they are computed once and all blocks of queries see the same rows. Those of a
+ * partitioned scan are computed for each block, of which it mostly has one.
  */
 final class JoinPlanner {
   private static final Logger logger = LoggerFactory.getLogger(JoinPlanner.class);
@@ -62,15 +62,12 @@ final class JoinPlanner {
   }
 
   private NearestJoinExec search(IndexAccess.Open open) {
-    TargetIndex index = open.index();
-    TargetIndex.Placement placement = index.place(choice.strategy(), tasks);
+    TargetIndex.Placement placement = open.index().place(choice.strategy(), tasks);
     SparkPlan queries = later.apply(join.queries());
-    IndexSettings settings =
-        NearestSettings.search(index.options(), open.field().name(), index.filter());
     return NearestJoinExec.of(
         List.of(placement.queryParts().map(parts -> shuffled(queries, parts)).orElse(queries)),
         open.parts(),
-        new IndexSearch(placement.location(), settings),
+        new IndexSearch(placement.location(), NearestSettings.search(open)),
         choice);
   }
 
@@ -88,9 +85,7 @@ final class JoinPlanner {
   private SparkPlan inRunsOfKeys(SparkPlan targets) {
     List<Expression> keys =
         JoinKeys.of(join.parts().condition(), join.queries().output()).targets();
-    return keys.isEmpty() || keys.stream().anyMatch(SubqueryExpression::hasSubquery)
-        ? targets
-        : new SortExec(NearestMergeExec.ascending(keys), false, targets, 0);
+    return keys.isEmpty() ? targets : new SortExec(Plans.ascending(keys), false, targets, 0);
   }
 
   private static SparkPlan shuffled(SparkPlan rows, int parts) {

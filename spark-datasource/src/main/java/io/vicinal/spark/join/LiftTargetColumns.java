@@ -60,6 +60,10 @@ public final class LiftTargetColumns extends Rule<LogicalPlan> {
           }
         }
       }
+      // A vector that is computed has no index, and would be computed for each block of queries.
+      if (!(Substitution.of(join.parts().target(), computed) instanceof Attribute)) {
+        computed.clear();
+      }
       this.below = computed.isEmpty() ? join.targets() : join.targets().children().head();
       Seqs.toList(table.output()).stream()
           .filter(column -> column.name().equals(DistanceColumn.NAME))

@@ -1,14 +1,12 @@
 package io.vicinal.spark.join;
 
 import io.vicinal.spark.interop.Functions;
-import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.neighbors.NearestSpec;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.plans.LeftOuter$;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.NearestByJoin;
-import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.rules.Rule;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +53,6 @@ public final class NearestByRule extends Rule<LogicalPlan> {
             ranking.get().target(),
             Literal.TrueLiteral(),
             spec);
-    return new Project(Seqs.of(nearest.columnsOfBothSides()), nearest);
+    return nearest.showing(nearest.columnsOfBothSides());
   }
 }

@@ -1,23 +1,35 @@
 package io.vicinal.spark.join;
 
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
 import io.vicinal.spark.columns.DistanceColumn;
+import io.vicinal.spark.interop.Aliases;
+import io.vicinal.spark.interop.Conjunctions;
+import io.vicinal.spark.interop.Functions;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.neighbors.JoinParts;
 import io.vicinal.spark.neighbors.NearestSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
-import org.apache.spark.sql.catalyst.expressions.AttributeMap$;
+import org.apache.spark.sql.catalyst.expressions.AttributeReference;
 import org.apache.spark.sql.catalyst.expressions.AttributeSet;
 import org.apache.spark.sql.catalyst.expressions.Expression;
+import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.expressions.PythonUDF;
+import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.plans.logical.Statistics;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.Metadata;
 import scala.Option;
 import scala.collection.immutable.IndexedSeq;
 import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.OptionConverters;
-import scala.math.BigInt;
 
 /**
  * A k-NN join in a logical plan: the rows of the left side, each with its nearest neighbours among
@@ -60,6 +72,7 @@ public final class NearestJoin extends LogicalNode {
    * @param query the vector of a query
    * @param target the vector of a target
    * @param condition what a target has to meet to count as a neighbour, over both sides
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if no join can evaluate that
    */
   public static NearestJoin of(
       LogicalPlan queries,
@@ -68,10 +81,64 @@ public final class NearestJoin extends LogicalNode {
       Expression target,
       Expression condition,
       NearestSpec spec) {
-    Seq<Attribute> neighbor =
-        Seqs.concat(List.of(DistanceColumn.attribute()), Seqs.toList(targets.output()));
-    return new NearestJoin(
-        queries, targets, Seqs.of(query, target, condition), neighbor, spec, Option.empty());
+    Division division =
+        Division.of(condition, part -> part.references().subsetOf(targets.outputSet()));
+    division.others().forEach(part -> requirePlain(part, queries, targets));
+    LogicalPlan side = division.isEmpty() ? targets : division.filter(targets);
+    Expression vector = target;
+    if (!(target instanceof Attribute)) {
+      // Below the join it is computed once, and not for each block of queries.
+      Alias computed = Aliases.of(target, "vector");
+      side = new Project(Seqs.concat(Seqs.toList(side.output()), List.of(computed)), side);
+      vector = computed.toAttribute();
+    }
+    Attribute distance =
+        new AttributeReference(
+            "distance",
+            DataTypes.FloatType,
+            false,
+            Metadata.empty(),
+            NamedExpression.newExprId(),
+            Seqs.of());
+    JoinParts parts =
+        new JoinParts(
+            Seqs.of(query, vector, Conjunctions.join(division.others())),
+            Seqs.concat(List.of(distance), Seqs.toList(targets.output())),
+            spec);
+    return new NearestJoin(queries, side, parts, Option.empty());
+  }
+
+  /** Spark evaluates the rest in operators of its own, which cannot be inside a join of ours. */
+  private static void requirePlain(Expression condition, LogicalPlan queries, LogicalPlan targets) {
+    Predicate<Expression> isPythonOfBoth =
+        part ->
+            part instanceof PythonUDF
+                && !part.references().subsetOf(queries.outputSet())
+                && !part.references().subsetOf(targets.outputSet());
+    if (!condition.deterministic()
+        || SubqueryExpression.hasSubquery(condition)
+        || condition.exists(Functions.of(isPythonOfBoth::test))) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "the condition "
+              + condition.sql()
+              + " of a k-NN join depends on the query; expected such a one without a subquery,"
+              + " chance, or a Python function of both sides");
+    }
+  }
+
+  /**
+   * Some columns of this join, with the distance as the hidden column {@code _distance}. That is an
+   * alias, for Spark knows how to renew one when a result is joined with itself.
+   */
+  public LogicalPlan showing(List<? extends NamedExpression> columns) {
+    Attribute hidden = DistanceColumn.attribute().withNullability(parts.spec().outer());
+    Project all =
+        new Project(
+            Seqs.concat(Seqs.toList(output()), List.of(Aliases.as(distance(), hidden))), this);
+    Project shown = new Project(Seqs.of(columns), all);
+    shown.setTagValue(Project.hiddenOutputTag(), Seqs.of(hidden));
+    return shown;
   }
 
   LogicalPlan queries() {
@@ -118,10 +185,10 @@ public final class NearestJoin extends LogicalNode {
     return parts.output(queries.output());
   }
 
-  /** The distance, for who asks for it by name. */
+  /** None of the targets': {@link #showing} has the distance. */
   @Override
   public Seq<Attribute> metadataOutput() {
-    return Seqs.of(distance());
+    return Seqs.of();
   }
 
   @Override
@@ -129,15 +196,10 @@ public final class NearestJoin extends LogicalNode {
     return AttributeSet.apply(parts.distance());
   }
 
-  /** Not the product of both sides, which Spark takes for a plan that it does not know. */
+  /** That of the queries, as while the query runs: see {@link JoinResult}. */
   @Override
   public Statistics stats() {
-    BigInt pair = queries.stats().sizeInBytes().$times(BigInt.apply(2));
-    return new Statistics(
-        pair.$times(BigInt.apply(parts.spec().k())),
-        Option.empty(),
-        AttributeMap$.MODULE$.empty(),
-        false);
+    return JoinResult.sized(queries.stats().sizeInBytes());
   }
 
   @Override

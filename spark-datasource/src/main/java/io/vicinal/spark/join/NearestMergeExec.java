@@ -1,6 +1,7 @@
 package io.vicinal.spark.join;
 
 import io.vicinal.spark.interop.CaseClasses;
+import io.vicinal.spark.interop.Plans;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.neighbors.JoinParts;
 import io.vicinal.spark.neighbors.NearestSpec;
@@ -12,11 +13,9 @@ import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.api.java.function.FlatMapFunction;
 import org.apache.spark.rdd.RDD;
 import org.apache.spark.sql.catalyst.InternalRow;
-import org.apache.spark.sql.catalyst.expressions.Ascending$;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.AttributeSet;
 import org.apache.spark.sql.catalyst.expressions.Expression;
-import org.apache.spark.sql.catalyst.expressions.NullsFirst$;
 import org.apache.spark.sql.catalyst.expressions.SortOrder;
 import org.apache.spark.sql.catalyst.plans.physical.ClusteredDistribution;
 import org.apache.spark.sql.catalyst.plans.physical.Distribution;
@@ -52,13 +51,6 @@ public final class NearestMergeExec extends PhysicalNode {
     return new NearestMergeExec(partial, queries, parts.neighbor(), parts.spec());
   }
 
-  static Seq<SortOrder> ascending(List<? extends Expression> keys) {
-    return Seqs.of(
-        keys.stream()
-            .map(key -> new SortOrder(key, Ascending$.MODULE$, NullsFirst$.MODULE$, Seqs.of()))
-            .toList());
-  }
-
   @Override
   public RDD<InternalRow> doExecute() {
     JavaRDD<InternalRow> sorted = child.execute().toJavaRDD();
@@ -79,7 +71,7 @@ public final class NearestMergeExec extends PhysicalNode {
 
   @Override
   public Seq<Seq<SortOrder>> requiredChildOrdering() {
-    return Seqs.of(List.of(ascending(PartialRows.order(child.output()))));
+    return Seqs.of(List.of(Plans.ascending(PartialRows.order(child.output()))));
   }
 
   private synchronized SQLMetric rows() {

@@ -3,12 +3,12 @@ package io.vicinal.spark.join;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterText;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.neighbors.IndexSettings;
 import io.vicinal.spark.neighbors.NearestSpec;
 import java.util.Optional;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.classic.SparkSession;
 import org.apache.spark.sql.internal.SQLConf;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
@@ -52,12 +52,13 @@ public final class NearestSettings {
     return (long) positive(session, BROADCAST, 1024) << 20;
   }
 
-  /** How a vector field of a table is searched. */
-  static IndexSettings search(
-      CaseInsensitiveStringMap options, String field, Optional<Filter> filter) {
+  /** How the index of a join is searched. */
+  static IndexSettings search(IndexAccess.Open access) {
+    CaseInsensitiveStringMap options = access.index().options();
     return new IndexSettings(
-        field,
-        filter.map(FilterText::toSql).orElse(null),
+        access.field().name(),
+        access.parts().brought().stream().map(Attribute::name).toList(),
+        access.index().filter().map(FilterText::toSql).orElse(null),
         TableOption.NEAREST_BATCH_ROWS.findPositive(options, MAX_BATCH_ROWS).orElseThrow(),
         TableOption.NEAREST_AUDIT.findPositive(options, Integer.MAX_VALUE).orElse(0));
   }

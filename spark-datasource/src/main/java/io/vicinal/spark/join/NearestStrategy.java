@@ -3,6 +3,7 @@ package io.vicinal.spark.join;
 import io.vicinal.spark.interop.Seqs;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.classic.SparkSession;
+import org.apache.spark.sql.execution.ProjectExec;
 import org.apache.spark.sql.execution.SparkPlan;
 import org.apache.spark.sql.execution.SparkStrategy;
 import scala.collection.immutable.Seq;
@@ -20,6 +21,10 @@ public final class NearestStrategy extends SparkStrategy {
   public Seq<SparkPlan> apply(LogicalPlan plan) {
     if (plan instanceof VectorSearch search) {
       throw search.misplaced();
+    }
+    if (plan instanceof JoinResult result) {
+      return Seqs.of(
+          new ProjectExec(Seqs.of(Seqs.toList(result.output())), planLater(result.child())));
     }
     return plan instanceof NearestJoin join
         ? Seqs.of(new JoinPlanner(join, session, this::planLater).plan())

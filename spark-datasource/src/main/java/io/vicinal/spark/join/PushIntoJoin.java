@@ -2,11 +2,9 @@ package io.vicinal.spark.join;
 
 import io.vicinal.spark.interop.Conjunctions;
 import io.vicinal.spark.interop.Functions;
-import java.util.ArrayList;
 import java.util.List;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.AttributeSet;
-import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.SubqueryExpression;
 import org.apache.spark.sql.catalyst.plans.logical.Filter;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
@@ -14,8 +12,7 @@ import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.rules.Rule;
 
 /**
- * Moves work below k-NN joins: conditions on the queries alone, wherever they are in the result;
- * the parts of a join's own condition that are on the targets alone; and the choice of columns. A
+ * Moves work below k-NN joins: conditions on the queries alone, and the choice of columns. A
  * condition of the result on the targets stays above: it is about the k neighbours.
  */
 public final class PushIntoJoin extends Rule<LogicalPlan> {
@@ -29,9 +26,6 @@ public final class PushIntoJoin extends Rule<LogicalPlan> {
   }
 
   private static LogicalPlan pushed(LogicalPlan plan) {
-    if (plan instanceof NearestJoin join) {
-      return filterTargets(join);
-    }
     if (plan instanceof Filter filter && filter.child() instanceof NearestJoin join) {
       return filterQueries(filter, join);
     }
@@ -40,19 +34,14 @@ public final class PushIntoJoin extends Rule<LogicalPlan> {
         : plan;
   }
 
-  private static LogicalPlan filterTargets(NearestJoin join) {
-    Division division = Division.of(join.parts().condition(), join.targets());
-    return division.isEmpty()
-        ? join
-        : join.with(
-            join.queries(),
-            division.filter(join.targets()),
-            join.parts().comparing(join.parts().target(), Conjunctions.join(division.others())));
-  }
-
   private static LogicalPlan filterQueries(Filter filter, NearestJoin join) {
-    Division division = Division.of(filter.condition(), join.queries());
-    if (division.isEmpty()) {
+    Division division =
+        Division.of(
+            filter.condition(),
+            part ->
+                !SubqueryExpression.hasSubquery(part)
+                    && part.references().subsetOf(join.queries().outputSet()));
+    if (division.isEmpty() || !filter.condition().deterministic()) {
       return filter;
     }
     NearestJoin fewer = join.with(division.filter(join.queries()), join.targets(), join.parts());
@@ -71,28 +60,5 @@ public final class PushIntoJoin extends Rule<LogicalPlan> {
       return join.with(join.queries(), join.targets(), join.parts().bringing(fewer));
     }
     return plan;
-  }
-
-  /** The parts of a condition that one side can evaluate by itself, and the others. */
-  private record Division(List<Expression> own, List<Expression> others) {
-    static Division of(Expression condition, LogicalPlan side) {
-      Division division = new Division(new ArrayList<>(), new ArrayList<>());
-      for (Expression part : Conjunctions.split(condition)) {
-        boolean own =
-            condition.deterministic()
-                && !SubqueryExpression.hasSubquery(part)
-                && part.references().subsetOf(side.outputSet());
-        (own ? division.own : division.others).add(part);
-      }
-      return division;
-    }
-
-    boolean isEmpty() {
-      return own.isEmpty();
-    }
-
-    LogicalPlan filter(LogicalPlan side) {
-      return new Filter(Conjunctions.join(own), side);
-    }
   }
 }

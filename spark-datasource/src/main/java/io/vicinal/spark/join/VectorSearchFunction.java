@@ -7,6 +7,7 @@ import io.vicinal.spark.columns.DistanceColumn;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.interop.Aliases;
 import io.vicinal.spark.interop.Functions;
+import io.vicinal.spark.interop.Plans;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.neighbors.NearestSpec;
 import io.vicinal.spark.table.TableProperties;
@@ -15,8 +16,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.apache.spark.sql.Dataset;
-import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.analysis.UnresolvedAttribute;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
@@ -74,9 +73,8 @@ public final class VectorSearchFunction {
 
   private LogicalPlan plan() {
     arguments.require("table");
-    // The right side of a join with itself has new columns: a view's own may be in the query too.
-    Dataset<Row> named = session.table(arguments.text("table").orElseThrow());
-    LogicalPlan table = named.crossJoin(named).queryExecution().analyzed().children().apply(1);
+    // A view's own columns may be in the query, too.
+    LogicalPlan table = Plans.renewed(session.table(arguments.text("table").orElseThrow()));
     Attribute vector = vectorColumn(table);
     List<Attribute> output = new ArrayList<>();
     Seqs.toList(table.output())

@@ -3,6 +3,7 @@ package io.vicinal.spark.neighbors;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.protocol.NearestColumns;
 import io.vicinal.spark.columns.ArrowColumns;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -11,7 +12,6 @@ import org.apache.arrow.vector.Float4Vector;
 import org.apache.arrow.vector.IntVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.spark.sql.catalyst.InternalRow;
-import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.vectorized.ColumnarBatch;
 
 /** The batch of neighbours that came last, as rows of Spark's, and how far it has been read. */
@@ -23,12 +23,12 @@ final class AnswerRows {
   private int position;
 
   /** Shows a root that is loaded again and again, with the columns of a join's neighbours. */
-  AnswerRows(VectorSchemaRoot root, JoinParts parts) {
-    Stream<String> brought = parts.brought().stream().map(Attribute::name);
+  AnswerRows(VectorSchemaRoot root, List<String> brought) {
     this.batch =
         ArrowColumns.batch(
             root,
-            Stream.concat(Stream.of(NearestColumns.DISTANCE), brought).toArray(String[]::new));
+            Stream.concat(Stream.of(NearestColumns.DISTANCE), brought.stream())
+                .toArray(String[]::new));
     this.queries = (IntVector) root.getVector(NearestColumns.QUERY);
     this.distances = (Float4Vector) root.getVector(NearestColumns.DISTANCE);
     this.ids = root.getVector(CollectionSchema.ID);

@@ -24,7 +24,7 @@ final class IndexCursor implements NeighborCursor {
   private final JoinParts parts;
   private final JoinMetrics metrics;
   private final SearchChannel channel;
-  private final int auditEvery;
+  private final IndexSettings settings;
   private final int dimension;
   private final RowVectors vectors;
   private final QueryConditions conditions;
@@ -40,11 +40,11 @@ final class IndexCursor implements NeighborCursor {
     this.parts = task.parts();
     this.metrics = task.metrics();
     this.channel = channel;
-    this.auditEvery = settings.auditEvery();
+    this.settings = settings;
     this.conditions =
         QueryConditions.of(parts.condition(), task.queries(), channel.schema())
             .orElseThrow(() -> new IllegalStateException("no filter for " + parts.condition()));
-    this.options = settings.toOptions(parts, conditions.mostExcluded());
+    this.options = settings.toOptions(parts.spec(), conditions.mostExcluded());
     this.dimension = options.vectorField(channel.schema()).dimension();
     String owner = "a query of a k-NN join, vector field '" + settings.field() + "'";
     this.vectors = new RowVectors(parts.query(), task.queries(), parts.spec().metric(), owner);
@@ -71,7 +71,7 @@ final class IndexCursor implements NeighborCursor {
       Set<String> excluded = conditions.excluded(query.row());
       AnswerRows rows = awaitAnswer(query.number());
       places = rows.neighborsOf(query.number(), parts.spec().k(), excluded);
-      if (auditEvery > 0 && query.number() % auditEvery == 0) {
+      if (settings.auditEvery() > 0 && query.number() % settings.auditEvery() == 0) {
         audit(question, excluded, rows);
       }
     }
@@ -91,7 +91,7 @@ final class IndexCursor implements NeighborCursor {
       metrics.distances().add(next.distances());
       answered = next.queries();
       if (answer == null) {
-        answer = new AnswerRows(next.neighbors(), parts);
+        answer = new AnswerRows(next.neighbors(), settings.columns());
       }
       answer.rewind(next.neighbors().getRowCount());
     }

@@ -6,26 +6,26 @@ import io.vicinal.protocol.SearchOptions;
 import io.vicinal.spark.columns.ArrowColumns;
 import java.io.Serializable;
 import java.util.List;
-import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.jspecify.annotations.Nullable;
 
 /**
  * How the tasks of a join search an index.
  *
  * @param field the vector field
+ * @param columns the names of those that the join brings. They tell two joins apart: Spark forgets
+ *     the names of columns when it looks for equal plans
  * @param filter the condition, in SQL, that the neighbours of all queries pass; none if null
  * @param batchRows the most queries that are searched for at a time
  * @param auditEvery one of so many queries is searched for exactly too; none if 0
  */
-public record IndexSettings(String field, @Nullable String filter, int batchRows, int auditEvery)
+public record IndexSettings(
+    String field, List<String> columns, @Nullable String filter, int batchRows, int auditEvery)
     implements Serializable {
   private static final long serialVersionUID = 1L;
 
   /** The search of a join, for some more neighbours than it wants. */
-  SearchOptions toOptions(JoinParts parts, int more) {
-    NearestSpec spec = parts.spec();
-    List<String> fields =
-        ArrowColumns.fields(parts.brought().stream().map(Attribute::name).toList());
+  SearchOptions toOptions(NearestSpec spec, int more) {
+    List<String> fields = ArrowColumns.fields(columns);
     SearchOptions options =
         SearchOptions.nearest(Math.min(spec.k() + more, SearchRequest.MAX_K))
             .in(field)

@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
-import org.jspecify.annotations.Nullable;
 
 /** As many queries as fit into the memory of a task, by their {@link JoinKeys}. */
 final class QueryBlock {
@@ -25,22 +24,21 @@ final class QueryBlock {
     this.neighborBytes = k * (targetBytes + NEIGHBOR_OVERHEAD);
   }
 
-  /**
-   * Adds a query.
-   *
-   * @param key which stays the caller's; null for a query that is compared with nothing
-   */
-  void add(ScannedQuery query, int rowBytes, @Nullable UnsafeRow key) {
+  /** Adds a query that is compared with nothing. */
+  void addIdle(ScannedQuery query) {
     all.add(query);
-    bytes += rowBytes + QUERY_OVERHEAD;
-    if (key != null) {
-      List<ScannedQuery> alike = byKey.computeIfAbsent(key.copy(), first -> new ArrayList<>());
-      int lanes = StreamingScan.panelQueries();
-      // The vector as it came and as it is prepared, and a whole panel for the first of each.
-      long vectors = 2L + (alike.size() % lanes == 0 ? lanes : 0);
-      bytes += vectors * Float.BYTES * query.vector().length + neighborBytes;
-      alike.add(query);
-    }
+    bytes += query.row().getSizeInBytes() + QUERY_OVERHEAD;
+  }
+
+  /** Adds a query that is compared with the targets of a key, which stays the caller's. */
+  void add(ScannedQuery query, UnsafeRow key) {
+    addIdle(query);
+    List<ScannedQuery> alike = byKey.computeIfAbsent(key.copy(), first -> new ArrayList<>());
+    int lanes = StreamingScan.panelQueries();
+    // The vector as it came and as it is prepared, and a whole panel for the first of each.
+    long vectors = 2L + (alike.size() % lanes == 0 ? lanes : 0);
+    bytes += vectors * Float.BYTES * query.vector().length + neighborBytes;
+    alike.add(query);
   }
 
   /** The memory that it takes, about, once all its queries have their neighbours. */

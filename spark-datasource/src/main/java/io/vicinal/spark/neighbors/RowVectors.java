@@ -3,6 +3,7 @@ package io.vicinal.spark.neighbors;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Metric;
 import io.vicinal.api.VicinalException;
+import io.vicinal.spark.functions.Components;
 import java.util.List;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
@@ -38,25 +39,23 @@ final class RowVectors {
    */
   float @Nullable [] of(InternalRow row, int dimension) {
     UnsafeRow projected = projection.apply(row);
-    if (projected.isNullAt(0)) {
+    if (projected.isNullAt(0) || projected.getArray(0).numElements() == 0) {
       return null;
     }
     UnsafeArrayData array = projected.getArray(0);
     if (dimension != ANY_DIMENSION && array.numElements() != dimension) {
       throw invalid("dimension " + array.numElements() + "; expected " + dimension);
     }
-    float[] components = array.toFloatArray();
-    boolean zero = true;
+    float[] components = Components.of(array, metric);
+    if (components == null) {
+      return null;
+    }
     for (int i = 0; i < components.length; i++) {
-      if (array.isNullAt(i)) {
-        return null;
-      }
       if (!Float.isFinite(components[i])) {
         throw invalid("component " + i + " is " + components[i] + "; expected a finite number");
       }
-      zero &= components[i] == 0;
     }
-    return components.length == 0 || (zero && metric == Metric.COSINE) ? null : components;
+    return components;
   }
 
   private VicinalException invalid(String what) {

@@ -105,11 +105,10 @@ final class ScanCursor implements NeighborCursor {
       UnsafeRow row = queryRows.apply(cell.queries().next()).copy();
       float[] vector = queryVectors.of(row, dimension);
       if (vector == null) {
-        block.add(new ScannedQuery(row, new float[0], spec, targets), row.getSizeInBytes(), null);
+        block.addIdle(new ScannedQuery(row, new float[0], spec, targets));
       } else {
         dimension = vector.length;
-        ScannedQuery query = new ScannedQuery(row, vector, spec, targets);
-        block.add(query, row.getSizeInBytes(), queryKeys.apply(row));
+        block.add(new ScannedQuery(row, vector, spec, targets), queryKeys.apply(row));
         task.metrics().queries().add(1);
       }
     }

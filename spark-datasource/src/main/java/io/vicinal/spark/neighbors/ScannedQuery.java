@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
 
 /** A query of a scan, with the nearest targets that have passed by. For one thread. */
 final class ScannedQuery implements StreamingScan.Query {
@@ -13,7 +14,7 @@ final class ScannedQuery implements StreamingScan.Query {
       (a, b) -> Float.compare(a.distance(), b.distance());
   private static final Comparator<Candidate> FARTHEST_FIRST = NEAREST_FIRST.reversed();
 
-  private final InternalRow row;
+  private final UnsafeRow row;
   private final float[] vector;
   private final int k;
   private final TargetRows targets;
@@ -23,7 +24,7 @@ final class ScannedQuery implements StreamingScan.Query {
   /** A target, and how far it is. */
   record Candidate(float distance, InternalRow target) {}
 
-  ScannedQuery(InternalRow row, float[] vector, NearestSpec spec, TargetRows targets) {
+  ScannedQuery(UnsafeRow row, float[] vector, NearestSpec spec, TargetRows targets) {
     this.row = row;
     this.vector = vector;
     this.k = spec.k();
@@ -31,7 +32,7 @@ final class ScannedQuery implements StreamingScan.Query {
     this.farthest = spec.maxDistance();
   }
 
-  InternalRow row() {
+  UnsafeRow row() {
     return row;
   }
 
