@@ -21,7 +21,7 @@ CHECKED = 200
 NEAREST_BY = ("SELECT q.id AS query, t.id AS target FROM {queries} q JOIN {targets} t "
               f"{{mode}} NEAREST {K} BY DISTANCE vector_l2_distance(q.v, t.v)")
 # The pairs that a way is given at most, in multiples of --stock-pairs: it gets fewer queries beyond.
-PAIRS = {"exact": 100, "approx": 10_000, "segments": 10_000, "faiss": 10, "faiss-flat": 10, "lsh": 1 / 100, "stock": 1}
+PAIRS = {"exact": 2_000, "approx": 10 ** 6, "segments": 10 ** 6, "faiss": 100, "faiss-flat": 100, "lsh": 1 / 10, "stock": 1}
 MOST_ROUNDS, ROUNDS_SECONDS = 5, 15
 
 
@@ -40,9 +40,9 @@ def parser():
     add("--rows", type=commandline.numbers, default=[20_000], metavar="N,…", help="of each side; default 20000")
     add("--dimension", type=positive, default=128, metavar="N", help="default 128")
     add("--ways", type=commandline.names, default=list(PAIRS), metavar="WAY,…", help="default all")
-    add("--stock-pairs", type=positive, default=400_000_000, metavar="N",
+    add("--stock-pairs", type=positive, default=20_000_000, metavar="N",
         help="beyond so many pairs the cross product gets a part of the queries, and its seconds are scaled;\n"
-             "so do the other ways, at multiples of it; default 400000000")
+             "so do the other ways, at multiples of it; default 20000000")
     add("--ef", type=positive, default=32, metavar="N", help="width of the index search; default 32")
     add("--json", action="store_true", help="ends with the figures of the last size as one line of JSON")
     options.add_out(add, "join.md goes")
