@@ -30,9 +30,10 @@ import org.apache.spark.sql.connector.catalog.FunctionCatalog;
 import org.apache.spark.sql.connector.catalog.Identifier;
 import org.apache.spark.sql.connector.catalog.NamespaceChange;
 import org.apache.spark.sql.connector.catalog.ProcedureCatalog;
+import org.apache.spark.sql.connector.catalog.StagedTable;
+import org.apache.spark.sql.connector.catalog.StagingTableCatalog;
 import org.apache.spark.sql.connector.catalog.SupportsNamespaces;
 import org.apache.spark.sql.connector.catalog.Table;
-import org.apache.spark.sql.connector.catalog.TableCatalog;
 import org.apache.spark.sql.connector.catalog.TableChange;
 import org.apache.spark.sql.connector.catalog.TableInfo;
 import org.apache.spark.sql.connector.catalog.functions.UnboundFunction;
@@ -52,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * is {@code vec.default.t}. Thread safe once initialized.
  */
 public final class VicinalCatalog
-    implements TableCatalog, SupportsNamespaces, ProcedureCatalog, FunctionCatalog {
+    implements StagingTableCatalog, SupportsNamespaces, ProcedureCatalog, FunctionCatalog {
   /** The only namespace. */
   public static final String NAMESPACE = "default";
 
@@ -174,6 +175,42 @@ public final class VicinalCatalog
       throw e;
     }
     return load(table);
+  }
+
+  /** Creates the table at once. Spark then loads it, and drops it if its query fails. */
+  @Override
+  public @Nullable StagedTable stageCreate(Identifier table, TableInfo declared)
+      throws TableAlreadyExistsException, NoSuchNamespaceException {
+    createTable(table, declared);
+    return null;
+  }
+
+  /**
+   * Refused. This is why the catalog says that it stages: of any other Spark drops the table first,
+   * and with it the records and snapshots, however the statement then ends.
+   */
+  @Override
+  public StagedTable stageReplace(Identifier table, TableInfo declared) {
+    throw unsupported(
+        "REPLACE TABLE "
+            + table.name()
+            + " (also createOrReplace, and saveAsTable in mode overwrite) cannot be done in one"
+            + " step; expected INSERT OVERWRITE or insertInto in mode overwrite for other records,"
+            + " or DROP TABLE first for other columns");
+  }
+
+  /** Creates the table; refused, as {@link #stageReplace}, if there is one. */
+  @Override
+  public @Nullable StagedTable stageCreateOrReplace(Identifier table, TableInfo declared)
+      throws NoSuchNamespaceException {
+    if (tableExists(table)) {
+      return stageReplace(table, declared);
+    }
+    try {
+      return stageCreate(table, declared);
+    } catch (TableAlreadyExistsException createdMeanwhile) {
+      return stageReplace(table, declared);
+    }
   }
 
   /** Refused: the schema and the properties of a collection are fixed when it is created. */

@@ -288,11 +288,12 @@ final class NearestByIT {
   @Test
   void refusesPlainVectorsOfTwoDimensions() {
     String join =
-        "SELECT q.id FROM near_queries q JOIN (SELECT array_repeat(0f, 3) AS v) t EXACT NEAREST 2"
+        "SELECT t.id FROM near_queries q JOIN (SELECT 7 AS id, array_repeat(0f, 3) AS v) t EXACT NEAREST 2"
             + BY_DISTANCE;
 
     assertThatThrownBy(() -> spark.rows(join))
-        .hasStackTraceContaining("a target of a k-NN join: dimension 3; expected 24");
+        .hasStackTraceContaining(
+            "k-NN join, target with id = 7, vector 'v': dimension 3; expected 24");
   }
 
   @Test
@@ -300,8 +301,7 @@ final class NearestByIT {
     String join = " q JOIN vec.default.near_euclidean t APPROX NEAREST 2" + BY_DISTANCE;
     assertThatThrownBy(
             () -> spark.rows("SELECT t.id FROM (SELECT array_repeat(0f, 3) AS v)" + join))
-        .hasStackTraceContaining(
-            "a query of a k-NN join, vector field 'v': dimension 3; expected 24");
+        .hasStackTraceContaining("k-NN join, query, vector 'v': dimension 3; expected 24");
     assertThatThrownBy(
             () ->
                 spark.rows("SELECT t.id FROM (SELECT array_repeat(float('NaN'), 24) AS v)" + join))

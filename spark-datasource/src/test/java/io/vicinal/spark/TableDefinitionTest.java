@@ -18,6 +18,7 @@ import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.table.TableProperties;
 import java.util.List;
 import java.util.Map;
+import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.types.StructType;
 import org.junit.jupiter.api.Test;
@@ -33,6 +34,24 @@ final class TableDefinitionTest {
 
   TableDefinitionTest(SparkFixture spark) {
     this.spark = spark;
+  }
+
+  /** Spark dropped the table before it found that the new one could not be made, or filled. */
+  @Test
+  void keepsATableThatIsToBeReplaced() {
+    String replace = "CREATE OR REPLACE TABLE vec.replaced TBLPROPERTIES " + VECTOR + " AS SELECT ";
+    spark.sql(replace + "1L AS id, array(1f, 2f) AS v");
+    Dataset<Row> own = spark.session().table("vec.replaced");
+
+    assertThatThrownBy(() -> spark.sql(replace + "* FROM vec.replaced"))
+        .hasMessageContaining("expected INSERT OVERWRITE");
+    assertThatThrownBy(() -> own.write().mode("overwrite").saveAsTable("vec.replaced"))
+        .hasMessageContaining("expected INSERT OVERWRITE");
+    assertThat(own.count()).isEqualTo(1);
+    spark.sql("DROP TABLE vec.replaced");
+    assertThatThrownBy(() -> spark.sql(replace + "1L AS id, array(1f) AS v"))
+        .hasStackTraceContaining("dimension 1; expected 2");
+    assertThat(spark.session().catalog().tableExists("vec.replaced")).isFalse();
   }
 
   @Test

@@ -20,6 +20,7 @@ final class StreamingScanTest {
   private final Random random = new Random(ExactScanContract.SEED);
 
   /** Keeps the distances of the k nearest rows within a distance. */
+  @SuppressWarnings("ArrayRecordComponent") // It is never compared.
   private record Nearest(float[] vector, int k, float within, PriorityQueue<Float> kept)
       implements StreamingScan.Query {
     @Override
@@ -41,7 +42,7 @@ final class StreamingScanTest {
   @ParameterizedTest
   @EnumSource(Metric.class)
   void offersEveryRowThatComparingPairsFinds(Metric metric) {
-    for (float offset : new float[] {0, 1e4f, 1e17f}) {
+    for (float offset : new float[] {0, 1e4f, 0x1p56f}) {
       int dimension = 1 + random.nextInt(300);
       List<float[]> rows = Stream.generate(() -> vector(dimension, offset)).limit(ROWS).toList();
       List<Nearest> queries =

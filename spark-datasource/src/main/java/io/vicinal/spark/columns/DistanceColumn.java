@@ -50,7 +50,8 @@ public final class DistanceColumn implements MetadataColumn {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           ("column '" + NAME + "' of " + table + " is the distance from the query of a k-NN join;")
-              + " expected it as a column of the targets of one (EXPLAIN shows VicinalNearestJoin)");
+              + " expected targets that are the table with columns and conditions only,"
+              + " in a join for which EXPLAIN shows VicinalNearestJoin");
     }
   }
 

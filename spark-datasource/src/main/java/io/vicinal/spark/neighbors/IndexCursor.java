@@ -46,8 +46,7 @@ final class IndexCursor implements NeighborCursor {
             .orElseThrow(() -> new IllegalStateException("no filter for " + parts.condition()));
     this.options = settings.toOptions(parts.spec(), conditions.mostExcluded());
     this.dimension = options.vectorField(channel.schema()).dimension();
-    String owner = "a query of a k-NN join, vector field '" + settings.field() + "'";
-    this.vectors = new RowVectors(parts.query(), task.queries(), parts.spec().metric(), owner);
+    this.vectors = new RowVectors(parts.query(), task.queries(), parts.spec().metric(), "query");
     this.queries = new QueryBatches(rows, channel, this::question, settings.batchRows());
     channel.begin(options, conditions);
   }

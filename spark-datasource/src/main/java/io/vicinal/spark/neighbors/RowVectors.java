@@ -4,13 +4,19 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Metric;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.functions.Components;
+import io.vicinal.spark.interop.Seqs;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.UnsafeArrayData;
 import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
 import org.jspecify.annotations.Nullable;
 import scala.collection.immutable.Seq;
 
@@ -19,15 +25,23 @@ final class RowVectors {
   /** In place of a dimension, while none is known. */
   static final int ANY_DIMENSION = -1;
 
+  private static final int NAMING_COLUMNS = 2;
+  private static final List<DataType> NAMING_TYPES =
+      List.of(DataTypes.LongType, DataTypes.IntegerType, DataTypes.StringType);
+
   private final UnsafeProjection projection;
   private final Metric metric;
-  private final String owner;
+  private final String role;
+  private final Expression vector;
+  private final List<Attribute> columns;
 
-  /** The owner names the vectors in messages. */
-  RowVectors(Expression vector, Seq<Attribute> columns, Metric metric, String owner) {
+  /** The role, "query" or "target", is for messages. */
+  RowVectors(Expression vector, Seq<Attribute> columns, Metric metric, String role) {
     this.projection = Projections.of(List.of(vector), columns);
     this.metric = metric;
-    this.owner = owner;
+    this.role = role;
+    this.vector = vector;
+    this.columns = Seqs.toList(columns);
   }
 
   /**
@@ -44,7 +58,7 @@ final class RowVectors {
     }
     UnsafeArrayData array = projected.getArray(0);
     if (dimension != ANY_DIMENSION && array.numElements() != dimension) {
-      throw invalid("dimension " + array.numElements() + "; expected " + dimension);
+      throw invalid(row, "dimension " + array.numElements() + "; expected " + dimension);
     }
     float[] components = Components.of(array, metric);
     if (components == null) {
@@ -52,13 +66,30 @@ final class RowVectors {
     }
     for (int i = 0; i < components.length; i++) {
       if (!Float.isFinite(components[i])) {
-        throw invalid("component " + i + " is " + components[i] + "; expected a finite number");
+        throw invalid(
+            row, "component " + i + " is " + components[i] + "; expected a finite number");
       }
     }
     return components;
   }
 
-  private VicinalException invalid(String what) {
-    return new VicinalException(ErrorCode.INVALID_VECTOR, owner + ": " + what);
+  /** A row has no key here: it is told by its first numbers and texts, of those that are read. */
+  private VicinalException invalid(InternalRow row, String what) {
+    String values =
+        IntStream.range(0, columns.size())
+            .filter(i -> NAMING_TYPES.contains(columns.get(i).dataType()) && !row.isNullAt(i))
+            .limit(NAMING_COLUMNS)
+            .mapToObj(
+                i ->
+                    String.format(
+                        Locale.ROOT,
+                        " with %s = %.40s",
+                        columns.get(i).name(),
+                        row.get(i, columns.get(i).dataType())))
+            .collect(Collectors.joining(","));
+    String column = vector instanceof Attribute named ? named.name() : vector.sql();
+    return new VicinalException(
+        ErrorCode.INVALID_VECTOR,
+        "k-NN join, " + role + values + ", vector '" + column + "': " + what);
   }
 }

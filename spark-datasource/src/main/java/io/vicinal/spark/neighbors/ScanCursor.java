@@ -45,10 +45,8 @@ final class ScanCursor implements NeighborCursor {
     this.blockBytes = blockBytes;
     JoinParts parts = task.parts();
     Metric metric = parts.spec().metric();
-    this.queryVectors =
-        new RowVectors(parts.query(), task.queries(), metric, "a query of a k-NN join");
-    this.targetVectors =
-        new RowVectors(parts.target(), task.targets(), metric, "a target of a k-NN join");
+    this.queryVectors = new RowVectors(parts.query(), task.queries(), metric, "query");
+    this.targetVectors = new RowVectors(parts.target(), task.targets(), metric, "target");
     JoinKeys keys = JoinKeys.of(parts.condition(), task.queries());
     this.queryRows = Projections.toBinary(task.queries());
     this.queryKeys = Projections.of(keys.queries(), task.queries());
