@@ -133,8 +133,9 @@ final class DirectoryTest {
   }
 
   @Test
-  void aRefusedRowLeavesTheOneBeforeIt() {
-    Dataset<Row> rows = range(4, "id % 2 AS id", "array(if(id = 3, NULL, 1f), 1f) AS v", "id AS n");
+  void aBadRowIsRefusedWhereverItStandsAndLeavesTheOneBeforeIt() {
+    Dataset<Row> rows =
+        range(4, "id % 2 AS id", "array(if(id % 3 = 0, NULL, 1f), 1f) AS v", "id AS n");
     String letters = folder.resolve("letters").toString();
 
     writer(rows)
@@ -145,9 +146,9 @@ final class DirectoryTest {
     assertThat(read().select("n").as(Encoders.LONG()).collectAsList())
         .containsExactlyInAnyOrder(2L, 1L);
     assertThat(spark.session().read().text(letters).collectAsList())
-        .singleElement()
+        .hasSize(2)
         .asString()
-        .contains("\"key\":\"1\"");
+        .contains("\"key\":\"0\"", "\"key\":\"1\"");
   }
 
   @Test

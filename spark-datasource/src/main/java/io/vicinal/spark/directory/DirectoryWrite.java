@@ -58,7 +58,7 @@ public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegme
    *
    * @param options the path, the properties of a table, and how to write
    * @throws VicinalException {@link ErrorCode#UNKNOWN_OUTCOME} if the directory may have the rows;
-   *     after any other it has what it had
+   *     after any other it has what it had, unless the error says that only dead letters are amiss
    */
   public static void run(Dataset<Row> rows, SaveMode mode, CaseInsensitiveStringMap options) {
     refuseLayouts(options);

@@ -68,7 +68,8 @@ record DeadLetters(URI folder, SerializableConfiguration hadoop) implements Seri
   }
 
   /**
-   * Shows the files of the successful attempts if the records are committed, and only then.
+   * Shows the files of the successful attempts if the records are committed, and only then. Where
+   * nobody knows whether they are, the files stay chosen, and the error says where.
    *
    * @param successful by partition
    */
@@ -78,6 +79,12 @@ record DeadLetters(URI folder, SerializableConfiguration hadoop) implements Seri
       choose(write, successful, chosen);
       commitOfRecords.run();
     } catch (RuntimeException e) {
+      if (!successful.isEmpty() && isOfUnknownOutcome(e)) {
+        throw new VicinalException(
+            ErrorCode.UNKNOWN_OUTCOME,
+            e.getMessage() + "; the rows that were refused are kept in " + chosen,
+            e);
+      }
       try {
         delete(chosen);
       } catch (IOException second) {
@@ -88,6 +95,10 @@ record DeadLetters(URI folder, SerializableConfiguration hadoop) implements Seri
     if (!successful.isEmpty()) {
       publish(chosen, new Path(new Path(folder), "write=" + write));
     }
+  }
+
+  private static boolean isOfUnknownOutcome(RuntimeException failure) {
+    return failure instanceof VicinalException own && own.code() == ErrorCode.UNKNOWN_OUTCOME;
   }
 
   private void choose(String write, Map<Integer, String> successful, Path chosen) {

@@ -24,6 +24,7 @@ final class SortedRowsWriter<T extends Serializable> implements DataWriter<Inter
   private final int idOrdinal;
   private final long bufferBytes;
   private final SegmentJob.Keeper<T> keeper;
+  private final RowCheck check;
   private final RowBuffer rows;
   private final List<T> kept = new ArrayList<>();
   private @Nullable Object lastId;
@@ -44,6 +45,7 @@ final class SortedRowsWriter<T extends Serializable> implements DataWriter<Inter
     this.idOrdinal = columns.fieldIndex(CollectionSchema.ID);
     this.bufferBytes = settings.bufferBytes();
     this.keeper = keeper;
+    this.check = new RowCheck(spec.schema(), columns);
     this.rows =
         new RowBuffer(
             () -> RowBatch.create(spec.schema(), columns, settings.batchRows(), allocator));
@@ -53,6 +55,8 @@ final class SortedRowsWriter<T extends Serializable> implements DataWriter<Inter
   public void write(InternalRow row) {
     Object id = row.get(idOrdinal, columns.fields()[idOrdinal].dataType());
     if (lastId != null && lastId.equals(id)) {
+      // A bad row is refused as in any other write, also where a later one takes its place.
+      check.admit(row);
       return;
     }
     rows.add(row);
