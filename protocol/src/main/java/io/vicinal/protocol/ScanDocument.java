@@ -42,6 +42,9 @@ public record ScanDocument(
   /** The largest limit of a scan in an order: a node keeps so many records on its heap. */
   public static final int MAX_ORDERED = 10_000;
 
+  /** The most keys of an order, and the most aggregates: a node keeps values for each. */
+  public static final int MAX_TERMS = 32;
+
   /** Refuses a document without collection, a negative shard, and keys that exclude each other. */
   public ScanDocument {
     collection = Required.present(collection, "collection");
@@ -53,19 +56,28 @@ public record ScanDocument(
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT, "shards is " + shards + "; expected 1 or more");
     }
-    orderBy = orderBy == null ? null : Required.elements(orderBy, "orderBy");
+    orderBy = orderBy == null ? null : terms(orderBy, "orderBy");
     if (orderBy != null && (limit == null || limit < 1 || limit > MAX_ORDERED)) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           "key 'orderBy' with limit " + limit + "; expected a limit of 1.." + MAX_ORDERED);
     }
-    aggregates = aggregates == null ? null : Required.elements(aggregates, "aggregates");
+    aggregates = aggregates == null ? null : terms(aggregates, "aggregates");
     if (aggregates != null && (aggregates.isEmpty() || fields != null || limit != null)) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           "key 'aggregates' is empty, or stands beside 'fields', 'limit' or 'orderBy'; expected one"
               + " or more, and none of these");
     }
+  }
+
+  private static <T> List<T> terms(List<T> terms, String key) {
+    if (terms.size() > MAX_TERMS) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "key '" + key + "' has " + terms.size() + " elements; expected at most " + MAX_TERMS);
+    }
+    return Required.elements(terms, key);
   }
 
   /** The scan of a whole collection. */

@@ -163,6 +163,7 @@ final class PushdownTest {
         "SELECT count(*) FROM $T WHERE length(s) = 1",
         "SELECT id FROM $T ORDER BY n, tags LIMIT 3",
         "SELECT id FROM $T ORDER BY id LIMIT 10001",
+        "SELECT id FROM $T WITH ('order-by-search'='off') ORDER BY vec.l2_distance(v, $Q) LIMIT 3",
         "SELECT id FROM $T ORDER BY vec.l2_distance(v, $Q) DESC LIMIT 3",
         "SELECT id FROM $T ORDER BY vector_cosine_similarity(c, $Q) LIMIT 3",
         "SELECT id FROM $T ORDER BY vec.l2_distance(v, $Q), id LIMIT 3",

@@ -1,15 +1,20 @@
 package io.vicinal.server.flight;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Projection;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.protocol.SortKey;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
@@ -26,16 +31,23 @@ import org.jspecify.annotations.Nullable;
  * their keys alone, and only those that are still among the first after their batch become records.
  */
 final class FirstRecords implements Reduction {
+  /** What the records of one scan may take of the heap, as {@link RecordSize} counts. */
+  static final long MAX_BYTES = 256L << 20;
+
   private final List<OrderedField> keys;
   private final Projection fields;
   private final RecordBatches layout;
   private final long limit;
+  private final long maxBytes;
   private final Comparator<Candidate> order;
   private final NavigableSet<Candidate> first;
   private long seen;
+  private long bytes;
 
-  /** The first records of a request that has a limit. */
-  FirstRecords(CollectionSchema schema, List<SortKey> orderBy, ScanRequest request) {
+  /** The first records of a request that has a limit, unless they take more than so many bytes. */
+  FirstRecords(CollectionSchema schema, List<SortKey> wanted, ScanRequest request, long maxBytes) {
+    List<SortKey> orderBy = deciding(wanted);
+    this.maxBytes = maxBytes;
     this.keys = orderBy.stream().map(key -> OrderedField.of(schema, key.field())).toList();
     this.layout = RecordBatches.of(schema, request.projection());
     this.limit = request.limit().orElseThrow();
@@ -44,6 +56,13 @@ final class FirstRecords implements Reduction {
     this.fields = Projection.of(needed.toArray(String[]::new));
     this.order = order(orderBy, keys);
     this.first = new TreeSet<>(order);
+  }
+
+  /** A field that comes again decides nothing, and would have each of its values read again. */
+  private static List<SortKey> deciding(List<SortKey> orderBy) {
+    Map<String, SortKey> byField = new LinkedHashMap<>();
+    orderBy.forEach(key -> byField.putIfAbsent(key.field(), key));
+    return List.copyOf(byField.values());
   }
 
   private static Comparator<Candidate> order(List<SortKey> orderBy, List<OrderedField> keys) {
@@ -87,10 +106,27 @@ final class FirstRecords implements Reduction {
     }
     for (Candidate candidate : entered) {
       if (order.compare(candidate, first.last()) <= 0) {
-        candidate.record = layout.read(batch, (int) (candidate.number - seen));
+        keep(candidate, layout.read(batch, (int) (candidate.number - seen)));
       }
     }
     seen += batch.getRowCount();
+  }
+
+  private void keep(Candidate candidate, VectorRecord record) {
+    candidate.record = record;
+    candidate.bytes =
+        RecordSize.of(record)
+            + Arrays.stream(candidate.values)
+                .filter(Objects::nonNull)
+                .mapToLong(RecordSize::ofValue)
+                .sum();
+    bytes += candidate.bytes;
+    if (bytes > maxBytes) {
+      throw new VicinalException(
+          ErrorCode.TOO_LARGE,
+          ("the first " + limit + " records in an order take more than " + maxBytes + " bytes;")
+              + " expected a smaller limit, fewer fields, or a scan without an order");
+    }
   }
 
   private @Nullable Object[] values(List<FieldVector> columns, int row) {
@@ -107,7 +143,7 @@ final class FirstRecords implements Reduction {
       if (order.compare(candidate, first.last()) > 0) {
         return false;
       }
-      first.pollLast();
+      bytes -= Objects.requireNonNull(first.pollLast()).bytes;
     }
     return first.add(candidate);
   }
@@ -136,6 +172,7 @@ final class FirstRecords implements Reduction {
     private final @Nullable Object[] values;
     private final long number;
     private @Nullable VectorRecord record;
+    private long bytes;
 
     Candidate(@Nullable Object[] values, long number) {
       this.values = values;

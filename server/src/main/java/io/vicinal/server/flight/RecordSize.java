@@ -25,12 +25,13 @@ public final class RecordSize {
       bytes += (long) vector.size() * (Integer.BYTES + Float.BYTES);
     }
     for (Object value : record.attributes().values()) {
-      bytes += of(value);
+      bytes += ofValue(value);
     }
     return bytes;
   }
 
-  private static long of(Object value) {
+  /** As {@link #of}, of the value of an attribute. */
+  static long ofValue(Object value) {
     if (value instanceof String text) {
       return SCALAR_BYTES + text.length();
     }
@@ -38,7 +39,7 @@ public final class RecordSize {
       return SCALAR_BYTES + binary.remaining();
     }
     if (value instanceof List<?> list) {
-      return SCALAR_BYTES + list.stream().mapToLong(RecordSize::of).sum();
+      return SCALAR_BYTES + list.stream().mapToLong(RecordSize::ofValue).sum();
     }
     return SCALAR_BYTES;
   }

@@ -1,5 +1,6 @@
 package io.vicinal.server.flight;
 
+import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -100,6 +101,30 @@ final class ReducedScanTest {
         .hasMessageContaining("expected a limit of 1..10000");
     assertThatThrownBy(() -> points.planAggregates(Optional.empty(), ofNothing))
         .hasMessageContaining("no field 'year'");
+    assertThatThrownBy(() -> points.planScan(ScanRequest.ALL.limit(1), nCopies(33, byTags.get(0))))
+        .hasMessageContaining("key 'orderBy' has 33 elements; expected at most 32");
+    assertThatThrownBy(() -> points.planAggregates(Optional.empty(), nCopies(33, ofNothing.get(0))))
+        .hasMessageContaining("key 'aggregates' has 33 elements; expected at most 32");
+  }
+
+  @Test
+  void onlyTheRecordsThatAreStillAmongTheFirstCountAsKept() {
+    long enoughForTen = 10 * RecordSize.of(FlightFixture.point(RECORDS));
+
+    keepLast(5, enoughForTen);
+    assertThatThrownBy(() -> keepLast(20, enoughForTen))
+        .hasMessageContaining("the first 20 records in an order take more than " + enoughForTen);
+  }
+
+  private void keepLast(int limit, long maxBytes) {
+    List<SortKey> order = List.of(new SortKey("id", true, null));
+    Reduction last =
+        new FirstRecords(points.schema(), order, ScanRequest.ALL.limit(limit), maxBytes);
+    try (BatchStream stream = points.openScan(points.planScan(ScanRequest.ALL).get(0))) {
+      while (stream.loadNext()) {
+        last.add(stream.root());
+      }
+    }
   }
 
   private record SmallBatches(VectorDatabase database) implements BatchDatabase {

@@ -62,7 +62,7 @@ public enum TableOption {
   STREAM_DELETES("stream-deletes", "fail"),
   /** The most queries that a k-NN join sends at a time. */
   NEAREST_BATCH_ROWS("nearest-batch-rows", "256"),
-  /** Whether the search for ORDER BY a distance with a LIMIT may miss neighbours. */
+  /** Whether ORDER BY a distance with a LIMIT is a search, and one that may miss neighbours. */
   ORDER_BY_SEARCH("order-by-search", "exact"),
   /**
    * How many tasks of a k-NN join probe each node; one for each partition of queries unless set.

@@ -4,6 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.filter.FieldReference;
 import io.vicinal.protocol.AggregateDocument;
 import io.vicinal.protocol.AggregateDocument.Kind;
+import io.vicinal.protocol.ScanDocument;
 import io.vicinal.spark.columns.SparkTypes;
 import java.util.Arrays;
 import java.util.List;
@@ -29,6 +30,7 @@ record AggregateScan(VicinalScan records, List<AggregateDocument> aggregates) im
         Arrays.stream(functions).flatMap(each -> translate(each, fields).stream()).toList();
     return wanted.groupByExpressions().length == 0
             && !translated.isEmpty()
+            && translated.size() <= ScanDocument.MAX_TERMS
             && translated.size() == functions.length
         ? Optional.of(translated)
         : Optional.empty();

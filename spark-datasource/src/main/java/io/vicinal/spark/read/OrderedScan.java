@@ -20,6 +20,8 @@ import org.apache.spark.sql.types.StructType;
  */
 record OrderedScan(VicinalScan records, List<SortKey> order)
     implements NodeScan, SupportsReportStatistics {
+  /** 64 MiB of vectors, which leaves most of what a node keeps for a scan to the attributes. */
+  private static final long MAX_COMPONENTS = 1 << 24;
 
   /** The first of some records in an order, if the store can find them. */
   static Optional<NodeScan> of(VicinalScan records, List<SortOrder> orders) {
@@ -28,7 +30,10 @@ record OrderedScan(VicinalScan records, List<SortKey> order)
         orders.stream()
             .flatMap(each -> fields.comparable(each.expression()).map(at -> key(at, each)).stream())
             .toList();
-    return keys.size() == orders.size() && records.limit().orElseThrow() <= ScanDocument.MAX_ORDERED
+    return keys.size() == orders.size()
+            && keys.size() <= ScanDocument.MAX_TERMS
+            && records.limit().orElseThrow() <= ScanDocument.MAX_ORDERED
+            && records.mostComponents() <= MAX_COMPONENTS
         ? Optional.of(new OrderedScan(records, keys))
         : Optional.empty();
   }

@@ -30,10 +30,17 @@ import org.apache.spark.sql.types.StructType;
  */
 record SearchScan(VicinalScan records, VectorField field, DenseVector query)
     implements NodeScan, SupportsReportStatistics {
+  /** 16 MiB of vectors: all neighbours come in one batch, before which the node is silent. */
+  private static final long MAX_COMPONENTS = 1 << 22;
+
+  private static final String OFF = "off";
 
   /** The first of some records in an order, if they are what a search finds. */
   static Optional<NodeScan> of(VicinalScan records, List<SortOrder> orders) {
-    if (orders.size() != 1 || records.limit().orElseThrow() > SearchRequest.MAX_K) {
+    if (orders.size() != 1
+        || records.limit().orElseThrow() > SearchRequest.MAX_K
+        || records.mostComponents() > MAX_COMPONENTS
+        || choice(records).equals(OFF)) {
       return Optional.empty();
     }
     Expression[] vectors = orders.get(0).expression().children();
@@ -92,9 +99,12 @@ record SearchScan(VicinalScan records, VectorField field, DenseVector query)
 
   /** SQL promises exact results, so it is for the read to say that it does without. */
   private SearchMode mode() {
-    String mode =
-        TableOption.ORDER_BY_SEARCH.choose(records.options(), List.of("exact", "approximate"));
-    return SearchMode.valueOf(mode.toUpperCase(Locale.ROOT));
+    return SearchMode.valueOf(choice(records).toUpperCase(Locale.ROOT));
+  }
+
+  private static String choice(VicinalScan records) {
+    return TableOption.ORDER_BY_SEARCH.choose(
+        records.options(), List.of("exact", "approximate", OFF));
   }
 
   @Override

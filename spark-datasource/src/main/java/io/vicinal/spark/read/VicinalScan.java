@@ -2,6 +2,7 @@ package io.vicinal.spark.read;
 
 import io.vicinal.api.Projection;
 import io.vicinal.api.ScanRequest;
+import io.vicinal.api.VectorField;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterText;
 import io.vicinal.spark.columns.ArrowColumns;
@@ -33,6 +34,12 @@ public record VicinalScan(
     OptionalLong limit,
     CaseInsensitiveStringMap options)
     implements NodeScan, SupportsReportStatistics {
+
+  /** The components of all vectors of as many records as its limit, which it has, allows. */
+  long mostComponents() {
+    return limit.orElseThrow()
+        * collection.schema().vectorFields().stream().mapToLong(VectorField::dimension).sum();
+  }
 
   @Override
   public StructType readSchema() {
