@@ -28,6 +28,9 @@ public record Snapshot(
   /** How the names of those begin that readers of changes make, and keep their positions by. */
   public static final String POSITION_PREFIX = "changes.";
 
+  /** The longest time that a position can be kept for by somebody who is no admin. */
+  public static final Duration MAX_POSITION_KEEP = Duration.ofDays(30);
+
   /** The order of their making. */
   public static final Comparator<Snapshot> OLDEST_FIRST =
       Comparator.comparing(Snapshot::createdAt).thenComparing(Snapshot::name);
@@ -74,6 +77,11 @@ public record Snapshot(
         .filter(last -> !last.isBefore(now))
         .map(last -> last.plusMillis(1))
         .orElse(now);
+  }
+
+  /** Whether a name is that of a position; see {@link #POSITION_PREFIX}. */
+  public static boolean isPosition(String name) {
+    return name.startsWith(POSITION_PREFIX);
   }
 
   /** Whether it is gone at a moment. */

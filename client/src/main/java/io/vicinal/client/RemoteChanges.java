@@ -63,7 +63,8 @@ public final class RemoteChanges {
    *
    * @param name of the stream, the same after a restart and no other's: up to 64 letters, digits
    *     and '-'
-   * @param keepFor how long each of its snapshots stays unless it is released before
+   * @param keepFor how long each of its snapshots stays unless it is released before; with a key of
+   *     role {@code write} at most {@link io.vicinal.api.Snapshot#MAX_POSITION_KEEP}
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} of another name
    */
   public ChangeFollower follower(String name, Duration keepFor) {

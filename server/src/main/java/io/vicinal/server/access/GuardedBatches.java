@@ -8,6 +8,7 @@ import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.WriteResult;
 import io.vicinal.cluster.ShardedStaging;
+import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.Role;
 import io.vicinal.protocol.CommitDocument;
 import io.vicinal.protocol.ShardList;
@@ -72,9 +73,11 @@ record GuardedBatches(BatchCollection inner, Caller caller) implements BatchColl
     return inner.scanSplit(shard, before, request, allocator);
   }
 
+  /** The nodes are told to those who may see the cluster. */
   @Override
   public ShardList describeShards() {
-    return inner.describeShards();
+    ShardList shards = inner.describeShards();
+    return caller.may(Role.READ, ApiKey.ALL) ? shards : shards.withoutNodes();
   }
 
   @Override

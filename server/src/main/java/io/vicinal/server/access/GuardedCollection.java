@@ -106,7 +106,10 @@ record GuardedCollection(VectorCollection inner, Caller caller) implements Vecto
 
   @Override
   public Snapshot createSnapshot(String snapshot, Optional<Duration> keepFor) {
-    caller.require(roleToKeep(snapshot), name());
+    boolean expiresSoon =
+        keepFor.filter(time -> time.compareTo(Snapshot.MAX_POSITION_KEEP) <= 0).isPresent();
+    // Who follows the changes takes room as a writer does, and need not be able to drop anything.
+    caller.require(Snapshot.isPosition(snapshot) && expiresSoon ? Role.WRITE : Role.ADMIN, name());
     return inner.createSnapshot(snapshot, keepFor);
   }
 
@@ -123,12 +126,17 @@ record GuardedCollection(VectorCollection inner, Caller caller) implements Vecto
 
   @Override
   public void deleteSnapshot(String snapshot) {
-    caller.require(roleToKeep(snapshot), name());
+    caller.require(Snapshot.isPosition(snapshot) ? Role.WRITE : Role.ADMIN, name());
+    if (!caller.may(Role.ADMIN, name()) && isLasting(snapshot)) {
+      caller.require(Role.ADMIN, name());
+    }
     inner.deleteSnapshot(snapshot);
   }
 
-  /** Who follows the changes takes room as a writer does, and need not be able to drop anything. */
-  private static Role roleToKeep(String snapshot) {
-    return snapshot.startsWith(Snapshot.POSITION_PREFIX) ? Role.WRITE : Role.ADMIN;
+  private boolean isLasting(String snapshot) {
+    // Another node may have just made it.
+    inner.awaitLatest();
+    return inner.snapshots().stream()
+        .anyMatch(each -> each.name().equals(snapshot) && each.expiresAt().isEmpty());
   }
 }

@@ -16,6 +16,7 @@ import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
+import io.vicinal.api.ShardContents;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.Staging;
 import io.vicinal.api.TransactionId;
@@ -28,13 +29,20 @@ import io.vicinal.client.ChangeFollower;
 import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
+import io.vicinal.core.access.ApiKey;
+import io.vicinal.core.access.Role;
+import io.vicinal.protocol.ShardList;
+import io.vicinal.protocol.ShardList.ShardDescription;
 import io.vicinal.server.TestNode;
 import io.vicinal.server.TestNode.Answer;
+import io.vicinal.server.flight.BatchCollection;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -110,7 +118,7 @@ class AccessTest {
           ErrorCode.FORBIDDEN, () -> books.createSnapshot("s", Optional.empty()), "role admin");
       assertRefused(
           ErrorCode.FORBIDDEN,
-          () -> books.createSnapshot("changes.s", Optional.empty()),
+          () -> books.createSnapshot("changes.s", Optional.of(Duration.ofHours(1))),
           "role write");
       assertThat(get(reader, "/v1/collections/books").status()).isEqualTo(200);
       assertThat(get(reader, "/v1/collections/films").status()).isEqualTo(403);
@@ -133,7 +141,39 @@ class AccessTest {
 
       assertThat(books.snapshots()).extracting(Snapshot::name).containsExactly("s", position);
       assertRefused(ErrorCode.FORBIDDEN, () -> books.deleteSnapshot("s"), "role admin");
+
+      String lasting = "changes.lasting";
+      Optional<Duration> tooLong = Optional.of(Snapshot.MAX_POSITION_KEEP.plusHours(1));
+      assertRefused(
+          ErrorCode.FORBIDDEN, () -> books.createSnapshot(lasting, tooLong), "role admin");
+      assertRefused(
+          ErrorCode.FORBIDDEN, () -> books.createSnapshot(lasting, Optional.empty()), "role admin");
+      all.collection("books").createSnapshot(lasting, Optional.empty());
+      assertRefused(ErrorCode.FORBIDDEN, () -> books.deleteSnapshot(lasting), "role admin");
+      all.collection("books").deleteSnapshot(lasting);
     }
+  }
+
+  @Test
+  void tellsTheNodesOfShardsOnlyToKeysForAllCollections() {
+    assertThat(nodesShownTo(ApiKey.ALL)).containsExactly("a");
+    assertThat(nodesShownTo("books")).isEmpty();
+  }
+
+  private static List<String> nodesShownTo(String collections) {
+    ApiKey key =
+        new ApiKey("k", Role.READ, List.of(collections), ApiKey.hashOf("k"), Instant.EPOCH);
+    ShardContents empty = new ShardContents(0, List.of(), Map.of());
+    ShardList placed = new ShardList(List.of(new ShardDescription(0, List.of("a"), empty)));
+    // A node alone names no nodes, and nothing else is asked of this collection.
+    Class<?>[] type = {BatchCollection.class};
+    Object inCluster =
+        Proxy.newProxyInstance(type[0].getClassLoader(), type, (self, method, arguments) -> placed);
+    return new GuardedBatches((BatchCollection) inCluster, new Caller(() -> Optional.of(key)))
+        .describeShards()
+        .shards()
+        .get(0)
+        .nodes();
   }
 
   @Test

@@ -19,7 +19,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  */
 record StreamSettings(
     Start start, Optional<Integer> maxRows, Duration keepFor, boolean skipsDeletes) {
-  private static final int MOST_HOURS = Snapshot.MOST_DAYS * 24;
+  private static final int MOST_HOURS = (int) Snapshot.MAX_POSITION_KEEP.toHours();
 
   /** Where a stream begins. */
   sealed interface Start {
