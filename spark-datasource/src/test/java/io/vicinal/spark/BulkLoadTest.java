@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.write.StagingWriter;
 import java.io.IOException;
@@ -111,6 +113,11 @@ final class BulkLoadTest {
     save(table.rows(0, 0, "1"), folder, 2);
     assertThatThrownBy(() -> spark.sql(load))
         .hasStackTraceContaining("has 2 shards; expected a multiple of 3 for collection 'unfit'");
+    CollectionSchema versioned =
+        spark.database().collection("unfit").schema().withVersionField("n");
+    spark.database().createCollection(new CollectionSpec("unfit_versioned", versioned, 3));
+    assertThatThrownBy(() -> spark.sql(load.replace("'unfit'", "'unfit_versioned'")))
+        .hasStackTraceContaining("has no version field; expected the version field 'n'");
     save(table.rows(0, 0, "1").drop("n"), folder, 3);
     assertThatThrownBy(() -> spark.sql(load))
         .hasStackTraceContaining("expected struct<id:bigint,v:array<float>,n:bigint> with [v of");

@@ -59,7 +59,7 @@ public final class DirectoryLoad {
       new Commit(collection.open(), parts(staged), CommitMode.APPEND).ofJob();
     } catch (Exception e) {
       // Also Spark's own, which are checked and not declared.
-      discardAfter(e, collection, parts(staged));
+      Commit.discard(collection, parts(staged));
       throw e;
     }
     return directory.manifest().rows();
@@ -71,6 +71,11 @@ public final class DirectoryLoad {
         .getFields()
         .equals(ArrowSchemas.records(target.schema()).getFields())) {
       throw misfit(directory, describe(source.schema()), target, describe(target.schema()));
+    }
+    // Of the rows of an id it has kept the last, which need not be that of the greatest version.
+    if (target.schema().versionField().isPresent()) {
+      String field = target.schema().versionField().get();
+      throw misfit(directory, "no version field", target, "the version field '" + field + "'");
     }
     // The records of one of 6 shards are all of the same one of 3.
     if (source.shards() % target.shards() != 0) {
@@ -102,18 +107,6 @@ public final class DirectoryLoad {
 
   private static List<StagedPart> parts(CollectionAccumulator<UUID> staged) {
     return staged.value().stream().map(StagedPart::new).toList();
-  }
-
-  /** Also after a commit of unknown outcome: parts that a commit has taken cannot be discarded. */
-  private static void discardAfter(
-      Exception failure, CollectionHandle collection, List<StagedPart> parts) {
-    try {
-      if (!parts.isEmpty()) {
-        collection.open().staging().discard(parts);
-      }
-    } catch (VicinalException e) {
-      failure.addSuppressed(e);
-    }
   }
 
   private record Upload(

@@ -1,10 +1,7 @@
 package io.vicinal.spark.write;
 
 import io.vicinal.api.CommitMode;
-import io.vicinal.api.StagedPart;
-import io.vicinal.api.VicinalException;
 import io.vicinal.spark.connection.CollectionHandle;
-import java.util.List;
 import org.apache.spark.sql.connector.metric.CustomMetric;
 import org.apache.spark.sql.connector.write.DeltaBatchWrite;
 import org.apache.spark.sql.connector.write.DeltaWrite;
@@ -13,8 +10,6 @@ import org.apache.spark.sql.connector.write.WriterCommitMessage;
 import org.apache.spark.sql.connector.write.streaming.StreamingDataWriterFactory;
 import org.apache.spark.sql.connector.write.streaming.StreamingWrite;
 import org.apache.spark.sql.types.StructType;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A job, or an epoch of a stream, as one transaction: tasks stage their rows, and the driver
@@ -33,7 +28,6 @@ public record AtomicWrite(
     CommitMode mode,
     String queryId)
     implements DeltaWrite, DeltaBatchWrite, StreamingWrite {
-  private static final Logger logger = LoggerFactory.getLogger(AtomicWrite.class);
 
   @Override
   public String description() {
@@ -92,19 +86,9 @@ public record AtomicWrite(
     new Commit(collection.open(), TaskParts.inOrder(messages), mode).ofEpoch(queryId, epoch);
   }
 
-  /** Also after a commit of unknown outcome: parts that a commit has taken cannot be discarded. */
   @Override
   public void abort(WriterCommitMessage[] messages) {
-    List<StagedPart> parts = TaskParts.inOrder(messages);
-    if (parts.isEmpty()) {
-      return;
-    }
-    try {
-      collection.open().staging().discard(parts);
-    } catch (VicinalException e) {
-      // Most likely what failed the job, and Spark would report "Writing job failed" in its place.
-      logger.warn("{} parts stay staged for {}, unseen", parts.size(), settings.keepFor(), e);
-    }
+    Commit.discard(collection, TaskParts.inOrder(messages));
   }
 
   @Override
