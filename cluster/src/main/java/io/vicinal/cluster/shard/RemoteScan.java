@@ -63,7 +63,8 @@ final class RemoteScan implements BatchScan {
     open = rows.scan();
     next = open == null ? null : replicas.ask(node, ShardCall.ofScan(Operation.NEXT, open));
     if (rows.rows() == 0) {
-      return false;
+      // The end, or a sign that the other node is still at work.
+      return open != null;
     }
     try (VectorSchemaRoot batch =
         BatchMessages.decode(

@@ -12,10 +12,18 @@ import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Schema;
 
-/** The difference of two views in batches. The views are kept until the scan is closed. */
+/**
+ * The difference of two views in batches. The views are kept until the scan is closed.
+ *
+ * <p>After a merge millions of rows may be compared before one differs. Batches without rows come
+ * meanwhile, so that the reader does not take the node for silent.
+ */
 final class ChangeScan implements BatchScan {
   /** Far below what a message may have, which leaves room for the columns that are added. */
   private static final ChunkLimits LIMITS = new ChunkLimits(8192, 16L << 20);
+
+  /** A batch ends when so many rows were looked at for it, however few of them have changed. */
+  static final int MOST_EXAMINED = 8192;
 
   private final List<EngineView> views;
   private final ViewDifference difference;
@@ -55,7 +63,7 @@ final class ChangeScan implements BatchScan {
     root.clear();
     List<Change> changes = closed ? List.of() : takeBatch();
     if (changes.isEmpty()) {
-      return false;
+      return !closed && !difference.isExhausted();
     }
     copyRecords(changes);
     for (int row = 0; row < changes.size(); row++) {
@@ -77,7 +85,10 @@ final class ChangeScan implements BatchScan {
   private List<Change> takeBatch() {
     List<Change> changes = new ArrayList<>();
     long bytes = 0;
-    for (Optional<Change> next = difference.peek(); next.isPresent(); next = difference.peek()) {
+    long most = difference.examined() + MOST_EXAMINED;
+    for (Optional<Change> next = difference.peek(most);
+        next.isPresent();
+        next = difference.peek(most)) {
       VectorSchemaRoot columns = next.get().row().columns();
       int row = next.get().row().row();
       if (LIMITS.endOfFitting(columns, row, row + 1, changes.size(), bytes) == row) {

@@ -33,6 +33,8 @@ final class ViewDifference {
   private final UnsharedRows arrived;
   private final UnsharedRows left;
   private final Queue<Change> found = new ArrayDeque<>();
+  private boolean hasMore = true;
+  private long examined;
 
   /** A row of one of the views, and what it says. */
   record Change(ChangeType type, StoredRow row) {}
@@ -47,14 +49,25 @@ final class ViewDifference {
   }
 
   /**
-   * The next change, which stays the next until it is {@linkplain #take taken}, if there is one.
+   * The next change, which stays the next until it is {@linkplain #take taken}, if one is found
+   * before so many rows have been {@linkplain #examined examined} in all.
    */
-  Optional<Change> peek() {
-    boolean hasMore = true;
-    while (found.isEmpty() && hasMore) {
+  Optional<Change> peek(long mostExamined) {
+    while (found.isEmpty() && hasMore && examined < mostExamined) {
       hasMore = examineArrived() || examineLeft();
+      examined++;
     }
     return Optional.ofNullable(found.peek());
+  }
+
+  /** How many rows have been looked at so far, changed or not. */
+  long examined() {
+    return examined;
+  }
+
+  /** Whether the last change has been taken, and no row is left to look at. */
+  boolean isExhausted() {
+    return found.isEmpty() && !hasMore;
   }
 
   /** Takes the change that {@link #peek} has shown. */

@@ -2,14 +2,21 @@ package io.vicinal.core.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.ChangeSelection;
 import io.vicinal.api.ChangeType;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.HnswParameters;
 import io.vicinal.api.IdType;
+import io.vicinal.api.ListType;
+import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.ScalarType;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.arrow.BatchMessages;
 import io.vicinal.arrow.ChangeColumns;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.core.io.FaultyDirectory;
@@ -26,6 +33,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.apache.arrow.memory.RootAllocator;
+import org.apache.arrow.vector.VectorSchemaRoot;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -123,6 +131,43 @@ class ChangeScanTest {
         }
       }
       assertThat(sizes).containsExactly(2, 1);
+    }
+  }
+
+  @Test
+  void aLongSearchForAChangeSendsABatchWithoutRows() {
+    CollectionSchema schema =
+        new CollectionSchema(
+            IdType.STRING,
+            List.of(new VectorField("v", 2, Metric.EUCLIDEAN, HnswParameters.of(4, 4, 4))),
+            List.of(new Attribute("tags", new ListType(ScalarType.STRING))));
+    SplittableRandom random = new SplittableRandom(1);
+    try (CollectionEngine engine = EngineFixture.open(disk, schema, allocator)) {
+      List<Mutation> same =
+          IntStream.range(0, ChangeScan.MOST_EXAMINED)
+              .mapToObj(id -> EngineFixture.upsert(EngineFixture.record(schema, id, random)))
+              .toList();
+      apply(engine, same);
+      Optional<Snapshot> before = Optional.of(keep(engine).snapshot());
+      apply(engine, same);
+      apply(
+          engine, List.of(EngineFixture.upsert(EngineFixture.record(schema, same.size(), random))));
+
+      List<Integer> sizes = new ArrayList<>();
+      try (BatchScan scan = open(engine, before, keep(engine), ChangeSelection.ALL)) {
+        while (scan.loadNext()) {
+          sizes.add(rowsAtAnotherNode(scan.root()));
+        }
+      }
+      assertThat(sizes).containsExactly(0, 1);
+    }
+  }
+
+  private int rowsAtAnotherNode(VectorSchemaRoot batch) {
+    try (VectorSchemaRoot received =
+        BatchMessages.decode(
+            BatchMessages.encode(batch), List.of(batch.getSchema()), allocator, "a batch")) {
+      return received.getRowCount();
     }
   }
 

@@ -7,7 +7,10 @@ public interface BatchSource extends AutoCloseable {
   /** The root that {@link #loadNext} fills: id, then the projected fields. */
   VectorSchemaRoot root();
 
-  /** Loads the next batch; false after the last. Only a {@link ReducedScan} has empty ones. */
+  /**
+   * Loads the next batch; false after the last. Only changes and a {@link ReducedScan} have empty
+   * ones.
+   */
   boolean loadNext();
 
   /** Frees the root and what the scan holds; idempotent. */
