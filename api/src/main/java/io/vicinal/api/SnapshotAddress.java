@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 /**
  * The name by which a snapshot is read wherever a collection is: {@code books@monday} is the
  * snapshot {@code monday} of the collection {@code books}, {@code books@2026-12-01T00:00:00Z} the
- * newest one that there was at that moment, and {@code books@1234} the newest one without a write
- * after that of this sequence number.
+ * newest one that there was at that moment, positions aside, and {@code books@1234} the newest one
+ * without a write after that of this sequence number.
  *
  * @param collection the collection's name
  * @param snapshot a snapshot's name, a moment as ISO 8601 writes it, or a sequence number
@@ -67,7 +67,9 @@ public record SnapshotAddress(String collection, String snapshot) {
     } catch (DateTimeParseException e) {
       return Optional.empty();
     }
-    return newest(snapshots, each -> !each.createdAt().isAfter(moment));
+    // A position may be deleted at any time, and what a moment means must not depend on streams.
+    return newest(
+        snapshots, each -> !each.createdAt().isAfter(moment) && !Snapshot.isPosition(each.name()));
   }
 
   private Optional<Snapshot> newestUpTo(List<Snapshot> snapshots) {

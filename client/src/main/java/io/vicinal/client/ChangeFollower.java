@@ -112,6 +112,12 @@ public final class ChangeFollower {
     return Optional.of(step);
   }
 
+  /** Deletes the end of a step that is not taken, and whose position is stored nowhere. */
+  public void abandon(Step step) {
+    newest = null;
+    delete(step.range().to());
+  }
+
   /** Deletes the snapshots of this follower's name that are older than a position. */
   public void release(String position) {
     List<String> oldestFirst = collection.snapshots().stream().map(Snapshot::name).toList();

@@ -129,6 +129,7 @@ final class ChangeStreamTest {
 
     assertThatThrownBy(() -> drain(writer(since.table("vec.written"))))
         .hasMessageContainingAll("1 records", "'written.changes'", "'stream-deletes' = 'skip'");
+    assertThat(records.snapshots()).extracting(Snapshot::name).containsExactly("monday");
     drain(writer(since.option("stream-deletes", "skip").table("vec.written").select("v", "n")));
 
     assertThat(batches)
@@ -163,6 +164,8 @@ final class ChangeStreamTest {
     records.createSnapshot("tuesday", Optional.empty());
     write(records, 0, 1, 2);
     records.createSnapshot("friday", Optional.empty());
+    write(records, 2, 3, 3);
+    records.createSnapshot("changes.of-another", Optional.empty());
 
     assertThat(compare("FROM VERSION 'tuesday' EXCLUSIVE TO VERSION 'friday'"))
         .containsExactly("[0,1,update_preimage]", "[0,2,update_postimage]");
@@ -170,6 +173,8 @@ final class ChangeStreamTest {
         .containsExactly("[1,1,insert]");
     assertThat(compare("FROM TIMESTAMP '2000-01-01' TO TIMESTAMP '2999-01-01'"))
         .containsExactly("[0,2,insert]", "[1,1,insert]");
+    assertThat(spark.plan("SELECT * FROM vec.compared TIMESTAMP AS OF '2999-01-01'"))
+        .contains("compared@friday");
     assertThatThrownBy(() -> compare("FROM VERSION 'monday'")).hasMessageContaining("no end");
     assertThat(
             spark.plan(

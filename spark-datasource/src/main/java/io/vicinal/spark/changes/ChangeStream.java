@@ -90,7 +90,7 @@ public final class ChangeStream implements MicroBatchStream, SupportsTriggerAvai
     Optional<Step> step =
         reached.isPresent() ? follower(name).next(reached.get().to()) : first(follower(name));
     rangesLeft--;
-    step.ifPresent(found -> refuseUnseenDeletes(found.counts()));
+    step.ifPresent(found -> refuseUnseenDeletes(found, follower(name)));
     return step.map(found -> Progress.before(name, found.range(), parts(found.counts(), limit)));
   }
 
@@ -112,10 +112,13 @@ public final class ChangeStream implements MicroBatchStream, SupportsTriggerAvai
     return tasks.shards() * (int) Math.min(batches, Integer.MAX_VALUE / tasks.shards());
   }
 
-  private void refuseUnseenDeletes(ChangeCounts counts) {
+  private void refuseUnseenDeletes(Step step, ChangeFollower positions) {
+    ChangeCounts counts = step.counts();
     if (counts.deleted() > 0
         && !tasks.selection().types().contains(ChangeType.DELETE)
         && !settings.skipsDeletes()) {
+      // No offset will name its end, and each restart would leave another.
+      positions.abandon(step);
       throw new VicinalException(
           ErrorCode.INVALID_CONFIGURATION,
           ("%d records of collection '%s' were deleted, which a stream of its table cannot show;"

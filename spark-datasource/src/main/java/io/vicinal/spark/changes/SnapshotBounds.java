@@ -47,9 +47,16 @@ public final class SnapshotBounds {
     } else if (bounds instanceof TimestampRange moments) {
       Instant start = DateTimeUtils.microsToInstant(moments.startingTimestamp());
       Optional<Instant> end = moments.endingTimestamp().map(DateTimeUtils::microsToInstant);
-      return Optional.of(snapshots.range(start, end, bounds));
+      return Optional.of(snapshots.withoutPositions().range(start, end, bounds));
     }
     return Optional.empty();
+  }
+
+  /** A version may be a position, but what has changed by a moment must not depend on streams. */
+  private SnapshotBounds withoutPositions() {
+    return new SnapshotBounds(
+        collection,
+        oldestFirst.stream().filter(each -> !Snapshot.isPosition(each.name())).toList());
   }
 
   private Instant moment(String version) {
@@ -70,9 +77,7 @@ public final class SnapshotBounds {
 
   /** Not a position: what a version has changed must not depend on the streams that run. */
   private Optional<String> before(Instant moment) {
-    return newest(
-        each ->
-            each.createdAt().isBefore(moment) && !each.name().startsWith(Snapshot.POSITION_PREFIX));
+    return withoutPositions().newest(each -> each.createdAt().isBefore(moment));
   }
 
   private Optional<String> newest(Predicate<Snapshot> wanted) {
