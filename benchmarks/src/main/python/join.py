@@ -21,8 +21,8 @@ CHECKED = 200
 NEAREST_BY = ("SELECT q.id AS query, t.id AS target FROM {queries} q JOIN {targets} t "
               f"{{mode}} NEAREST {K} BY DISTANCE vector_l2_distance(q.v, t.v)")
 # The pairs that a way is given at most, in multiples of --stock-pairs: it gets fewer queries beyond.
-PAIRS = {"exact": 2_000, "approx": 10 ** 6, "segments": 10 ** 6, "faiss": 100, "faiss-flat": 100, "lsh": 1 / 10, "stock": 1}
-MOST_ROUNDS, ROUNDS_SECONDS = 5, 15
+PAIRS = {"exact": 2_000, "approx": 10 ** 6, "segments": 10 ** 6, "faiss": 100, "faiss-flat": 100, "lsh": 1 / 5, "stock": 1}
+MOST_ROUNDS, ROUNDS_SECONDS = 7, 25
 
 
 def parser():
@@ -74,9 +74,9 @@ class Sides:
         for name, vectors in (("queries", self.queries), ("targets", self.targets)):
             spark_session.write_vectors(folder / f"{name}.parquet", vectors)
 
-    def recall(self, pairs, queries):
-        """Of the pairs that a join of the first so many queries has found for those that are checked."""
-        true = {(query, target) for query in range(min(queries, CHECKED)) for target in self.truth[query].tolist()}
+    def recall(self, pairs):
+        """Of the pairs that a join has found for the queries that are checked."""
+        true = {(query, target) for query in range(CHECKED) for target in self.truth[query].tolist()}
         return len(true & set(pairs)) / len(true)
 
 
@@ -185,14 +185,13 @@ class Ways:
         return [tuple(pair) for pair in row[1]]
 
 
-def run(ways, way, pairs, meters):
+def run(ways, way, queries, meters):
     """The median of some rounds, after one with a fiftieth of the queries that warms up."""
     rows = ways.sides.rows
-    queries = max(1, min(rows, int(pairs * PAIRS[way] / rows)))
     join = getattr(ways, way.replace("-", "_"))
     ways.strategy = None
     ways.build(way)
-    join(max(1, queries // 50))
+    join(queries // 50)
     ways.spark._jvm.System.gc()
     meters.forget_peak()
     rounds = []
@@ -203,14 +202,14 @@ def run(ways, way, pairs, meters):
     seconds, cpu_seconds = (statistics.median(values) * rows / queries for values in zip(*rounds))
     return {"queries": queries, "rounds": len(rounds), "seconds": seconds, "cpu_seconds": cpu_seconds,
             "first_seconds": rounds[0][0] * rows / queries, "peak_memory_bytes": meters.peak_bytes(),
-            "recall": ways.sides.recall(found, queries), "strategy": ways.strategy}
+            "recall": ways.sides.recall(found), "strategy": ways.strategy}
 
 
 def measure(settings, connector, folder):
     """By the number of rows and by way."""
     os.environ["VICINAL__SEARCH__CACHE"] = "none"
     os.environ.setdefault("VICINAL_JAVA_OPTS", f"-Xmx{1024 + max(settings.rows) * settings.dimension * 8 // 2 ** 20}m")
-    found = {}
+    found = {rows: {} for rows in settings.rows}
     with processes.cluster(1, folder) as (node,), spark_session.session(connector, machine.processors(), folder, {
             "spark.sql.catalog.vec": "io.vicinal.spark.VicinalCatalog",
             "spark.sql.catalog.vec.uri": f"grpc://127.0.0.1:{node.flight}",
@@ -221,8 +220,12 @@ def measure(settings, connector, folder):
         for rows in settings.rows:
             ways = Ways(spark, Sides(rows, settings.dimension, folder), settings.ef)
             for way in settings.ways:
+                queries = min(rows, int(settings.stock_pairs * PAIRS[way] / rows))
+                if queries < CHECKED:
+                    say(f"{rows:,} rows, {way}: left out, for it would get {queries} queries; --stock-pairs gives it more")
+                    continue
                 meters = processes.Meters(involved.get(way, [jvm]), with_children=[jvm] if way == "faiss" else [])
-                result = found.setdefault(rows, {})[way] = run(ways, way, settings.stock_pairs, meters)
+                result = found[rows][way] = run(ways, way, queries, meters)
                 say(f"{rows:,} rows, {way}: {result['seconds']:.2f} s, {result['cpu_seconds']:.2f} s of processors")
     return found
 

@@ -3,12 +3,12 @@
 import join
 
 
-def test_recall_counts_the_true_pairs_of_the_queries_that_ran(tmp_path):
+def test_recall_counts_the_true_pairs(tmp_path):
     sides = join.Sides(300, 4, tmp_path)
-    true = [(query, target) for query in range(2) for target in sides.truth[query].tolist()]
+    true = [(query, target) for query in range(join.CHECKED) for target in sides.truth[query].tolist()]
 
-    assert sides.recall(true, 2) == 1
-    assert sides.recall([*true[:15], (0, -1)], 2) == 0.75
+    assert sides.recall(true) == 1
+    assert sides.recall([*true[:1500], (0, -1)]) == 0.75
 
 
 def test_the_summary_compares_the_ways_that_ran():

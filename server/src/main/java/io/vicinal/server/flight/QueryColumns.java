@@ -16,6 +16,7 @@ import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VarCharVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Field;
+import org.apache.arrow.vector.util.Text;
 import org.jspecify.annotations.Nullable;
 
 /** Finds and reads the queries of a batch. */
@@ -46,8 +47,8 @@ final class QueryColumns {
         }
         DenseVector query = ColumnValues.readVector(vectors, row);
         field.check(query, "query " + (first + row));
-        boolean filtered = filters != null && !filters.isNull(row);
-        queries.add(new NearestQuery(query, filtered ? filters.getObject(row).toString() : null));
+        Text filter = filters == null ? null : filters.getObject(row);
+        queries.add(new NearestQuery(query, filter == null ? null : filter.toString()));
       }
     }
     return queries;
