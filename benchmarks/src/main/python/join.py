@@ -267,7 +267,7 @@ def main():
     words = (f"Vectors of {settings.dimension} components, k = {K}. The seconds of a way that ran a part of the queries are "
              "scaled to all.")
     facts = [*machine.facts(), ("Java", machine.java_version(os.environ["BENCH_JAVA"])),
-             ("Command", f"`{commandline.command(parser(), settings, options.PLACES)}`")]
+             ("Command", f"`{commandline.command(parser(), settings, [*options.PLACES, 'json'])}`")]
     (settings.out / "join.md").write_text(
         tables.page("k-NN joins", words, lines(found), facts, "k-nn-joins-binbench-join"), encoding="utf-8")
     print("\n".join(lines(found)))

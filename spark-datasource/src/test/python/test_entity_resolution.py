@@ -5,7 +5,7 @@ import json
 import pandas
 import pytest
 
-from conftest import ROOT
+from processes import ROOT
 
 DATA = ROOT.parent / "shared" / "data" / "er"
 JOIN = """
