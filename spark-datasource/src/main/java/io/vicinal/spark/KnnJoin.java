@@ -235,7 +235,8 @@ public final class KnnJoin {
                     invalid(
                         "column '"
                             + among.vector()
-                            + "' of the targets is no vector field, which would have a metric; expected a call of by(…)"));
+                            + "' of the targets is no vector field, which would have a metric;"
+                            + " expected a call of by(…)"));
     return NearestJoin.of(asking, query, sides.right(), target, condition, spec.by(metric));
   }
 

@@ -210,7 +210,8 @@ final class NearestByIT {
       quoteCharacter = '`',
       value = {
         "vec.default.near_cosine | t.v | vector field 'v' has metric cosine",
-        "(SELECT * FROM vec.default.near_euclidean WHERE length(kind) = 4) | t.v | the store cannot evaluate",
+        "(SELECT * FROM vec.default.near_euclidean WHERE length(kind) = 4) | t.v | the store cannot"
+            + " evaluate",
         "vec.default.near_euclidean | vector_normalize(t.v) | no plain read",
         "(SELECT * FROM vec.default.near_euclidean ORDER BY id LIMIT 10) | t.v | no plain read",
         "odd_queries | t.v | no plain read",
@@ -237,7 +238,8 @@ final class NearestByIT {
       })
   void leavesToSparkWhatIsNoOrderOfAMetric(String ranking) {
     String join =
-        "SELECT q.id, t.id FROM near_queries q JOIN vec.default.near_euclidean t APPROX NEAREST 2 BY "
+        "SELECT q.id, t.id FROM near_queries q JOIN vec.default.near_euclidean t APPROX NEAREST 2"
+            + " BY "
             + ranking;
 
     assertThat(spark.plan(join)).doesNotContain(OURS);
@@ -246,7 +248,8 @@ final class NearestByIT {
   @Test
   void ranksByTheFunctionsOfTheCatalog() {
     String join =
-        "SELECT q.id, t.id FROM near_queries q JOIN vec.default.near_cosine t EXACT NEAREST 3 BY DISTANCE vec.system.cosine_distance(q.v, t.v)";
+        "SELECT q.id, t.id FROM near_queries q JOIN vec.default.near_cosine t EXACT NEAREST 3 BY"
+            + " DISTANCE vec.system.cosine_distance(q.v, t.v)";
 
     assertThat(spark.plan(join)).contains("strategy: probe");
     assertSameRows(join);
@@ -255,7 +258,9 @@ final class NearestByIT {
   @Test
   void scansComputedColumnsAndTellsTheirDistance() {
     String join =
-        "SELECT /*+ KNN_SCAN */ q.n, t.label, t.far - vector_l2_distance(q.v, t.v) FROM odd_queries q LEFT JOIN (SELECT v, coalesce(kind, 'none') AS label, _distance AS far FROM vec.default.near_euclidean) t EXACT NEAREST 2"
+        "SELECT /*+ KNN_SCAN */ q.n, t.label, t.far - vector_l2_distance(q.v, t.v) FROM odd_queries"
+            + " q LEFT JOIN (SELECT v, coalesce(kind, 'none') AS label, _distance AS far FROM"
+            + " vec.default.near_euclidean) t EXACT NEAREST 2"
             + BY_DISTANCE;
 
     assertThat(spark.plan(join)).contains("strategy: scan (by the hint KNN_SCAN)");
@@ -274,7 +279,8 @@ final class NearestByIT {
   @Test
   void tellsJoinsApartThatBringDifferentColumns() {
     spark.sql(
-        "CREATE TABLE vec.twins TBLPROPERTIES ('vector.v.dimension' = '24', 'vector.v.metric' = 'euclidean') AS SELECT id, v, 'a' AS a, 'b' AS b FROM near_queries");
+        "CREATE TABLE vec.twins TBLPROPERTIES ('vector.v.dimension' = '24', 'vector.v.metric' ="
+            + " 'euclidean') AS SELECT id, v, 'a' AS a, 'b' AS b FROM near_queries");
     String counts =
         "SELECT t.%s, count(*) FROM near_queries q JOIN vec.twins t APPROX NEAREST 1"
             + BY_DISTANCE
@@ -288,7 +294,8 @@ final class NearestByIT {
   @Test
   void refusesPlainVectorsOfTwoDimensions() {
     String join =
-        "SELECT t.id FROM near_queries q JOIN (SELECT 7 AS id, array_repeat(0f, 3) AS v) t EXACT NEAREST 2"
+        "SELECT t.id FROM near_queries q JOIN (SELECT 7 AS id, array_repeat(0f, 3) AS v) t EXACT"
+            + " NEAREST 2"
             + BY_DISTANCE;
 
     assertThatThrownBy(() -> spark.rows(join))

@@ -108,7 +108,9 @@ final class NearestByPlansIT {
   void searchesOnlyForTheQueriesThatAreWanted() {
     Dataset<Row> joined =
         spark.sql(
-            "SELECT q.id, t.id FROM near_queries q JOIN vec.default.near_euclidean WITH ('nearest-audit-every' = 2, 'nearest-streams' = 1, 'recall-target' = 0.99) t APPROX NEAREST 3"
+            "SELECT q.id, t.id FROM near_queries q JOIN vec.default.near_euclidean WITH"
+                + " ('nearest-audit-every' = 2, 'nearest-streams' = 1, 'recall-target' = 0.99) t"
+                + " APPROX NEAREST 3"
                 + BY_DISTANCE
                 + " WHERE q.id < 10");
 

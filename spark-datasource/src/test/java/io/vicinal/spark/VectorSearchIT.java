@@ -32,14 +32,16 @@ final class VectorSearchIT {
         spark.sql(
             "SELECT * FROM vector_search(table => "
                 + TABLE
-                + ", query_vector => array_repeat(0.25, 24), num_results => 5, filter => 'size < 4', exact => true)");
+                + ", query_vector => array_repeat(0.25, 24), num_results => 5, filter => 'size <"
+                + " 4', exact => true)");
 
     assertThat(found.columns()).containsExactly("id", "v", "kind", "size", "_distance");
     assertThat(SparkFixture.plan(found)).contains("strategy: probe", "pre-filter: size < 4");
     assertThat(found.select("id").collectAsList())
         .isEqualTo(
             spark.rows(
-                "SELECT id FROM vec.default.near_euclidean WHERE size < 4 ORDER BY vector_l2_distance(v, array_repeat(0.25f, 24)) LIMIT 5"));
+                "SELECT id FROM vec.default.near_euclidean WHERE size < 4 ORDER BY"
+                    + " vector_l2_distance(v, array_repeat(0.25f, 24)) LIMIT 5"));
   }
 
   @Test
@@ -65,11 +67,13 @@ final class VectorSearchIT {
   @Test
   void keepsWhatALateralSubqueryDoesToTheNeighbors() {
     String lateral =
-        "WITH few AS (SELECT * FROM near_queries WHERE id < 9) SELECT q.id, n.sum FROM few q JOIN LATERAL (SELECT id + q.id AS sum, kind FROM vector_search("
+        "WITH few AS (SELECT * FROM near_queries WHERE id < 9) SELECT q.id, n.sum FROM few q JOIN"
+            + " LATERAL (SELECT id + q.id AS sum, kind FROM vector_search("
             + TABLE
             + ", q.v, 6, exact => true) WHERE size > q.size) n ON n.kind = 'verb'";
     String nearestBy =
-        "SELECT q.id, t.id + q.id FROM near_queries q JOIN vec.default.near_euclidean t EXACT NEAREST 6"
+        "SELECT q.id, t.id + q.id FROM near_queries q JOIN vec.default.near_euclidean t EXACT"
+            + " NEAREST 6"
             + NearestTables.BY_DISTANCE
             + " WHERE q.id < 9 AND t.size > q.size AND t.kind = 'verb'";
 
@@ -81,7 +85,8 @@ final class VectorSearchIT {
   @Test
   void searchesAViewForItsOwnRowsInAnOuterJoin() {
     String lateral =
-        "SELECT q.n, t.n FROM odd_queries q LEFT JOIN LATERAL vector_search('odd_queries', q.v, 5, distance_type => 'l2', max_distance => 0.5, filter => 'n > q.n') t";
+        "SELECT q.n, t.n FROM odd_queries q LEFT JOIN LATERAL vector_search('odd_queries', q.v, 5,"
+            + " distance_type => 'l2', max_distance => 0.5, filter => 'n > q.n') t";
 
     assertThat(spark.rows(lateral))
         .map(Row::toString)

@@ -5,7 +5,8 @@ import java.util.OptionalDouble;
 
 /**
  * The seconds of a processor that a k-NN join takes, roughly: enough to tell a scan that is ten
- * times cheaper from one that is ten times dearer. The constants are from {@code bin/bench join}.
+ * times cheaper from one that is ten times dearer. The constants are as large as those of {@code
+ * bin/bench join}.
  *
  * @param queries rows of the query side, if anything is known of them
  * @param targets likewise

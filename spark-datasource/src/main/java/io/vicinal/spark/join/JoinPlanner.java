@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.catalyst.plans.logical.Repartition;
 import org.apache.spark.sql.catalyst.plans.physical.Partitioning;
 import org.apache.spark.sql.catalyst.plans.physical.RoundRobinPartitioning;
 import org.apache.spark.sql.catalyst.plans.physical.SinglePartition$;
@@ -72,7 +73,12 @@ final class JoinPlanner {
   }
 
   private NearestJoinExec scan() {
-    SparkPlan queries = later.apply(join.queries());
+    // Who has dealt the queries out for a cross product's sake need not have them shuffled twice.
+    SparkPlan queries =
+        later.apply(
+            join.queries() instanceof Repartition dealt && dealt.shuffle()
+                ? dealt.child()
+                : join.queries());
     SparkPlan targets = inRunsOfKeys(later.apply(join.targets()));
     List<SparkPlan> sides =
         choice.strategy().isPartitioned()

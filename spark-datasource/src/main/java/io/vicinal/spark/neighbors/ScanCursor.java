@@ -37,7 +37,8 @@ final class ScanCursor implements NeighborCursor {
   private final JoinedRow neighbor = new JoinedRow();
   private int dimension = RowVectors.ANY_DIMENSION;
   private Iterator<ScannedQuery> answered = Collections.emptyIterator();
-  private Iterator<ScannedQuery.Candidate> neighbors = Collections.emptyIterator();
+  private NearestTargets neighbors = new NearestTargets(1);
+  private int taken;
 
   ScanCursor(JoinTask task, Cell cell, long blockBytes) {
     this.task = task;
@@ -65,18 +66,18 @@ final class ScanCursor implements NeighborCursor {
       answered = answerBlock().iterator();
     }
     ScannedQuery query = answered.next();
-    neighbors = query.neighbors().iterator();
+    neighbors = query.neighbors();
+    taken = 0;
     return query.row();
   }
 
   @Override
   public @Nullable InternalRow nextNeighbor() {
-    if (!neighbors.hasNext()) {
+    if (taken == neighbors.size()) {
       return null;
     }
-    ScannedQuery.Candidate next = neighbors.next();
-    distance.setFloat(0, next.distance());
-    return neighbor.apply(distance, next.target());
+    distance.setFloat(0, neighbors.distance(taken));
+    return neighbor.apply(distance, neighbors.row(taken++));
   }
 
   private List<ScannedQuery> answerBlock() {

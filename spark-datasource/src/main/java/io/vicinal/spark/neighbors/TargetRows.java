@@ -1,5 +1,6 @@
 package io.vicinal.spark.neighbors;
 
+import io.vicinal.spark.interop.Conjunctions;
 import io.vicinal.spark.interop.Seqs;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TargetRows {
   private final UnsafeProjection kept;
-  private final BasePredicate condition;
+  private final @Nullable BasePredicate condition;
   private final JoinedRow pair = new JoinedRow();
   private final List<UnsafeRow> rows = new ArrayList<>();
 
@@ -30,7 +31,10 @@ final class TargetRows {
         .forEach(columns::add);
     this.kept = Projections.of(columns, task.targets());
     this.condition =
-        Predicate.create(parts.condition(), Seqs.concat(Seqs.toList(task.queries()), columns));
+        Conjunctions.split(parts.condition()).isEmpty()
+            ? null
+            : Predicate.create(
+                parts.condition(), Seqs.concat(Seqs.toList(task.queries()), columns));
   }
 
   /** The bytes that are kept of a row of the target side. */
@@ -46,7 +50,7 @@ final class TargetRows {
   /** The target in a place, if it may be a neighbour of the query. */
   @Nullable InternalRow passing(int place, InternalRow query) {
     InternalRow target = rows.get(place);
-    return condition.eval(pair.apply(query, target)) ? target : null;
+    return condition == null || condition.eval(pair.apply(query, target)) ? target : null;
   }
 
   int size() {
