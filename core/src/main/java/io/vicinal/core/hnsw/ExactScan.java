@@ -97,14 +97,18 @@ final class ExactScan {
     work.run(() -> compare(claims, panels, centre));
     long compared = claims.claimed();
     HnswResult[] results = new HnswResult[queries.size()];
+    // Panel by panel, for the contenders of one share what computes their ranks.
     work.each(
         0,
-        results.length,
-        query -> {
-          long[] nearest = contenders[query].nearest();
-          results[query] =
-              HnswResult.of(
-                  nearest, nearest.length, vectors.metric(), compared, SearchPlan.EXACT_SCAN);
+        panels.length,
+        panel -> {
+          int to = Math.min(results.length, (panel + 1) * lanes);
+          for (int query = panel * lanes; query < to; query++) {
+            long[] nearest = contenders[query].nearest();
+            results[query] =
+                HnswResult.of(
+                    nearest, nearest.length, vectors.metric(), compared, SearchPlan.EXACT_SCAN);
+          }
         });
     return Arrays.asList(results);
   }
