@@ -116,16 +116,16 @@ final class AtomicWriteTest {
                 List.of(VectorField.of("v", 1, Metric.DOT)),
                 List.of(new Attribute("n", ScalarType.INT64)))
             .withVersionField("n");
-    spark.database().createCollection(CollectionSpec.of("versioned", schema));
+    spark.database().createCollection(CollectionSpec.of("version_wins", schema));
 
     spark.sql(
-        "INSERT INTO vec.versioned SELECT id % 2, array(1f), if(id < 200, -abs(id - 100), NULL)"
+        "INSERT INTO vec.version_wins SELECT id % 2, array(1f), if(id < 200, -abs(id - 100), NULL)"
             + " FROM range(0, "
             + MANY
             + ", 1, 1)");
 
-    assertThat(new NumberedRows(spark, "versioned").content()).isEqualTo("[[0,0], [1,-1]]");
-    assertThatThrownBy(() -> spark.sql("UPDATE vec.versioned SET id = 0 WHERE id = 1"))
+    assertThat(new NumberedRows(spark, "version_wins").content()).isEqualTo("[[0,0], [1,-1]]");
+    assertThatThrownBy(() -> spark.sql("UPDATE vec.version_wins SET id = 0 WHERE id = 1"))
         .hasStackTraceContaining("record 1 is to get the id 0");
   }
 

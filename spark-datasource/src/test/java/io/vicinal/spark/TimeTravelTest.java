@@ -44,7 +44,7 @@ final class TimeTravelTest {
         "SELECT t.id FROM (SELECT array(9f, 1f) AS q) JOIN "
             + table
             + " VERSION AS OF 'monday' t APPROX NEAREST 1 BY DISTANCE vector_l2_distance(q, t.v)";
-    assertThat(spark.plan(join)).contains("HNSW index of collection travelled@monday");
+    assertThat(spark.plan(join)).contains("collection travelled@monday", "strategy: probe");
     assertThat(spark.rows(join)).hasToString("[[4]]");
   }
 
