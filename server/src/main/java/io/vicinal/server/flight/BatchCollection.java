@@ -85,9 +85,7 @@ public interface BatchCollection {
    */
   default BatchSource scanChanges(
       ChangeRange range, ChangeSelection selection, BufferAllocator allocator) {
-    throw new VicinalException(
-        ErrorCode.INVALID_ARGUMENT,
-        "collection '" + collection().name() + "' tells no changes; expected one in shards");
+    throw withoutShards("tells no changes");
   }
 
   /**

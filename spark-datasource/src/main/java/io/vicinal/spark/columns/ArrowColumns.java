@@ -1,6 +1,7 @@
 package io.vicinal.spark.columns;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.Projection;
 import io.vicinal.arrow.ChangeColumns;
 import java.util.Arrays;
 import java.util.List;
@@ -32,10 +33,11 @@ public final class ArrowColumns {
    * The fields that are to be asked for to have some columns; the id comes anyway, and so does what
    * begins with '_', as no field does.
    */
-  public static List<String> fields(List<String> columns) {
-    return columns.stream()
-        .filter(name -> !name.equals(CollectionSchema.ID) && !name.startsWith("_"))
-        .toList();
+  public static Projection projection(List<String> columns) {
+    return Projection.of(
+        columns.stream()
+            .filter(name -> !name.equals(CollectionSchema.ID) && !name.startsWith("_"))
+            .toArray(String[]::new));
   }
 
   private static ColumnVector wrap(VectorSchemaRoot root, String name) {

@@ -1,6 +1,5 @@
 package io.vicinal.spark.directory;
 
-import io.vicinal.api.Projection;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.core.engine.BatchScan;
@@ -55,8 +54,8 @@ record SegmentScans(SegmentSource source, StructType columns, @Nullable String f
   }
 
   private ScanRequest request() {
-    List<String> fields = ArrowColumns.fields(List.of(columns.fieldNames()));
-    ScanRequest all = ScanRequest.ALL.returning(Projection.of(fields.toArray(String[]::new)));
+    ScanRequest all =
+        ScanRequest.ALL.returning(ArrowColumns.projection(List.of(columns.fieldNames())));
     return filter == null ? all : all.where(FilterParser.parse(filter));
   }
 

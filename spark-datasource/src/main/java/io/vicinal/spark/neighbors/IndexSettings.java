@@ -1,6 +1,5 @@
 package io.vicinal.spark.neighbors;
 
-import io.vicinal.api.Projection;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.protocol.SearchOptions;
 import io.vicinal.spark.columns.ArrowColumns;
@@ -25,12 +24,11 @@ public record IndexSettings(
 
   /** The search of a join, for some more neighbours than it wants. */
   SearchOptions toOptions(NearestSpec spec, int more) {
-    List<String> fields = ArrowColumns.fields(columns);
     SearchOptions options =
         SearchOptions.nearest(Math.min(spec.k() + more, SearchRequest.MAX_K))
             .in(field)
             .in(spec.mode())
-            .returning(Projection.of(fields.toArray(String[]::new)));
+            .returning(ArrowColumns.projection(columns));
     if (spec.ef() != null) {
       options = options.withEf(spec.ef());
     }

@@ -4,7 +4,6 @@ import io.vicinal.api.ChangeRange;
 import io.vicinal.api.ChangeSelection;
 import io.vicinal.api.ChangeType;
 import io.vicinal.api.ErrorCode;
-import io.vicinal.api.Projection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.changes.ChangeStream;
 import io.vicinal.spark.changes.ChangeTasks;
@@ -117,10 +116,9 @@ public record ChangeScan(
 
   private static ChangeTasks tasks(
       CollectionHandle collection, StructType columns, ChangeSelection rows) {
-    List<String> fields = ArrowColumns.fields(List.of(columns.fieldNames()));
     return new ChangeTasks(
         collection,
-        rows.returning(Projection.of(fields.toArray(String[]::new))),
+        rows.returning(ArrowColumns.projection(List.of(columns.fieldNames()))),
         ShardPartition::new,
         new ScanReaders(collection.connection(), columns));
   }

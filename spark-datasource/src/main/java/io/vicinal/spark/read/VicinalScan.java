@@ -87,7 +87,7 @@ public record VicinalScan(
 
   /** The fields that the columns need. */
   Projection projection() {
-    return Projection.of(ArrowColumns.fields(List.of(columns.fieldNames())).toArray(String[]::new));
+    return ArrowColumns.projection(List.of(columns.fieldNames()));
   }
 
   @Override

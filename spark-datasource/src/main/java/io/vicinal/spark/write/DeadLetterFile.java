@@ -1,5 +1,6 @@
 package io.vicinal.spark.write;
 
+import io.vicinal.spark.interop.Seqs;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -13,7 +14,6 @@ import org.apache.spark.sql.types.StructType;
 import org.apache.spark.unsafe.types.UTF8String;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
-import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * The rows that one attempt of a task has refused, as lines of JSON. A row is JSON within a string,
@@ -86,9 +86,6 @@ final class DeadLetterFile {
   }
 
   private static StructsToJsonEvaluator json(StructType columns) {
-    return new StructsToJsonEvaluator(
-        scala.collection.immutable.Map.from(CollectionConverters.asScala(FORMAT)),
-        columns,
-        Option.apply("UTC"));
+    return new StructsToJsonEvaluator(Seqs.map(FORMAT), columns, Option.apply("UTC"));
   }
 }
