@@ -3,6 +3,8 @@ package io.vicinal.flink;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.flink.connection.ConnectorClassLoader;
+import io.vicinal.flink.connection.Retries;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
@@ -55,17 +57,7 @@ final class Delivery implements AutoCloseable {
   static Delivery start(
       Transport transport, Retries retries, LongSupplier nanoTime, String name, Runnable onProgress)
       throws InterruptedException {
-    Channel first = null;
-    while (first == null) {
-      try {
-        first = transport.connect();
-      } catch (VicinalException e) {
-        Duration pause = retries.pauseAfter(e);
-        LOG.warn("attempt {}, next in {}: {}", retries.failures(), pause, e.getMessage());
-        Thread.sleep(pause.toMillis());
-      }
-    }
-    retries.succeeded();
+    Channel first = retries.run(transport::connect);
     Delivery delivery = new Delivery(transport, retries, nanoTime, first, name, onProgress);
     delivery.sender.start();
     return delivery;

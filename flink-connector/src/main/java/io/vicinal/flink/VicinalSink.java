@@ -1,5 +1,6 @@
 package io.vicinal.flink;
 
+import io.vicinal.flink.connection.Target;
 import java.io.IOException;
 import org.apache.arrow.memory.RootAllocator;
 import org.apache.flink.api.connector.sink2.Sink;
@@ -48,7 +49,7 @@ public final class VicinalSink<IN> implements Sink<IN> {
   }
 
   /** Where it writes. */
-  SinkOptions.Target target() {
+  public Target target() {
     return options.target();
   }
 

@@ -4,9 +4,9 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.flink.SinkOptions.Batching;
-import io.vicinal.flink.SinkOptions.Patience;
-import io.vicinal.flink.SinkOptions.Target;
+import io.vicinal.flink.connection.Batching;
+import io.vicinal.flink.connection.Patience;
+import io.vicinal.flink.connection.Target;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

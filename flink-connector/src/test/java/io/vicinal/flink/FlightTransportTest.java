@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.Mutation;
-import io.vicinal.flink.SinkOptions.Batching;
-import io.vicinal.flink.SinkOptions.Patience;
-import io.vicinal.flink.SinkOptions.Target;
+import io.vicinal.flink.connection.Batching;
+import io.vicinal.flink.connection.Patience;
+import io.vicinal.flink.connection.Target;
 import io.vicinal.protocol.WriterName;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,11 +24,11 @@ import org.junit.jupiter.api.io.TempDir;
 final class FlightTransportTest {
   private final BufferAllocator allocator = new RootAllocator();
   private final List<Channel> channels = new ArrayList<>();
-  private TestNode node;
+  private HoldingNode node;
 
   @BeforeEach
   void startNode(@TempDir Path directory) {
-    node = TestNode.start(directory);
+    node = HoldingNode.start(directory);
     node.create(CollectionSpec.of("points", KeyedChanges.SCHEMA));
   }
 
@@ -58,7 +58,8 @@ final class FlightTransportTest {
     }
     append(channel(new WriterName("flink/job/sink", 1, 2)), 21);
     append(other, 22);
-    assertThat(node.records("points").keySet()).containsExactly("10", "11", "12", "13", "20", "22");
+    assertThat(TestNode.records(node.collection("points")).keySet())
+        .containsExactly("10", "11", "12", "13", "20", "22");
   }
 
   @Test

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.flink.connection.Retries;
+import io.vicinal.flink.table.VicinalTableFactory;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -18,11 +20,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.description.HtmlFormatter;
+import org.apache.flink.table.factories.Factory;
 import org.junit.jupiter.api.Test;
 
 /** Compares the page about Flink with the code. */
 final class FlinkPageTest {
   private static final Path PAGE = Path.of("../docs/flink.md");
+  private static final Factory FACTORY = new VicinalTableFactory();
 
   /** Setters by the option that does the same; setters for which SQL has another form. */
   private static final Map<String, String> SETTERS =
@@ -40,8 +44,7 @@ final class FlinkPageTest {
           Map.entry("sink.create-collection", "setCreateCollection"));
 
   private static List<ConfigOption<?>> options() {
-    return Stream.concat(
-            VicinalTableOptions.REQUIRED.stream(), VicinalTableOptions.OPTIONAL.stream())
+    return Stream.concat(FACTORY.requiredOptions().stream(), FACTORY.optionalOptions().stream())
         .toList();
   }
 
@@ -56,7 +59,7 @@ final class FlinkPageTest {
   }
 
   private static String defaultOf(ConfigOption<?> option) {
-    if (VicinalTableOptions.REQUIRED.contains(option)) {
+    if (FACTORY.requiredOptions().contains(option)) {
       return "required";
     }
     Object value = option.hasDefaultValue() ? option.defaultValue() : null;
@@ -76,7 +79,7 @@ final class FlinkPageTest {
             .skip(2)
             .takeWhile(line -> line.startsWith("|"))
             .toList();
-    assertThat(found).isEqualTo(expected);
+    assertThat(found).containsExactlyInAnyOrderElementsOf(expected);
   }
 
   @Test

@@ -4,11 +4,11 @@ import org.apache.flink.runtime.testutils.MiniClusterResourceConfiguration;
 import org.apache.flink.test.junit5.MiniClusterExtension;
 
 /** The Flink that jobs of tests run in. */
-final class SmallCluster {
+public final class SmallCluster {
   private SmallCluster() {}
 
   /** One task manager with two slots. */
-  static MiniClusterExtension create() {
+  public static MiniClusterExtension create() {
     return new MiniClusterExtension(
         new MiniClusterResourceConfiguration.Builder()
             .setNumberTaskManagers(1)

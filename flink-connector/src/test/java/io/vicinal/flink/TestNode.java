@@ -3,52 +3,45 @@ package io.vicinal.flink;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VectorCollection;
-import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.api.WriteResult;
-import io.vicinal.core.DatabaseOptions;
-import io.vicinal.core.EmbeddedDatabase;
-import io.vicinal.server.flight.BatchCollection;
-import io.vicinal.server.flight.BatchDatabase;
-import io.vicinal.server.flight.BatchSource;
-import io.vicinal.server.flight.FlightOptions;
-import io.vicinal.server.flight.FlightService;
+import io.vicinal.client.RemoteCollection;
+import io.vicinal.client.RemoteDatabase;
+import io.vicinal.server.Node;
+import io.vicinal.server.config.LogFormat;
+import io.vicinal.server.config.LogLevel;
+import io.vicinal.server.config.NodeConfiguration;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CountDownLatch;
-import org.apache.arrow.memory.BufferAllocator;
-import org.apache.arrow.memory.RootAllocator;
-import org.apache.arrow.vector.VectorSchemaRoot;
 
 /** A node in this process, on a directory; it can stop and start again on the same port. */
-final class TestNode implements AutoCloseable {
+public final class TestNode implements AutoCloseable {
   private final Path directory;
-  private final BufferAllocator allocator = new RootAllocator();
-  private EmbeddedDatabase database;
-  private FlightService service;
-  private volatile CountDownLatch held = new CountDownLatch(0);
+  private Node node;
+  private RemoteDatabase database;
 
   private TestNode(Path directory) {
     this.directory = directory;
-    this.database = EmbeddedDatabase.open(directory, DatabaseOptions.DEFAULT);
-    this.service = serve(0);
+    this.node = serve(directory, 0);
+    this.database = RemoteDatabase.connect(node.flightUri());
   }
 
-  static TestNode start(Path directory) {
+  public static TestNode start(Path directory) {
     return new TestNode(directory);
   }
 
-  String uri() {
-    return service.uri();
+  public String uri() {
+    return node.flightUri();
   }
 
   /** A port that was free a moment ago. */
-  static int freePort() {
+  public static int freePort() {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return socket.getLocalPort();
     } catch (IOException e) {
@@ -56,107 +49,65 @@ final class TestNode implements AutoCloseable {
     }
   }
 
-  VectorCollection create(CollectionSpec spec) {
+  /** A client of the node, until it restarts. */
+  public RemoteDatabase database() {
+    return database;
+  }
+
+  public RemoteCollection create(CollectionSpec spec) {
     return database.createCollection(spec);
   }
 
-  VectorCollection collection(String name) {
+  public RemoteCollection collection(String name) {
     return database.collection(name);
   }
 
-  boolean exists(String name) {
+  public boolean exists(String name) {
     return database.collectionNames().contains(name);
   }
 
   /** Every record of a collection by the text of its id. */
-  Map<String, VectorRecord> records(String name) {
+  public Map<String, VectorRecord> records(String name) {
+    return records(collection(name));
+  }
+
+  static Map<String, VectorRecord> records(VectorCollection collection) {
     Map<String, VectorRecord> records = new TreeMap<>();
-    try (var cursor = database.collection(name).scan(ScanRequest.ALL)) {
+    try (var cursor = collection.scan(ScanRequest.ALL)) {
       cursor.forEachRemaining(record -> records.put(record.id().toString(), record));
     }
     return records;
   }
 
   /** Stops serving, closes the files, and starts again where it was. */
-  void restart(Runnable meanwhile) {
-    int port = service.port();
-    service.close();
-    database.close();
+  public void restart(Runnable meanwhile) {
+    int port = URI.create(uri()).getPort();
+    close();
     meanwhile.run();
-    database = EmbeddedDatabase.open(directory, DatabaseOptions.DEFAULT);
-    service = serve(port);
+    node = serve(directory, port);
+    database = RemoteDatabase.connect(node.flightUri());
   }
 
-  /** Is silent about writes until they are released. */
-  void holdWrites() {
-    held = new CountDownLatch(1);
-  }
-
-  void releaseWrites() {
-    held.countDown();
-  }
-
-  private FlightService serve(int port) {
-    BatchDatabase batches = BatchDatabase.ofRecords(database);
-    return FlightService.start(
-        new HoldingDatabase(batches), FlightOptions.loopback(port), allocator);
-  }
-
-  private final class HoldingDatabase implements BatchDatabase {
-    private final BatchDatabase batches;
-
-    HoldingDatabase(BatchDatabase batches) {
-      this.batches = batches;
-    }
-
-    @Override
-    public VectorDatabase database() {
-      return batches.database();
-    }
-
-    @Override
-    public BatchCollection collection(String name) {
-      return new HoldingCollection(batches.collection(name));
-    }
-  }
-
-  private final class HoldingCollection implements BatchCollection {
-    private final BatchCollection records;
-
-    HoldingCollection(BatchCollection records) {
-      this.records = records;
-    }
-
-    @Override
-    public VectorCollection collection() {
-      return records.collection();
-    }
-
-    @Override
-    public int shards() {
-      return records.shards();
-    }
-
-    @Override
-    public WriteResult write(VectorSchemaRoot batch) {
-      try {
-        held.await();
-      } catch (InterruptedException e) {
-        throw new IllegalStateException("interrupted while holding a write", e);
-      }
-      return records.write(batch);
-    }
-
-    @Override
-    public BatchSource scan(int shard, ScanRequest request, BufferAllocator batchAllocator) {
-      return records.scan(shard, request, batchAllocator);
-    }
+  private static Node serve(Path directory, int port) {
+    return Node.start(
+        new NodeConfiguration(
+            directory,
+            NodeConfiguration.Keys.NONE,
+            NodeConfiguration.Access.BY_KEYS,
+            NodeConfiguration.Tls.NONE,
+            NodeConfiguration.Backups.NONE,
+            new NodeConfiguration.Engine(Long.MAX_VALUE, 1 << 20, 1 << 20, 0),
+            new NodeConfiguration.Rest("127.0.0.1", 0, 1 << 20, 1000),
+            new NodeConfiguration.Flight("127.0.0.1", port),
+            NodeConfiguration.Cluster.NONE,
+            NodeConfiguration.Federation.NONE,
+            new NodeConfiguration.Log(LogFormat.TEXT, LogLevel.INFO),
+            new NodeConfiguration.Shutdown(Duration.ZERO, Duration.ofSeconds(10))));
   }
 
   @Override
   public void close() {
-    service.close();
     database.close();
-    allocator.close();
+    node.close();
   }
 }

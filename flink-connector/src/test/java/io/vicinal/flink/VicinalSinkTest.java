@@ -78,6 +78,6 @@ final class VicinalSinkTest {
   @Test
   void refusesOptionsOutsideTheirRange() {
     assertThatThrownBy(() -> KeyedChanges.sink(node.uri(), 1).setBatchRows(0).build())
-        .hasMessage("sink option batchRows is 0; expected 1 or more");
+        .hasMessage("option batchRows is 0; expected 1 or more");
   }
 }

@@ -45,7 +45,7 @@ class ForbiddenCallsTest {
       Map.of(
           "java.lang.Thread.sleep(long)",
           Map.of(
-              "io.vicinal.flink.Delivery", "a pause between attempts, which an interrupt ends",
+              "io.vicinal.flink.connection.Retries", "between attempts; an interrupt ends it",
               "io.vicinal.examples.flinkjob.SynsetsToVicinal", "Flink has nothing to wait on"),
           "java.lang.System.exit(int)",
           Map.of("io.vicinal.examples.quickstart.Leash", "its process lost the one it works for"),

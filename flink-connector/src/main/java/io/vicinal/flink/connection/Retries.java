@@ -1,9 +1,12 @@
-package io.vicinal.flink;
+package io.vicinal.flink.connection;
 
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.VicinalException;
 import java.time.Duration;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether and when to try again. What the node could not do now, and what it may or may not
@@ -12,7 +15,8 @@ import java.util.function.LongSupplier;
  *
  * <p>Not thread safe.
  */
-final class Retries {
+public final class Retries {
+  private static final Logger LOG = LoggerFactory.getLogger(Retries.class);
   private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
 
@@ -21,7 +25,8 @@ final class Retries {
   private int failures;
   private long failingSince;
 
-  Retries(Duration timeout, LongSupplier nanoTime) {
+  /** Retries that go on for so long after the first failure, by that clock. */
+  public Retries(Duration timeout, LongSupplier nanoTime) {
     this.timeout = timeout;
     this.nanoTime = nanoTime;
   }
@@ -32,7 +37,7 @@ final class Retries {
    * @return the pause before the next attempt: twice the last one, up to a limit
    * @throws VicinalException if there is none
    */
-  Duration pauseAfter(VicinalException error) {
+  public Duration pauseAfter(VicinalException error) {
     if (!isRetryable(error)) {
       throw error;
     }
@@ -44,7 +49,7 @@ final class Retries {
     if (failing.compareTo(timeout) >= 0) {
       throw new VicinalException(
           error.code(),
-          "no acknowledgement for %s after the first failure, and the retry timeout is %s: %s"
+          "no answer for %s after the first failure, and the retry timeout is %s: %s"
               .formatted(failing, timeout, error.getMessage()),
           error);
     }
@@ -54,17 +59,37 @@ final class Retries {
     return min(min(pause, LONGEST_PAUSE), left);
   }
 
+  /**
+   * Runs an attempt until it succeeds, and pauses between them.
+   *
+   * @throws VicinalException as {@link #pauseAfter} does
+   */
+  public <T> T run(Supplier<T> attempt) throws InterruptedException {
+    while (true) {
+      try {
+        T result = attempt.get();
+        succeeded();
+        return result;
+      } catch (VicinalException e) {
+        Duration pause = pauseAfter(e);
+        LOG.warn("attempt {}, next in {}: {}", failures, pause, e.getMessage());
+        Thread.sleep(pause.toMillis());
+      }
+    }
+  }
+
   /** Notes that the node did something. */
-  void succeeded() {
+  public void succeeded() {
     failures = 0;
   }
 
   /** Failures since the last success. */
-  int failures() {
+  public int failures() {
     return failures;
   }
 
-  static boolean isRetryable(VicinalException error) {
+  /** Whether another attempt may end otherwise. */
+  public static boolean isRetryable(VicinalException error) {
     return error.category() == ErrorCategory.UNAVAILABLE
         || error.category() == ErrorCategory.UNKNOWN_OUTCOME;
   }

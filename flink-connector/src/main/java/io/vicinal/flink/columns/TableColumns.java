@@ -1,4 +1,4 @@
-package io.vicinal.flink;
+package io.vicinal.flink.columns;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * @param key the position of the primary key
  * @param vectors by column, what the table's options say
  */
-record TableColumns(List<Column> columns, int key, Map<String, VectorOptions> vectors)
+public record TableColumns(List<Column> columns, int key, Map<String, VectorOptions> vectors)
     implements Serializable {
   /** A column. */
-  record Column(String name, LogicalType type) implements Serializable {
+  public record Column(String name, LogicalType type) implements Serializable {
     @Override
     public String toString() {
       return "'" + name + "' " + type.asSummaryString();
@@ -33,7 +33,7 @@ record TableColumns(List<Column> columns, int key, Map<String, VectorOptions> ve
   }
 
   /** Refuses tables that fit no collection. */
-  TableColumns {
+  public TableColumns {
     columns = List.copyOf(columns);
     vectors = Map.copyOf(vectors);
     idType(columns.get(key));
@@ -43,7 +43,7 @@ record TableColumns(List<Column> columns, int key, Map<String, VectorOptions> ve
   }
 
   /** The schema of a collection made for this table. */
-  CollectionSchema newSchema() {
+  public CollectionSchema newSchema() {
     List<VectorField> vectorFields = new ArrayList<>();
     List<Attribute> attributes = new ArrayList<>();
     for (int i = 0; i < columns.size(); i++) {
@@ -58,8 +58,7 @@ record TableColumns(List<Column> columns, int key, Map<String, VectorOptions> ve
     }
     if (vectorFields.isEmpty()) {
       throw new ValidationException(
-          "'%s' = 'true' needs 'vector.<column>.dimension' for an ARRAY<FLOAT> column; the columns"
-                  .formatted(VicinalTableOptions.CREATE_COLLECTION.key())
+          "a new collection needs 'vector.<column>.dimension' for an ARRAY<FLOAT> column; the columns"
               + " are "
               + columns);
     }
@@ -71,7 +70,7 @@ record TableColumns(List<Column> columns, int key, Map<String, VectorOptions> ve
    *
    * @throws ValidationException naming the column, and what would be right
    */
-  void check(CollectionSchema schema) {
+  public void check(CollectionSchema schema) {
     IdType idType = idType(columns.get(key));
     if (idType != schema.idType()) {
       throw new ValidationException(

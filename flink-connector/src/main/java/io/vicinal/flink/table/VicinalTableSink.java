@@ -1,5 +1,6 @@
-package io.vicinal.flink;
+package io.vicinal.flink.table;
 
+import io.vicinal.flink.VicinalSink;
 import java.util.Optional;
 import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.connector.sink.DynamicTableSink;

@@ -1,12 +1,19 @@
-package io.vicinal.flink;
+package io.vicinal.flink.table;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteDatabase;
-import io.vicinal.flink.SinkOptions.Target;
-import io.vicinal.flink.TableColumns.Column;
-import io.vicinal.flink.VicinalTableOptions.InvalidRecords;
+import io.vicinal.flink.InvalidRecordHandler;
+import io.vicinal.flink.VicinalSink;
+import io.vicinal.flink.VicinalSinkBuilder;
+import io.vicinal.flink.columns.RowMutations;
+import io.vicinal.flink.columns.TableColumns;
+import io.vicinal.flink.columns.TableColumns.Column;
+import io.vicinal.flink.columns.VectorOptions;
+import io.vicinal.flink.connection.ConnectorClassLoader;
+import io.vicinal.flink.connection.Target;
+import io.vicinal.flink.table.VicinalTableOptions.InvalidRecords;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +68,7 @@ public final class VicinalTableFactory implements DynamicTableSinkFactory {
   @Override
   public DynamicTableSink createDynamicTableSink(Context context) {
     FactoryUtil.TableFactoryHelper helper = FactoryUtil.createTableFactoryHelper(this, context);
-    helper.validateExcept(VicinalTableOptions.VECTOR_PREFIX);
+    helper.validateExcept(VectorOptions.PREFIX);
     ReadableConfig options = helper.getOptions();
     TableColumns table =
         columns(

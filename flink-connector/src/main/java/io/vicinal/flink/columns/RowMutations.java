@@ -1,4 +1,4 @@
-package io.vicinal.flink;
+package io.vicinal.flink.columns;
 
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.CollectionSchema;
@@ -11,7 +11,8 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
-import io.vicinal.flink.TableColumns.Column;
+import io.vicinal.flink.MutationConverter;
+import io.vicinal.flink.columns.TableColumns.Column;
 import java.nio.ByteBuffer;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * replace the row does not pass the filter. Where both come, they come in this order and are
  * written in it (decision 0070).
  */
-final class RowMutations implements MutationConverter<RowData> {
+public final class RowMutations implements MutationConverter<RowData> {
   private static final long serialVersionUID = 1L;
 
   private final TableColumns table;
@@ -49,7 +50,8 @@ final class RowMutations implements MutationConverter<RowData> {
       RowData.FieldGetter getter,
       ArrayData.@Nullable ElementGetter elements) {}
 
-  RowMutations(TableColumns table) {
+  /** For the rows of a table. */
+  public RowMutations(TableColumns table) {
     this.table = table;
   }
 

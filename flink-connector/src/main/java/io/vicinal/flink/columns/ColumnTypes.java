@@ -1,4 +1,4 @@
-package io.vicinal.flink;
+package io.vicinal.flink.columns;
 
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.ListType;

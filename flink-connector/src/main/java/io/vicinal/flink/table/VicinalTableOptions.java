@@ -1,7 +1,8 @@
-package io.vicinal.flink;
+package io.vicinal.flink.table;
 
-import io.vicinal.flink.SinkOptions.Batching;
-import io.vicinal.flink.SinkOptions.Patience;
+import io.vicinal.flink.connection.Batching;
+import io.vicinal.flink.connection.Patience;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -97,9 +98,6 @@ public final class VicinalTableOptions {
 
   /** Subtasks of the sink. */
   public static final ConfigOption<Integer> PARALLELISM = FactoryUtil.SINK_PARALLELISM;
-
-  /** What options about a vector field start with, as in {@code vector.embedding.dimension}. */
-  public static final String VECTOR_PREFIX = "vector.";
 
   static final List<ConfigOption<?>> REQUIRED = List.of(URI, COLLECTION);
 

@@ -1,4 +1,4 @@
-package io.vicinal.flink;
+package io.vicinal.flink.columns;
 
 import io.vicinal.api.Metric;
 import java.io.Serializable;
@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
  * What a table's options say about one vector field: {@code vector.<column>.dimension} and {@code
  * vector.<column>.metric}.
  */
-record VectorOptions(@Nullable Integer dimension, @Nullable Metric metric) implements Serializable {
+public record VectorOptions(@Nullable Integer dimension, @Nullable Metric metric)
+    implements Serializable {
+  /** What these options start with, as in {@code vector.embedding.dimension}. */
+  public static final String PREFIX = "vector.";
+
   private static final String DIMENSION = "dimension";
   private static final String METRIC = "metric";
 
@@ -25,13 +29,13 @@ record VectorOptions(@Nullable Integer dimension, @Nullable Metric metric) imple
    *
    * @throws ValidationException if they have another form
    */
-  static Map<String, VectorOptions> parse(Map<String, String> options) {
+  public static Map<String, VectorOptions> parse(Map<String, String> options) {
     Map<String, VectorOptions> parsed = new TreeMap<>();
     options.forEach(
         (key, value) -> {
-          if (key.startsWith(VicinalTableOptions.VECTOR_PREFIX)) {
+          if (key.startsWith(PREFIX)) {
             int dot = key.lastIndexOf('.');
-            int start = VicinalTableOptions.VECTOR_PREFIX.length();
+            int start = PREFIX.length();
             if (dot <= start) {
               throw unknown(key);
             }

@@ -1,4 +1,4 @@
-package io.vicinal.flink;
+package io.vicinal.flink.connection;
 
 import java.util.function.Supplier;
 
@@ -9,10 +9,11 @@ import java.util.function.Supplier;
  * of gRPC outlive the job if the connector lies in Flink's lib/, and inherit it; the next job's
  * first use of an Arrow class that looks for services would then fail in them, for ever.
  */
-final class ConnectorClassLoader {
+public final class ConnectorClassLoader {
   private ConnectorClassLoader() {}
 
-  static <T> T call(Supplier<T> step) {
+  /** What a step returns. */
+  public static <T> T call(Supplier<T> step) {
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();
     thread.setContextClassLoader(get());
@@ -23,7 +24,8 @@ final class ConnectorClassLoader {
     }
   }
 
-  static void run(Runnable step) {
+  /** As {@link #call}, of a step without a result. */
+  public static void run(Runnable step) {
     Boolean unused =
         call(
             () -> {
@@ -32,7 +34,8 @@ final class ConnectorClassLoader {
             });
   }
 
-  static ClassLoader get() {
+  /** The loader, for threads that the connector starts. */
+  public static ClassLoader get() {
     return ConnectorClassLoader.class.getClassLoader();
   }
 }

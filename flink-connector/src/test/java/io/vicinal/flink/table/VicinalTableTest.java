@@ -1,4 +1,4 @@
-package io.vicinal.flink;
+package io.vicinal.flink.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,6 +13,8 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.flink.SmallCluster;
+import io.vicinal.flink.TestNode;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -1,0 +1,62 @@
+package io.vicinal.flink.connection;
+
+import io.vicinal.api.VicinalException;
+import io.vicinal.client.ConnectionOptions;
+import io.vicinal.client.RemoteCollection;
+import io.vicinal.client.RemoteDatabase;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls to a collection that wait for a node that is away. It connects at the first call, and anew
+ * after each failure, since gRPC would pause for up to two minutes. For one thread.
+ */
+public final class PatientCalls implements AutoCloseable {
+  private final Target target;
+  private final Patience patience;
+  private @Nullable Link link;
+
+  /** Calls to that collection; nothing is connected yet. */
+  public PatientCalls(Target target, Patience patience) {
+    this.target = target;
+    this.patience = patience;
+  }
+
+  /**
+   * Runs a step, and again as {@link Retries} says; so it has to bear being run twice.
+   *
+   * @throws VicinalException an error that no retry helps, or the last one
+   */
+  public <T> T call(Function<RemoteCollection, T> step) throws InterruptedException {
+    return new Retries(patience.retryTimeout(), System::nanoTime).run(() -> attempt(step));
+  }
+
+  private <T> T attempt(Function<RemoteCollection, T> step) {
+    try {
+      RemoteCollection collection = link().collection();
+      return ConnectorClassLoader.call(() -> step.apply(collection));
+    } catch (VicinalException e) {
+      if (Retries.isRetryable(e)) {
+        close();
+      }
+      throw e;
+    }
+  }
+
+  private Link link() {
+    if (link == null) {
+      ConnectionOptions options = target.connection(patience.requestTimeout(), 1);
+      link = Link.open(target, () -> RemoteDatabase.connect(options));
+    }
+    return link;
+  }
+
+  /** Ends the connection; another call would open a new one. */
+  @Override
+  public void close() {
+    if (link != null) {
+      link.close();
+      link = null;
+    }
+  }
+}

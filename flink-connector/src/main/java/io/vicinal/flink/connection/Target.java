@@ -1,0 +1,72 @@
+package io.vicinal.flink.connection;
+
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.client.ConnectionOptions;
+import io.vicinal.client.RemoteCollection;
+import io.vicinal.client.RemoteDatabase;
+import io.vicinal.client.RetryPolicy;
+import io.vicinal.protocol.CollectionDocument;
+import io.vicinal.protocol.Json;
+import java.io.Serializable;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The collection that a job reads or writes.
+ *
+ * @param uri {@code grpc://host:port}
+ * @param apiKey sent with every request, if there is one
+ * @param collection its name
+ * @param absent what to create if there is none of that name, as a JSON document
+ */
+public record Target(
+    String uri, @Nullable String apiKey, String collection, @Nullable String absent)
+    implements Serializable {
+  /**
+   * A target with a legal address.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} for another
+   */
+  public static Target of(
+      String uri, @Nullable String apiKey, String collection, @Nullable CollectionSpec absent) {
+    ConnectionOptions.of(uri);
+    String document = absent == null ? null : Json.writeString(CollectionDocument.of(absent));
+    return new Target(uri, apiKey, collection, document);
+  }
+
+  /** How the node is reached. The client tries nothing again: see {@link Retries}. */
+  public ConnectionOptions connection(Duration requestTimeout, int maxInFlight) {
+    ConnectionOptions options =
+        ConnectionOptions.of(uri)
+            .withRetry(RetryPolicy.NONE)
+            .withRequestTimeout(requestTimeout)
+            .withMaxInFlight(maxInFlight);
+    return apiKey == null ? options : options.withApiKey(apiKey);
+  }
+
+  /** The collection, which is created first if it is to be. */
+  RemoteCollection openIn(RemoteDatabase database) {
+    if (absent == null || database.collectionNames().contains(collection)) {
+      return database.collection(collection);
+    }
+    byte[] document = absent.getBytes(StandardCharsets.UTF_8);
+    try {
+      return database.createCollection(
+          Json.read(document, CollectionDocument.class, "collection").toSpec());
+    } catch (VicinalException e) {
+      if (e.code() != ErrorCode.COLLECTION_EXISTS) {
+        throw e;
+      }
+      // Another subtask was faster.
+      return database.collection(collection);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "collection '" + collection + "' at " + uri;
+  }
+}
