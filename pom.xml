@@ -21,6 +21,7 @@
     <module>api</module>
     <module>test-kit</module>
     <module>arrow</module>
+    <module>formats</module>
     <module>core</module>
     <module>simd</module>
     <module>cluster</module>
@@ -135,6 +136,11 @@
       <dependency>
         <groupId>io.vicinal</groupId>
         <artifactId>vicinal-arrow</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vicinal</groupId>
+        <artifactId>vicinal-formats</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

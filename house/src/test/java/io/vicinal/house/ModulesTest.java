@@ -29,6 +29,7 @@ class ModulesTest {
           Map.entry("test-kit", Set.of("api")),
           Map.entry("arrow", Set.of("api")),
           Map.entry("embedding", Set.of("api")),
+          Map.entry("formats", Set.of("api")),
           Map.entry("core", Set.of("api", "arrow")),
           Map.entry("simd", Set.of("api", "arrow", "core")),
           Map.entry("protocol", Set.of("api", "arrow")),

@@ -1,0 +1,84 @@
+package io.vicinal.formats;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * JSON that may be in the wrapper of Kafka Connect's converter: {@code {"schema": ..., "payload":
+ * ...}}. The schema tells which numbers are days or microseconds, and which strings are bytes or
+ * decimals. A value that contradicts it is left as it is, for its field to refuse.
+ */
+final class ConnectJson {
+  private ConnectJson() {}
+
+  /** The plain value of a text, without the wrapper. */
+  static @Nullable Object read(byte[] bytes) {
+    Object value = JsonValues.read(bytes);
+    return value instanceof Map<?, ?> wrapper
+            && wrapper.size() == 2
+            && wrapper.containsKey("schema")
+            && wrapper.containsKey("payload")
+        ? typed(wrapper.get("schema"), wrapper.get("payload"))
+        : value;
+  }
+
+  private static @Nullable Object typed(@Nullable Object description, @Nullable Object value) {
+    if (value == null || !(description instanceof Map<?, ?> schema)) {
+      return value;
+    }
+    Object typed =
+        switch (String.valueOf(schema.get("type"))) {
+          case "struct" -> struct(PlainValues.elements(schema.get("fields")), value);
+          case "array" -> array(schema.get("items"), value);
+          case "bytes" -> bytes(schema, value);
+          default -> value;
+        };
+    return schema.get("name") instanceof String name ? NamedTypes.plain(name, typed) : typed;
+  }
+
+  private static Object struct(@Nullable List<?> fields, Object value) {
+    if (fields == null || !(value instanceof Map<?, ?> given)) {
+      return value;
+    }
+    Map<Object, @Nullable Object> schemas = new LinkedHashMap<>();
+    for (Object field : fields) {
+      if (field instanceof Map<?, ?> schema && schema.get("field") instanceof String name) {
+        schemas.put(name, schema);
+      }
+    }
+    Map<Object, @Nullable Object> struct = new LinkedHashMap<>();
+    given.forEach((name, each) -> struct.put(name, typed(schemas.get(name), each)));
+    return struct;
+  }
+
+  /** Only elements of a named type are read here: others may be the components of a vector. */
+  private static Object array(@Nullable Object items, Object value) {
+    if (!(items instanceof Map<?, ?> schema && schema.containsKey("name"))
+        || !(value instanceof JsonArray array)
+        || "struct".equals(schema.get("type"))
+        || "array".equals(schema.get("type"))) {
+      return value;
+    }
+    List<@Nullable Object> elements = new ArrayList<>();
+    array.elements().forEach(element -> elements.add(typed(schema, element)));
+    return elements;
+  }
+
+  private static Object bytes(Map<?, ?> schema, Object value) {
+    ByteBuffer bytes = PlainValues.bytesOrBase64(value);
+    if (bytes == null) {
+      return value;
+    }
+    if (NamedTypes.DECIMAL.equals(schema.get("name"))
+        && schema.get("parameters") instanceof Map<?, ?> parameters
+        && parameters.get("scale") instanceof String scale
+        && scale.matches("-?[0-9]{1,9}")) {
+      return NamedTypes.decimal(bytes, Integer.parseInt(scale));
+    }
+    return bytes;
+  }
+}

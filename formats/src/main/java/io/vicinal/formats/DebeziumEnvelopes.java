@@ -1,0 +1,80 @@
+package io.vicinal.formats;
+
+import io.vicinal.api.Mutation;
+import io.vicinal.formats.FormatOptions.WriteMode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Debezium's events, {@code {before, after, op, source}}, as changes. */
+final class DebeziumEnvelopes {
+  private final RecordIds ids;
+  private final FieldMapping mapping;
+  private final WriteMode mode;
+  private final UnavailableValue unavailable;
+
+  DebeziumEnvelopes(FormatOptions options, RecordIds ids, FieldMapping mapping) {
+    this.ids = ids;
+    this.mapping = mapping;
+    this.mode = options.writeMode;
+    this.unavailable = new UnavailableValue(options.unavailableValue);
+  }
+
+  Mutation change(@Nullable Object key, Map<?, ?> envelope) {
+    Object op = envelope.get("op");
+    Map<?, ?> before = envelope.get("before") instanceof Map<?, ?> row ? row : Map.of();
+    return switch (String.valueOf(op)) {
+      case "c", "r" -> insert(key, after(envelope));
+      case "u" -> update(key, before, after(envelope));
+      case "d" -> new Mutation.Delete(ids.ofKey(key, key == null ? before : Map.of()).id());
+      case "t" ->
+          throw Refusal.of(
+              "the table was truncated, and the collection still has its rows; expected changes"
+                  + " of single rows: empty the collection, and go on behind this message");
+      default -> throw Refusal.at("field 'op'", Refusal.of(op, "Debezium's c, r, u or d"));
+    };
+  }
+
+  /** Lacks values if it is the second half of an update of the primary key. */
+  private Mutation insert(@Nullable Object key, Map<?, ?> row) {
+    List<?> lacking = lacking(row);
+    if (!lacking.isEmpty()) {
+      throw Refusal.of(
+          "a new row with Debezium's placeholder in "
+              + lacking
+              + "; expected their values, which REPLICA IDENTITY FULL gives");
+    }
+    return mapping.change(ids.ofKey(key, row), row, mode);
+  }
+
+  /** What the event lacks did not change, so a patch of the rest is the whole update. */
+  private Mutation update(@Nullable Object key, Map<?, ?> before, Map<?, ?> row) {
+    RecordIds.Found id = ids.ofKey(key, row);
+    if (key == null
+        && before.get(id.field()) != null
+        && !ids.ofKey(null, before).id().equals(id.id())) {
+      throw Refusal.of(
+          "an update of the id to "
+              + id.id()
+              + "; expected a delete and an insert, which Debezium sends for a table with a key");
+    }
+    List<?> lacking = lacking(row);
+    if (lacking.isEmpty()) {
+      return mapping.change(id, row, mode);
+    }
+    Map<?, ?> rest = new LinkedHashMap<>(row);
+    lacking.forEach(rest::remove);
+    return mapping.change(id, rest, WriteMode.PATCH);
+  }
+
+  private List<?> lacking(Map<?, ?> row) {
+    return row.keySet().stream()
+        .filter(field -> mapping.takes(field) && unavailable.is(row.get(field)))
+        .toList();
+  }
+
+  private static Map<?, ?> after(Map<?, ?> envelope) {
+    return PlainValues.fields("field 'after'", envelope.get("after"));
+  }
+}

@@ -1,0 +1,225 @@
+package io.vicinal.formats;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.time.temporal.ChronoUnit;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.avro.Schema;
+
+/** The options of a {@link MessageFormat}, typed and checked together. */
+final class FormatOptions {
+  static final String FORMAT = "format";
+  static final String ID_FIELD = "id-field";
+  static final String KEY_FORMAT = "key-format";
+  static final String RENAME = "rename.";
+  static final String UNKNOWN_FIELDS = "unknown-fields";
+  static final String WRITE_MODE = "write-mode";
+  static final String TIMESTAMP_UNIT = "timestamp-unit";
+  static final String AVRO_SCHEMA = "avro-schema";
+  static final String REGISTRY_URL = "registry-url";
+  static final String REGISTRY_USER = "registry-user";
+  static final String REGISTRY_PASSWORD = "registry-password";
+  static final String REGISTRY_TOKEN = "registry-token";
+  static final String UNAVAILABLE_VALUE = "unavailable-value";
+
+  static final List<String> NAMES =
+      List.of(
+          FORMAT,
+          ID_FIELD,
+          KEY_FORMAT,
+          UNKNOWN_FIELDS,
+          WRITE_MODE,
+          TIMESTAMP_UNIT,
+          AVRO_SCHEMA,
+          REGISTRY_URL,
+          REGISTRY_USER,
+          REGISTRY_PASSWORD,
+          REGISTRY_TOKEN,
+          UNAVAILABLE_VALUE);
+
+  private static final List<ChronoUnit> UNITS =
+      List.of(ChronoUnit.SECONDS, ChronoUnit.MILLIS, ChronoUnit.MICROS, ChronoUnit.NANOS);
+
+  enum ValueFormat {
+    JSON,
+    AVRO,
+    AVRO_CONFLUENT,
+    DEBEZIUM_JSON,
+    DEBEZIUM_AVRO_CONFLUENT;
+
+    boolean isDebezium() {
+      return this == DEBEZIUM_JSON || this == DEBEZIUM_AVRO_CONFLUENT;
+    }
+
+    boolean isConfluent() {
+      return this == AVRO_CONFLUENT || this == DEBEZIUM_AVRO_CONFLUENT;
+    }
+
+    KeyFormat usualKey() {
+      return switch (this) {
+        case JSON, AVRO, AVRO_CONFLUENT -> KeyFormat.STRING;
+        case DEBEZIUM_JSON -> KeyFormat.JSON;
+        case DEBEZIUM_AVRO_CONFLUENT -> KeyFormat.AVRO_CONFLUENT;
+      };
+    }
+  }
+
+  enum KeyFormat {
+    STRING,
+    INT64,
+    JSON,
+    AVRO_CONFLUENT
+  }
+
+  enum UnknownFields {
+    FAIL,
+    IGNORE
+  }
+
+  enum WriteMode {
+    UPSERT,
+    PATCH
+  }
+
+  final ValueFormat format;
+  final KeyFormat keyFormat;
+  final Optional<String> idField;
+  final UnknownFields unknownFields;
+  final WriteMode writeMode;
+  final Optional<ChronoUnit> timestampUnit;
+  final Optional<Schema> avroSchema;
+  final Optional<URI> registry;
+  final Optional<String> authorization;
+  final String unavailableValue;
+
+  /** From the names of a message to those of the collection. */
+  final Map<String, String> renames = new TreeMap<>();
+
+  private final Map<String, String> given;
+
+  FormatOptions(Map<String, String> given) {
+    this.given = given;
+    given.forEach(this::take);
+    format = choice(FORMAT, List.of(ValueFormat.values())).orElse(ValueFormat.JSON);
+    keyFormat = choice(KEY_FORMAT, List.of(KeyFormat.values())).orElse(format.usualKey());
+    idField = text(ID_FIELD);
+    unknownFields =
+        choice(UNKNOWN_FIELDS, List.of(UnknownFields.values())).orElse(UnknownFields.FAIL);
+    writeMode = choice(WRITE_MODE, List.of(WriteMode.values())).orElse(WriteMode.UPSERT);
+    timestampUnit = choice(TIMESTAMP_UNIT, UNITS);
+    checkTogether();
+    avroSchema = text(AVRO_SCHEMA).map(FormatOptions::schema);
+    registry = text(REGISTRY_URL).map(FormatOptions::url);
+    authorization = authorization();
+    unavailableValue = text(UNAVAILABLE_VALUE).orElse("__debezium_unavailable_value");
+  }
+
+  static VicinalException refused(String option, String problem) {
+    return new VicinalException(
+        ErrorCode.INVALID_CONFIGURATION, "option '" + option + "' " + problem);
+  }
+
+  private void take(String name, String value) {
+    if (name.startsWith(RENAME) && name.length() > RENAME.length()) {
+      if (renames.containsValue(value)) {
+        throw refused(name, "is a second source of '" + value + "'; expected one");
+      }
+      renames.put(name.substring(RENAME.length()), value);
+    } else if (!NAMES.contains(name)) {
+      throw refused(name, "is unknown; the options are " + NAMES + " and " + RENAME + "FIELD");
+    }
+    if (value.isBlank()) {
+      throw refused(name, "is empty; expected a value, or no such option");
+    }
+  }
+
+  private void checkTogether() {
+    boolean registered = format.isConfluent() || keyFormat == KeyFormat.AVRO_CONFLUENT;
+    exactlyIf(format == ValueFormat.AVRO, AVRO_SCHEMA, "the format avro");
+    exactlyIf(registered, REGISTRY_URL, "a value or key in a Confluent format");
+    exactlyIf(given.containsKey(REGISTRY_USER), REGISTRY_PASSWORD, REGISTRY_USER);
+    onlyIf(registered, REGISTRY_USER, REGISTRY_URL);
+    onlyIf(
+        registered && !given.containsKey(REGISTRY_USER),
+        REGISTRY_TOKEN,
+        REGISTRY_URL + " and without " + REGISTRY_USER);
+    onlyIf(format.isDebezium(), UNAVAILABLE_VALUE, "a format of Debezium");
+  }
+
+  private void exactlyIf(boolean needed, String option, String companion) {
+    if (needed && !given.containsKey(option)) {
+      throw refused(option, "is missing; expected it with " + companion);
+    }
+    onlyIf(needed, option, companion);
+  }
+
+  private void onlyIf(boolean useful, String option, String companion) {
+    if (!useful && given.containsKey(option)) {
+      throw refused(option, "has no effect; expected it only with " + companion);
+    }
+  }
+
+  private Optional<String> text(String option) {
+    return Optional.ofNullable(given.get(option));
+  }
+
+  private <E extends Enum<E>> Optional<E> choice(String option, List<E> choices) {
+    List<String> names =
+        choices.stream()
+            .map(each -> each.name().toLowerCase(Locale.ROOT).replace('_', '-'))
+            .toList();
+    Optional<String> name = text(option);
+    if (name.isPresent() && !names.contains(name.get())) {
+      throw refused(option, "is '" + name.get() + "'; expected one of " + names);
+    }
+    return name.map(names::indexOf).map(choices::get);
+  }
+
+  private Optional<String> authorization() {
+    Optional<String> token = text(REGISTRY_TOKEN);
+    if (token.isPresent() && !token.get().matches("[!-~]+")) {
+      throw refused(REGISTRY_TOKEN, "cannot be sent; expected printable ASCII without spaces");
+    }
+    return text(REGISTRY_USER)
+        .map(user -> (user + ":" + given.get(REGISTRY_PASSWORD)).getBytes(StandardCharsets.UTF_8))
+        .map(pair -> "Basic " + Base64.getEncoder().encodeToString(pair))
+        .or(() -> token.map(bearer -> "Bearer " + bearer));
+  }
+
+  private static Schema schema(String text) {
+    Schema schema;
+    try {
+      schema = AvroValues.schema(new Schema.Parser(), text);
+    } catch (VicinalException e) {
+      throw refused(AVRO_SCHEMA, "is " + e.getMessage());
+    }
+    if (schema.getType() != Schema.Type.RECORD) {
+      throw refused(AVRO_SCHEMA, "is of type " + schema.getName() + "; expected a record");
+    }
+    return schema;
+  }
+
+  /** The message does not repeat the text, which may hold a password. */
+  private static URI url(String text) {
+    String expected = "; expected one such as https://registry:8081, without credentials in it";
+    URI url;
+    try {
+      url = new URI(text.endsWith("/") ? text : text + "/");
+    } catch (URISyntaxException e) {
+      throw refused(REGISTRY_URL, "is no URL (" + e.getReason() + ")" + expected);
+    }
+    boolean http = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
+    if (!http || url.getHost() == null || url.getUserInfo() != null) {
+      throw refused(REGISTRY_URL, "is no plain HTTP URL" + expected);
+    }
+    return url;
+  }
+}

@@ -1,0 +1,44 @@
+package io.vicinal.formats;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** An array within the bytes of a message: well-formed, and read when its use is known. */
+final class JsonArray {
+  private final byte[] bytes;
+  private final int offset;
+  private final int length;
+  private final int size;
+
+  JsonArray(byte[] bytes, int offset, int length, int size) {
+    this.bytes = bytes;
+    this.offset = offset;
+    this.length = length;
+    this.size = size;
+  }
+
+  /** The number of elements. */
+  int size() {
+    return size;
+  }
+
+  List<?> elements() {
+    return JsonValues.read(bytes, offset, length, JsonValues::elements);
+  }
+
+  /** The elements, which must be numbers. */
+  float[] floats() {
+    return JsonValues.read(bytes, offset, length, json -> json.floats(size));
+  }
+
+  /** As it was written. */
+  String text() {
+    return PlainValues.text(ByteBuffer.wrap(bytes, offset, length));
+  }
+
+  @Override
+  public String toString() {
+    return new String(bytes, offset, length, StandardCharsets.UTF_8);
+  }
+}

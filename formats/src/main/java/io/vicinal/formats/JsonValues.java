@@ -1,0 +1,179 @@
+package io.vicinal.formats;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * JSON to plain values and back. Numbers are read exactly. Arrays are checked and left as {@link
+ * JsonArray}s, since only the field that they go to tells whether they are vectors.
+ */
+final class JsonValues {
+  private static final JsonFactory JSON =
+      JsonFactory.builder()
+          // Always UTF-8, whose places are counted in bytes.
+          .disable(JsonFactory.Feature.CHARSET_DETECTION)
+          .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          // Reads a float without making a string of it.
+          .enable(StreamReadFeature.USE_FAST_DOUBLE_PARSER)
+          .streamReadConstraints(
+              StreamReadConstraints.builder().maxNestingDepth(PlainValues.MAX_DEPTH).build())
+          .build();
+
+  /** One way to read a text. */
+  @FunctionalInterface
+  interface Reading<T extends @Nullable Object> {
+    /** Reads the value at whose first token the parser is. */
+    T from(JsonValues json) throws IOException;
+  }
+
+  private final byte[] bytes;
+  private final int offset;
+  private final JsonParser parser;
+  private int values;
+
+  private JsonValues(byte[] bytes, int offset, JsonParser parser) {
+    this.bytes = bytes;
+    this.offset = offset;
+    this.parser = parser;
+  }
+
+  /** The one value that a text holds. */
+  static @Nullable Object read(byte[] bytes) {
+    return read(bytes, 0, bytes.length, JsonValues::value);
+  }
+
+  static <T extends @Nullable Object> T read(
+      byte[] bytes, int offset, int length, Reading<T> reading) {
+    try (JsonParser parser = JSON.createParser(bytes, offset, length)) {
+      if (parser.nextToken() == null) {
+        throw Refusal.of("an empty text; expected JSON");
+      }
+      T value = reading.from(new JsonValues(bytes, offset, parser));
+      if (parser.nextToken() != null) {
+        throw Refusal.of("more than one JSON value; expected one");
+      }
+      return value;
+    } catch (JsonProcessingException e) {
+      JsonLocation place = e.getLocation();
+      String at = place == null ? "" : " at byte " + place.getByteOffset();
+      throw Refusal.of("malformed JSON" + at + ": " + e.getOriginalMessage());
+    } catch (IOException | NumberFormatException e) {
+      throw Refusal.of("malformed JSON: " + e.getMessage());
+    }
+  }
+
+  /** A plain value as JSON; what JSON lacks is a string, as in the REST API. */
+  static String write(Object value) {
+    StringWriter text = new StringWriter();
+    try (JsonGenerator generator = JSON.createGenerator(text)) {
+      write(generator, value);
+    } catch (IOException e) {
+      throw Refusal.of("cannot be written as JSON: " + e.getMessage());
+    }
+    return text.toString();
+  }
+
+  List<@Nullable Object> elements() throws IOException {
+    List<@Nullable Object> elements = new ArrayList<>();
+    while (parser.nextToken() != JsonToken.END_ARRAY) {
+      elements.add(value());
+    }
+    return elements;
+  }
+
+  /** Each rounded once, from its digits. */
+  float[] floats(int size) throws IOException {
+    float[] floats = new float[size];
+    for (int i = 0; parser.nextToken() != JsonToken.END_ARRAY; i++) {
+      if (!parser.currentToken().isNumeric()) {
+        throw VectorValues.noNumber(i, value());
+      }
+      floats[i] = parser.getFloatValue();
+    }
+    return floats;
+  }
+
+  private @Nullable Object value() throws IOException {
+    if (++values > PlainValues.MAX_VALUES) {
+      throw Refusal.of("too many values; expected at most " + PlainValues.MAX_VALUES);
+    }
+    return switch (parser.currentToken()) {
+      case START_OBJECT -> object();
+      case START_ARRAY -> array();
+      case VALUE_STRING -> parser.getText();
+      case VALUE_NUMBER_INT -> parser.getNumberValue();
+      case VALUE_NUMBER_FLOAT -> parser.getDecimalValue();
+      case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
+      case VALUE_NULL -> null;
+      default -> throw new IllegalStateException("no value starts with " + parser.currentToken());
+    };
+  }
+
+  private Map<String, @Nullable Object> object() throws IOException {
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+      parser.nextToken();
+      fields.put(name, value());
+    }
+    return fields;
+  }
+
+  private JsonArray array() throws IOException {
+    int start = (int) parser.currentTokenLocation().getByteOffset();
+    int size = 0;
+    while (parser.nextToken() != JsonToken.END_ARRAY) {
+      parser.skipChildren();
+      size++;
+    }
+    int end = (int) parser.currentLocation().getByteOffset();
+    return new JsonArray(bytes, offset + start, end - start, size);
+  }
+
+  private static void write(JsonGenerator generator, @Nullable Object value) throws IOException {
+    ByteBuffer bytes = PlainValues.bytes(value);
+    if (value instanceof JsonArray array) {
+      generator.writeRawValue(array.text());
+    } else if (value instanceof Map<?, ?> fields) {
+      generator.writeStartObject();
+      for (Map.Entry<?, ?> field : fields.entrySet()) {
+        generator.writeFieldName(String.valueOf(field.getKey()));
+        write(generator, field.getValue());
+      }
+      generator.writeEndObject();
+    } else if (bytes != null) {
+      generator.writeBinary(PlainValues.copy(bytes));
+    } else if (value == null || value instanceof Number || value instanceof Boolean) {
+      generator.writeObject(value);
+    } else {
+      writeArrayOrText(generator, value);
+    }
+  }
+
+  private static void writeArrayOrText(JsonGenerator generator, Object value) throws IOException {
+    List<?> elements = PlainValues.elements(value);
+    if (elements == null) {
+      generator.writeString(value.toString());
+      return;
+    }
+    generator.writeStartArray();
+    for (Object element : elements) {
+      write(generator, element);
+    }
+    generator.writeEndArray();
+  }
+}

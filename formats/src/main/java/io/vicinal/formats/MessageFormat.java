@@ -1,0 +1,68 @@
+package io.vicinal.formats;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import java.io.Serializable;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * How the messages of a topic are written, and how their fields become those of a collection.
+ * Immutable. Its serialized form holds the registry's credentials.
+ *
+ * <table>
+ *   <caption>Options</caption>
+ *   <tr><td>{@code format}<td>{@code json} (default), {@code avro}, {@code avro-confluent}, {@code
+ *       debezium-json}, {@code debezium-avro-confluent}
+ *   <tr><td>{@code id-field}<td>the field that holds the id; default: the key is the id
+ *   <tr><td>{@code key-format}<td>{@code string}, {@code int64}, {@code json}, {@code
+ *       avro-confluent}; default: string, and for Debezium that of the value
+ *   <tr><td>{@code rename.FIELD}<td>the field of the collection that FIELD of a message fills
+ *   <tr><td>{@code unknown-fields}<td>{@code fail} (default), {@code ignore}
+ *   <tr><td>{@code write-mode}<td>{@code upsert} (default), {@code patch}
+ *   <tr><td>{@code timestamp-unit}<td>{@code seconds}, {@code millis}, {@code micros}, {@code
+ *       nanos}: of timestamps that come as bare numbers; default: those are refused
+ *   <tr><td>{@code avro-schema}<td>the writer's schema, for {@code avro}
+ *   <tr><td>{@code registry-url}<td>of the schema registry, for the Confluent formats
+ *   <tr><td>{@code registry-user}, {@code registry-password}<td>or {@code registry-token}
+ *   <tr><td>{@code unavailable-value}<td>Debezium's {@code unavailable.value.placeholder}
+ * </table>
+ */
+public final class MessageFormat implements Serializable {
+  /** The names of all options but those that start with {@link #RENAME}. */
+  public static final List<String> OPTIONS = FormatOptions.NAMES;
+
+  /** What the name of an option starts with that renames a field. */
+  public static final String RENAME = FormatOptions.RENAME;
+
+  private static final long serialVersionUID = 1L;
+
+  @SuppressWarnings("serial") // Map.copyOf gives a serializable one.
+  private final Map<String, String> options;
+
+  private MessageFormat(Map<String, String> options) {
+    this.options = Map.copyOf(options);
+  }
+
+  /**
+   * The format that options describe. Asks no registry.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION} for an option that is unknown,
+   *     missing, of no use with the others, or has a value that it cannot have
+   */
+  public static MessageFormat of(Map<String, String> options) {
+    FormatOptions unused = new FormatOptions(options);
+    return new MessageFormat(options);
+  }
+
+  /**
+   * A decoder of messages for a collection. Asks no registry.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION} if a field is renamed to one
+   *     that the collection lacks
+   */
+  public MessageDecoder decoder(CollectionSchema schema) {
+    return new MessageDecoder(new FormatOptions(options), schema);
+  }
+}

@@ -1,0 +1,80 @@
+package io.vicinal.formats;
+
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.Date;
+import java.util.Map;
+
+/** What the logical types of Avro, Kafka Connect and Debezium mean. Thread safe. */
+public final class NamedTypes {
+  static final String DECIMAL = "org.apache.kafka.connect.data.Decimal";
+
+  /** About 1,000 digits, as in JSON: the time to print a number grows faster than its length. */
+  private static final int MAX_DECIMAL_BYTES = 416;
+
+  private NamedTypes() {}
+
+  /**
+   * The plain value, for {@link MessageDecoder#change}, of a value whose schema has a name: a
+   * LocalDate for days, an Instant for a timestamp (in UTC if it has no zone), a BigDecimal for a
+   * decimal. A value of another name, or one that its name does not fit, is returned as it is.
+   *
+   * @param name as in {@code io.debezium.time.MicroTimestamp} or {@code timestamp-millis}
+   * @param value as it was written, a struct as a map; or Kafka Connect's {@link Date}
+   */
+  public static Object plain(String name, Object value) {
+    return switch (name) {
+      case "date", "org.apache.kafka.connect.data.Date", "io.debezium.time.Date" -> date(value);
+      case "timestamp-millis",
+          "local-timestamp-millis",
+          "org.apache.kafka.connect.data.Timestamp",
+          "io.debezium.time.Timestamp" ->
+          instant(value, ChronoUnit.MILLIS);
+      case "timestamp-micros", "local-timestamp-micros", "io.debezium.time.MicroTimestamp" ->
+          instant(value, ChronoUnit.MICROS);
+      case "timestamp-nanos", "local-timestamp-nanos", "io.debezium.time.NanoTimestamp" ->
+          instant(value, ChronoUnit.NANOS);
+      case "org.apache.kafka.connect.data.Time" ->
+          value instanceof Date time ? time.toInstant().toEpochMilli() : value;
+      case "io.debezium.data.VariableScaleDecimal" -> variableScaleDecimal(value);
+      default -> value;
+    };
+  }
+
+  /** A decimal of its digits in two's complement, or the bytes if they are none. */
+  static Object decimal(ByteBuffer unscaled, int scale) {
+    return unscaled.hasRemaining() && unscaled.remaining() <= MAX_DECIMAL_BYTES
+        ? new BigDecimal(new BigInteger(PlainValues.copy(unscaled)), scale)
+        : unscaled;
+  }
+
+  private static Object date(Object value) {
+    if (value instanceof Date midnight) {
+      return LocalDate.ofInstant(midnight.toInstant(), ZoneOffset.UTC);
+    }
+    Integer days = PlainValues.int32(value);
+    return days == null ? value : LocalDate.ofEpochDay(days);
+  }
+
+  private static Object instant(Object value, ChronoUnit unit) {
+    if (value instanceof Date date) {
+      return date.toInstant();
+    }
+    Long count = PlainValues.wholeNumber(value);
+    return count == null ? value : Instant.EPOCH.plus(count, unit);
+  }
+
+  private static Object variableScaleDecimal(Object value) {
+    if (!(value instanceof Map<?, ?> parts)) {
+      return value;
+    }
+    Integer scale = PlainValues.int32(parts.get("scale"));
+    ByteBuffer unscaled = PlainValues.bytes(parts.get("value"));
+    return scale == null || unscaled == null ? value : decimal(unscaled, scale);
+  }
+}

@@ -1,0 +1,110 @@
+package io.vicinal.formats;
+
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Views of plain values, each kind of which has several classes; null if it is of another kind. */
+final class PlainValues {
+  /** How deep arrays and objects may lie in each other: readers recurse. */
+  static final int MAX_DEPTH = 64;
+
+  /** How many values are read of a message, vectors aside: a byte can stand for an object. */
+  static final int MAX_VALUES = 500_000;
+
+  private PlainValues() {}
+
+  /** The fields of a value that must be an object. */
+  static Map<?, ?> fields(String what, @Nullable Object value) {
+    if (value instanceof Map<?, ?> fields) {
+      return fields;
+    }
+    throw Refusal.at(what, Refusal.of(value, "an object with fields"));
+  }
+
+  /** The elements of an array, boxed. */
+  static @Nullable List<?> elements(@Nullable Object value) {
+    if (value instanceof JsonArray array) {
+      return array.elements();
+    }
+    if (value instanceof float[] floats) {
+      return IntStream.range(0, floats.length).mapToObj(i -> floats[i]).toList();
+    }
+    if (value instanceof double[] doubles) {
+      return Arrays.stream(doubles).boxed().toList();
+    }
+    return value instanceof List<?> list ? list : null;
+  }
+
+  /** A number that is exactly an int64; floats are not, even if they look it. */
+  static @Nullable Long wholeNumber(@Nullable Object value) {
+    if (value instanceof BigDecimal decimal) {
+      try {
+        return decimal.longValueExact();
+      } catch (ArithmeticException notOne) {
+        return null;
+      }
+    }
+    if (value instanceof BigInteger integer) {
+      return integer.bitLength() < Long.SIZE ? integer.longValue() : null;
+    }
+    boolean whole =
+        value instanceof Long
+            || value instanceof Integer
+            || value instanceof Short
+            || value instanceof Byte;
+    return whole && value instanceof Number number ? number.longValue() : null;
+  }
+
+  /** A number that is exactly an int32. */
+  static @Nullable Integer int32(@Nullable Object value) {
+    Long whole = wholeNumber(value);
+    return whole != null && whole.intValue() == whole ? whole.intValue() : null;
+  }
+
+  /** Bytes, in a buffer whose position is the caller's. */
+  static @Nullable ByteBuffer bytes(@Nullable Object value) {
+    if (value instanceof byte[] array) {
+      return ByteBuffer.wrap(array);
+    }
+    return value instanceof ByteBuffer buffer ? buffer.slice() : null;
+  }
+
+  /** Bytes, or a text that holds them in base64, as JSON has to. */
+  static @Nullable ByteBuffer bytesOrBase64(@Nullable Object value) {
+    if (!(value instanceof CharSequence text)) {
+      return bytes(value);
+    }
+    try {
+      return ByteBuffer.wrap(Base64.getDecoder().decode(text.toString()));
+    } catch (IllegalArgumentException notBase64) {
+      return null;
+    }
+  }
+
+  static byte[] copy(ByteBuffer bytes) {
+    byte[] copy = new byte[bytes.remaining()];
+    bytes.get(bytes.position(), copy);
+    return copy;
+  }
+
+  /** Well-formed UTF-8 only: a replacement character would be a word that nobody wrote. */
+  static String text(ByteBuffer bytes) {
+    try {
+      return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
+    } catch (CharacterCodingException e) {
+      // The decoder stops before what it cannot read.
+      int place = bytes.position();
+      throw Refusal.of(
+          "0x%02x at byte %d of a text; expected UTF-8".formatted(bytes.get(place), place));
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.vicinal.formats;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What Debezium sends in place of a large value that an update left alone, and that PostgreSQL
+ * therefore did not log (TOAST). It comes in the type of its column: as text, as bytes, as an array
+ * of one text or of the bytes as numbers, or as a map.
+ */
+final class UnavailableValue {
+  private final String text;
+  private final byte[] bytes;
+  private final Set<String> texts;
+
+  UnavailableValue(String text) {
+    this.text = text;
+    this.bytes = text.getBytes(StandardCharsets.UTF_8);
+    this.texts =
+        Set.of(
+            text,
+            Base64.getEncoder().encodeToString(bytes),
+            UUID.nameUUIDFromBytes(bytes).toString(),
+            JsonValues.write(Map.of(text, text)));
+  }
+
+  boolean is(@Nullable Object value) {
+    if (value instanceof Map<?, ?> map) {
+      return map.size() == 1 && text.equals(map.get(text));
+    }
+    int size = size(value);
+    List<?> elements = size == 1 || size == bytes.length ? PlainValues.elements(value) : null;
+    if (elements == null) {
+      return isScalar(value);
+    }
+    return (size == 1 && isScalar(elements.get(0))) || (size == bytes.length && areBytes(elements));
+  }
+
+  private boolean isScalar(@Nullable Object value) {
+    return value instanceof CharSequence found
+        ? texts.contains(found.toString())
+        : ByteBuffer.wrap(bytes).equals(PlainValues.bytes(value));
+  }
+
+  private boolean areBytes(List<?> elements) {
+    return IntStream.range(0, bytes.length)
+        .allMatch(i -> elements.get(i) instanceof Number each && each.doubleValue() == bytes[i]);
+  }
+
+  /** Without reading the elements, which may be those of a vector; -1 for what is no array. */
+  private static int size(@Nullable Object value) {
+    if (value instanceof JsonArray array) {
+      return array.size();
+    }
+    if (value instanceof float[] floats) {
+      return floats.length;
+    }
+    if (value instanceof double[] doubles) {
+      return doubles.length;
+    }
+    return value instanceof List<?> list ? list.size() : -1;
+  }
+}
