@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,7 @@ final class JsonValues {
 
   /** One way to read a text. */
   @FunctionalInterface
-  interface Reading<T extends @Nullable Object> {
+  interface Reading<T> {
     /** Reads the value at whose first token the parser is. */
     T from(JsonValues json) throws IOException;
   }
@@ -54,11 +55,10 @@ final class JsonValues {
 
   /** The one value that a text holds. */
   static @Nullable Object read(byte[] bytes) {
-    return read(bytes, 0, bytes.length, JsonValues::value);
+    return read(bytes, 0, bytes.length, json -> Optional.ofNullable(json.value())).orElse(null);
   }
 
-  static <T extends @Nullable Object> T read(
-      byte[] bytes, int offset, int length, Reading<T> reading) {
+  static <T> T read(byte[] bytes, int offset, int length, Reading<T> reading) {
     try (JsonParser parser = JSON.createParser(bytes, offset, length)) {
       if (parser.nextToken() == null) {
         throw Refusal.of("an empty text; expected JSON");
