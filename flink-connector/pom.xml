@@ -56,6 +56,16 @@
       <artifactId>flink-table-api-java-bridge</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>org.apache.flink</groupId>
+      <artifactId>flink-streaming-java</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.flink</groupId>
+      <artifactId>flink-connector-base</artifactId>
+      <scope>provided</scope>
+    </dependency>
 
     <dependency>
       <groupId>io.vicinal</groupId>
@@ -65,11 +75,6 @@
     <dependency>
       <groupId>io.vicinal</groupId>
       <artifactId>vicinal-server</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.flink</groupId>
-      <artifactId>flink-streaming-java</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -341,8 +341,13 @@ public final class RemoteCollection implements VectorCollection {
    * @param writer unique among those who write at the same time
    */
   public BatchWriter openWriter(WriterName writer) {
+    return openWriter(writer, writes.schema());
+  }
+
+  /** As {@link #openWriter(WriterName)}, for batches of one of {@link WriteBatches#schemas}. */
+  public BatchWriter openWriter(WriterName writer, Schema columns) {
     FlightDescriptor target = FlightDescriptor.path(name(), writer.toString());
-    return BatchWriter.open(connection, target, writes, writes.schema());
+    return BatchWriter.open(connection, target, writes, columns);
   }
 
   /**

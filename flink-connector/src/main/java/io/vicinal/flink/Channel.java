@@ -3,7 +3,6 @@ package io.vicinal.flink;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.VicinalException;
 import java.util.concurrent.CompletableFuture;
-import org.apache.arrow.vector.VectorSchemaRoot;
 
 /** A connection to a collection with a stream of writes; of no use after its first error. */
 interface Channel {
@@ -16,7 +15,7 @@ interface Channel {
    * @return done when the batch is durable. It may be completed on a thread of the network
    * @throws VicinalException what ended the channel
    */
-  CompletableFuture<?> append(VectorSchemaRoot batch);
+  CompletableFuture<?> append(MutationBatch batch);
 
   /**
    * Ends the stream at once, for any thread; a waiting {@link #append} returns. The outcome of what

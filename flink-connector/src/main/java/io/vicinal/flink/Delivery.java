@@ -193,7 +193,7 @@ final class Delivery implements AutoCloseable {
     }
     try {
       CompletableFuture<?> unused =
-          open.append(batch.root())
+          open.append(batch)
               .whenComplete(
                   (result, error) -> {
                     if (error == null) {

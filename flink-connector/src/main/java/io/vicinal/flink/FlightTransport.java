@@ -2,15 +2,12 @@ package io.vicinal.flink;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.client.BatchWriter;
-import io.vicinal.client.ConnectionOptions;
-import io.vicinal.client.RemoteCollection;
-import io.vicinal.client.RemoteDatabase;
 import io.vicinal.flink.connection.ConnectorClassLoader;
 import io.vicinal.flink.connection.Link;
 import io.vicinal.protocol.WriterName;
 import java.util.concurrent.CompletableFuture;
 import org.apache.arrow.memory.BufferAllocator;
-import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.arrow.vector.types.pojo.Schema;
 
 /** Channels over Arrow Flight, each with a connection of its own. */
 final class FlightTransport implements Transport {
@@ -32,31 +29,37 @@ final class FlightTransport implements Transport {
 
   @Override
   public Channel connect() {
-    ConnectionOptions connection =
-        options
-            .target()
-            .connection(options.patience().requestTimeout(), options.batching().maxInFlight());
-    Link link = Link.open(options.target(), () -> RemoteDatabase.connect(connection, allocator));
-    try {
-      RemoteCollection collection = link.collection();
-      return ConnectorClassLoader.call(
-          () -> new FlightChannel(link, collection.schema(), collection.openWriter(writer)));
-    } catch (RuntimeException | Error e) {
-      link.close();
-      throw e;
-    }
+    return options.connect(allocator, FlightChannel::new);
   }
 
-  private record FlightChannel(Link link, CollectionSchema schema, BatchWriter writer)
-      implements Channel {
+  private final class FlightChannel implements Channel {
+    private final Link link;
+    private volatile BatchWriter stream;
+
+    FlightChannel(Link link) {
+      this.link = link;
+      this.stream = link.collection().openWriter(writer);
+    }
+
     @Override
-    public CompletableFuture<?> append(VectorSchemaRoot batch) {
-      return writer.append(batch);
+    public CollectionSchema schema() {
+      return link.collection().schema();
+    }
+
+    @Override
+    public CompletableFuture<?> append(MutationBatch batch) {
+      Schema columns = batch.root().getSchema();
+      if (columns.getFields().size() != stream.schema().getFields().size()) {
+        // A stream has one set of columns, and patches need more. Closing waits for its answers.
+        stream.close();
+        stream = link.collection().openWriter(writer, columns);
+      }
+      return stream.append(batch.root());
     }
 
     @Override
     public void abort() {
-      ConnectorClassLoader.run(writer::abort);
+      ConnectorClassLoader.run(stream::abort);
     }
 
     @Override

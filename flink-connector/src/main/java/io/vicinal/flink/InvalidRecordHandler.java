@@ -2,6 +2,7 @@ package io.vicinal.flink;
 
 import io.vicinal.api.VicinalException;
 import java.io.Serializable;
+import org.apache.flink.util.function.SerializableFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +50,16 @@ public interface InvalidRecordHandler<T> extends Serializable {
    */
   static <T> InvalidRecordHandler<T> skip() {
     return new Skip<>();
+  }
+
+  /**
+   * Leaves the element out, and writes it at least once to a file in a folder of any of Flink's
+   * file systems, as a line of JSON with the keys {@code code}, {@code error} and {@code record}.
+   *
+   * @param content the record of an element: strings, numbers, bytes, and lists and maps of those
+   */
+  static <T> InvalidRecordHandler<T> toFiles(String folder, SerializableFunction<T, ?> content) {
+    return new DeadLetterFiles<>(folder, content);
   }
 
   /** Leaves elements out. */

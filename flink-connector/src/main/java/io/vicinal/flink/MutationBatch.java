@@ -2,10 +2,17 @@ package io.vicinal.flink;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.StagedPart;
+import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.flink.connection.DirectConverter;
+import io.vicinal.flink.transaction.StagedBatch;
+import java.util.Optional;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.arrow.vector.types.pojo.Schema;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Changes gathered in Arrow columns, whose memory is used again and again. The task's thread writes
@@ -18,16 +25,28 @@ final class MutationBatch implements AutoCloseable {
   private long bytes;
   private long firstMillis;
   private long sentNanos;
+  private @Nullable StagedPart part;
 
   private MutationBatch(WriteBatches layout, VectorSchemaRoot root) {
     this.layout = layout;
     this.root = root;
   }
 
-  /** An empty batch with memory for so many changes. */
+  /** An empty batch with memory for so many upserts and deletes. */
   static MutationBatch allocate(CollectionSchema schema, int capacity, BufferAllocator allocator) {
+    return allocate(schema, ArrowSchemas.writes(schema), capacity, allocator);
+  }
+
+  /** As {@link #allocate}, for patches too. A node takes more trouble over such a batch. */
+  static MutationBatch allocateForPatches(
+      CollectionSchema schema, int capacity, BufferAllocator allocator) {
+    return allocate(schema, ArrowSchemas.conditionalWrites(schema), capacity, allocator);
+  }
+
+  private static MutationBatch allocate(
+      CollectionSchema schema, Schema columns, int capacity, BufferAllocator allocator) {
     WriteBatches layout = WriteBatches.of(schema);
-    VectorSchemaRoot root = VectorSchemaRoot.create(layout.schema(), allocator);
+    VectorSchemaRoot root = VectorSchemaRoot.create(columns, allocator);
     try {
       root.getFieldVectors().forEach(column -> column.setInitialCapacity(capacity));
       root.allocateNew();
@@ -45,10 +64,20 @@ final class MutationBatch implements AutoCloseable {
    * @param nowMillis when it came
    */
   void add(Mutation mutation, long size, long nowMillis) {
+    layout.write(root, rows, mutation);
+    count(size, nowMillis);
+  }
+
+  /** As {@link #add(Mutation, long, long)}, of an element that a direct converter has measured. */
+  <T> void add(T element, DirectConverter<T> converter, long size, long nowMillis) {
+    converter.write(element, root, rows);
+    count(size, nowMillis);
+  }
+
+  private void count(long size, long nowMillis) {
     if (rows == 0) {
       firstMillis = nowMillis;
     }
-    layout.write(root, rows, mutation);
     rows++;
     bytes += size;
   }
@@ -64,6 +93,7 @@ final class MutationBatch implements AutoCloseable {
     root.setRowCount(0);
     rows = 0;
     bytes = 0;
+    part = null;
   }
 
   VectorSchemaRoot root() {
@@ -90,6 +120,19 @@ final class MutationBatch implements AutoCloseable {
 
   void markSent(long nanos) {
     sentNanos = nanos;
+  }
+
+  /** Written by the sender, before the batch is acknowledged. */
+  void markStaged(StagedPart receipt) {
+    part = receipt;
+  }
+
+  /** What was staged of it, if it was. */
+  Optional<StagedBatch> staged() {
+    // A deletion takes the room of a vector, too.
+    long size = root.getFieldVectors().stream().mapToLong(FieldVector::getBufferSize).sum();
+    return Optional.ofNullable(part)
+        .map(receipt -> new StagedBatch(receipt, rows, size, firstMillis));
   }
 
   @Override

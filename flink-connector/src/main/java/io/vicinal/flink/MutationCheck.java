@@ -3,7 +3,9 @@ package io.vicinal.flink;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.Condition;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.SparseField;
@@ -34,17 +36,24 @@ final class MutationCheck {
   }
 
   /**
-   * Refuses a change that does not fit.
+   * Refuses a change that does not fit, or has a condition.
    *
    * @throws VicinalException as {@link CollectionSchema#check} does
    */
   void check(Mutation mutation) {
+    if (mutation.condition().kind() != Condition.Kind.NONE) {
+      throw new VicinalException(
+          ErrorCode.INVALID_RECORD,
+          ("a change of record %s has a condition, which would fail when it is written again;"
+                  + " expected none: let a version field decide")
+              .formatted(mutation.id()));
+    }
     if (mutation instanceof Mutation.Upsert upsert) {
       if (!fits(upsert.record())) {
         schema.check(upsert.record());
       }
     } else {
-      schema.checkId(mutation.id());
+      mutation.check(schema);
     }
   }
 

@@ -25,7 +25,8 @@ public interface MutationConverter<T> extends Serializable {
    * may be reused afterwards.
    *
    * <p>An exception marks the element as one that cannot be written, and goes to the sink's {@link
-   * InvalidRecordHandler}.
+   * InvalidRecordHandler}; but after a {@link VicinalException} of category {@code UNAVAILABLE} the
+   * element is tried again, for the sink's retry timeout.
    */
   Mutation convert(T element);
 }

@@ -1,11 +1,13 @@
 package io.vicinal.flink;
 
-import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.flink.connection.Batching;
+import io.vicinal.flink.connection.DirectConverter;
+import io.vicinal.flink.connection.MutationSize;
 import io.vicinal.flink.connection.Retries;
+import io.vicinal.flink.transaction.StagedBatch;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -33,25 +35,25 @@ import org.slf4j.LoggerFactory;
 final class MutationWriter<IN> implements SinkWriter<IN> {
   private static final Logger LOG = LoggerFactory.getLogger(MutationWriter.class);
 
-  private final MutationConverter<IN> converter;
+  private final Conversion<IN> conversion;
   private final InvalidRecordHandler<IN> invalidRecords;
   private final SinkOptions options;
   private final BufferAllocator allocator;
   private final MailboxExecutor mailbox;
   private final ProcessingTimeService timers;
   private final Delivery delivery;
-  private final MutationCheck check;
   private final SinkMetrics metrics;
   private final AtomicBoolean mailPosted = new AtomicBoolean();
   private final ArrayDeque<MutationBatch> free = new ArrayDeque<>();
   private final List<MutationBatch> all = new ArrayList<>();
+  private final List<StagedBatch> staged = new ArrayList<>();
   private @Nullable MutationBatch current;
+  private boolean patches;
   private boolean flushTimerSet;
   private boolean closed;
 
   private MutationWriter(WriterParts<IN> parts, TaskServices task, Transport transport)
       throws InterruptedException {
-    this.converter = parts.converter();
     this.invalidRecords = parts.invalidRecords();
     this.options = parts.options();
     this.allocator = parts.allocator();
@@ -65,7 +67,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
             options.target().collection() + " " + task.writer().member(),
             this::postMail);
     try {
-      this.check = new MutationCheck(delivery.schema());
+      this.conversion = new Conversion<>(parts.converter(), delivery.schema(), options.patience());
       this.metrics = new SinkMetrics(task.metrics(), delivery::inFlight, delivery::resends);
     } catch (RuntimeException | Error e) {
       delivery.close();
@@ -88,7 +90,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
       throw e;
     }
     try {
-      writer.converter.open(writer.delivery.schema());
+      parts.converter().open(writer.delivery.schema());
       writer.invalidRecords.open();
       return writer;
     } catch (Error e) {
@@ -103,12 +105,53 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
 
   @Override
   public void write(IN element, Context context) throws IOException, InterruptedException {
-    Mutation mutation = checked(element);
-    if (mutation == null) {
+    long directSize;
+    Mutation mutation;
+    try {
+      directSize = conversion.directSize(element);
+      mutation = directSize == DirectConverter.NOT_DIRECT ? conversion.convert(element) : null;
+    } catch (VicinalException e) {
+      refuse(element, e);
       return;
     }
-    MutationBatch batch = openBatch();
-    batch.add(mutation, MutationSize.of(mutation), timers.getCurrentProcessingTime());
+    if (mutation == null) {
+      openBatch().add(element, conversion.direct(), directSize, timers.getCurrentProcessingTime());
+    } else {
+      add(mutation);
+    }
+    submitIfFull(openBatch());
+  }
+
+  private void add(Mutation mutation) throws InterruptedException {
+    if (mutation instanceof Mutation.Patch && !patches) {
+      changeToBatchesForPatches();
+    }
+    openBatch().add(mutation, MutationSize.of(mutation), timers.getCurrentProcessingTime());
+  }
+
+  private void refuse(IN element, VicinalException error) throws IOException {
+    if (Retries.isRetryable(error)) {
+      // Nothing is known to be wrong with the element.
+      throw error;
+    }
+    metrics.invalid();
+    try {
+      invalidRecords.handle(element, error);
+    } catch (Exception e) {
+      throw failed("handling an invalid record", e);
+    }
+  }
+
+  /** Once, at the first patch: streams without any keep the batches that cost a node least. */
+  private void changeToBatchesForPatches() throws InterruptedException {
+    awaitAcknowledged();
+    all.forEach(MutationBatch::close);
+    all.clear();
+    free.clear();
+    patches = true;
+  }
+
+  private void submitIfFull(MutationBatch batch) throws InterruptedException {
     Batching limits = options.batching();
     if (batch.rows() >= limits.rows() || batch.bytes() >= limits.bytes()) {
       awaitRoom();
@@ -121,17 +164,28 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
   /** Waits until everything written is acknowledged. */
   @Override
   public void flush(boolean endOfInput) throws IOException, InterruptedException {
+    awaitAcknowledged();
+    try {
+      invalidRecords.flush();
+    } catch (Exception e) {
+      throw failed("flushing the handler of invalid records", e);
+    }
+  }
+
+  private void awaitAcknowledged() throws InterruptedException {
     takeAcknowledged();
     submit();
     while (delivery.inFlight() > 0) {
       mailbox.yield();
     }
     takeAcknowledged();
-    try {
-      invalidRecords.flush();
-    } catch (Exception e) {
-      throw failed("flushing the handler of invalid records", e);
-    }
+  }
+
+  /** The batches that were staged since the last call, in their order. */
+  List<StagedBatch> takeStaged() {
+    List<StagedBatch> taken = List.copyOf(staged);
+    staged.clear();
+    return taken;
   }
 
   @Override
@@ -167,29 +221,6 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     }
   }
 
-  /** The change that an element stands for, or null if it was handled as one that has none. */
-  private @Nullable Mutation checked(IN element) throws IOException {
-    VicinalException error;
-    try {
-      Mutation mutation = converter.convert(element);
-      check.check(mutation);
-      return mutation;
-    } catch (VicinalException e) {
-      error = e;
-    } catch (RuntimeException e) {
-      error =
-          new VicinalException(
-              ErrorCode.INVALID_RECORD, "the converter refused an element: " + e, e);
-    }
-    metrics.invalid();
-    try {
-      invalidRecords.handle(element, error);
-      return null;
-    } catch (Exception e) {
-      throw failed("handling an invalid record", e);
-    }
-  }
-
   private MutationBatch openBatch() {
     MutationBatch batch = current;
     if (batch == null) {
@@ -199,7 +230,10 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
       }
       batch = free.poll();
       if (batch == null) {
-        batch = MutationBatch.allocate(delivery.schema(), capacity(), allocator);
+        batch =
+            patches
+                ? MutationBatch.allocateForPatches(delivery.schema(), capacity(), allocator)
+                : MutationBatch.allocate(delivery.schema(), capacity(), allocator);
         all.add(batch);
       }
       current = batch;
@@ -282,6 +316,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
           batch,
           TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - batch.sentNanos()),
           timers.getCurrentProcessingTime() - batch.firstMillis());
+      batch.staged().ifPresent(staged::add);
       batch.clear();
       free.add(batch);
     }

@@ -1,9 +1,15 @@
 package io.vicinal.flink;
 
+import io.vicinal.client.ConnectionOptions;
+import io.vicinal.client.RemoteDatabase;
 import io.vicinal.flink.connection.Batching;
+import io.vicinal.flink.connection.ConnectorClassLoader;
+import io.vicinal.flink.connection.Link;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.Target;
 import java.io.Serializable;
+import java.util.function.Function;
+import org.apache.arrow.memory.BufferAllocator;
 
 /**
  * How a sink writes.
@@ -12,4 +18,17 @@ import java.io.Serializable;
  * @param batching what is sent together
  * @param patience how long a node may be away
  */
-record SinkOptions(Target target, Batching batching, Patience patience) implements Serializable {}
+record SinkOptions(Target target, Batching batching, Patience patience) implements Serializable {
+  /** A channel over a new connection, which is closed if the channel cannot be made. */
+  Channel connect(BufferAllocator allocator, Function<Link, Channel> channel) {
+    ConnectionOptions connection =
+        target.connection(patience.requestTimeout(), batching.maxInFlight());
+    Link link = Link.open(target, () -> RemoteDatabase.connect(connection, allocator));
+    try {
+      return ConnectorClassLoader.call(() -> channel.apply(link));
+    } catch (RuntimeException | Error e) {
+      link.close();
+      throw e;
+    }
+  }
+}

@@ -2,19 +2,24 @@ package io.vicinal.flink;
 
 import io.vicinal.flink.connection.Target;
 import java.io.IOException;
+import java.util.function.Function;
+import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 import org.apache.flink.api.connector.sink2.Sink;
 import org.apache.flink.api.connector.sink2.SinkWriter;
 import org.apache.flink.api.connector.sink2.WriterInitContext;
 
 /**
- * Writes a stream to a collection: upserts and deletes, at least once.
+ * Writes a stream to a collection: upserts, patches and deletes.
  *
- * <p><b>Delivery.</b> A checkpoint completes only when the node has acknowledged, and hence made
- * durable, every record before it. After a failure the job writes records again from the last
- * checkpoint. As a write replaces the whole record of its key, the collection ends as if each
- * record had been written once; in between, readers may see older values of the keys that are
- * written again.
+ * <p><b>At least once</b>, the default. A checkpoint completes only when the node has acknowledged,
+ * and hence made durable, every record before it. After a failure the job writes records again from
+ * the last checkpoint. The collection ends as if each had been written once; in between, readers
+ * may see older values of the keys that are written again.
+ *
+ * <p><b>Exactly once.</b> Records are staged on the node, where nobody sees them, and those of a
+ * checkpoint are committed together when it has completed. No change is applied twice, and no key
+ * goes back.
  *
  * <p><b>Order.</b> The records of one subtask are applied in the order in which they came, through
  * every retry. Where changes of one key must keep their order, give the sink a stream partitioned
@@ -27,7 +32,7 @@ import org.apache.flink.api.connector.sink2.WriterInitContext;
  *
  * @param <IN> the elements of the stream
  */
-public final class VicinalSink<IN> implements Sink<IN> {
+public sealed class VicinalSink<IN> implements Sink<IN> permits ExactlyOnceSink {
   private static final long serialVersionUID = 1L;
 
   private final SinkOptions options;
@@ -56,11 +61,15 @@ public final class VicinalSink<IN> implements Sink<IN> {
   @Override
   public SinkWriter<IN> createWriter(WriterInitContext context) throws IOException {
     TaskServices task = TaskServices.of(context);
+    return open(task, allocator -> new FlightTransport(options, task.writer(), allocator));
+  }
+
+  final MutationWriter<IN> open(TaskServices task, Function<BufferAllocator, Transport> transport)
+      throws IOException {
     RootAllocator allocator = new RootAllocator();
     WriterParts<IN> parts = new WriterParts<>(options, converter, invalidRecords, allocator);
     try {
-      return MutationWriter.open(
-          parts, task, new FlightTransport(options, task.writer(), allocator));
+      return MutationWriter.open(parts, task, transport.apply(allocator));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while connecting to " + options.target(), e);

@@ -7,7 +7,9 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.flink.connection.Batching;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.Target;
+import io.vicinal.flink.transaction.TransactionOptions;
 import java.time.Duration;
+import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,10 @@ public final class VicinalSinkBuilder<IN> {
   private Duration retryTimeout = Patience.DEFAULT.retryTimeout();
   private Duration requestTimeout = Patience.DEFAULT.requestTimeout();
   private @Nullable CollectionSchema absentSchema;
+  private DeliveryGuarantee guarantee = DeliveryGuarantee.AT_LEAST_ONCE;
+  private @Nullable String transactionalId;
+  private Duration transactionTimeout = TransactionOptions.DEFAULT_TIMEOUT;
+  private long transactionBytes = TransactionOptions.DEFAULT_MAX_BYTES;
 
   VicinalSinkBuilder() {}
 
@@ -122,6 +128,42 @@ public final class VicinalSinkBuilder<IN> {
   }
 
   /**
+   * At least once unless set. Exactly once needs {@link #setTransactionalId}, and checkpoints if
+   * the stream has no end. {@code NONE} would gain nothing, and is at least once, too.
+   */
+  public VicinalSinkBuilder<IN> setDeliveryGuarantee(DeliveryGuarantee value) {
+    guarantee = value;
+    return this;
+  }
+
+  /**
+   * The name of an exactly-once sink among those of its collection: up to 122 printable ASCII
+   * characters without spaces. Keep it over restarts and upgrades, and give it to no other sink.
+   */
+  public VicinalSinkBuilder<IN> setTransactionalId(String value) {
+    transactionalId = value;
+    return this;
+  }
+
+  /**
+   * How long the node keeps staged records; a day unless set, at most seven. A job that fails
+   * between a checkpoint and its commit has to be back within that time.
+   */
+  public VicinalSinkBuilder<IN> setTransactionTimeout(Duration value) {
+    transactionTimeout = value;
+    return this;
+  }
+
+  /**
+   * A checkpoint with more bytes is committed in several transactions; 64 MiB unless set, at most
+   * 256.
+   */
+  public VicinalSinkBuilder<IN> setTransactionBytes(long value) {
+    transactionBytes = value;
+    return this;
+  }
+
+  /**
    * The sink.
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if something is missing or outside
@@ -136,7 +178,16 @@ public final class VicinalSinkBuilder<IN> {
             target,
             new Batching(batchRows, batchBytes, flushInterval, maxInFlight),
             new Patience(retryTimeout, requestTimeout));
-    return new VicinalSink<>(options, required(converter, "setConverter"), invalidRecords);
+    MutationConverter<IN> changes = required(converter, "setConverter");
+    if (guarantee != DeliveryGuarantee.EXACTLY_ONCE) {
+      return new VicinalSink<>(options, changes, invalidRecords);
+    }
+    String id = required(transactionalId, "setTransactionalId");
+    return new ExactlyOnceSink<>(
+        options,
+        new TransactionOptions(id, transactionTimeout, transactionBytes),
+        changes,
+        invalidRecords);
   }
 
   private static <V> V required(@Nullable V value, String setter) {

@@ -154,12 +154,12 @@ final class FakeNode implements Transport {
     }
 
     @Override
-    public CompletableFuture<?> append(VectorSchemaRoot batch) {
+    public CompletableFuture<?> append(MutationBatch batch) {
       VicinalException ended = end;
       if (ended != null) {
         throw ended;
       }
-      return receive(this, batch);
+      return receive(this, batch.root());
     }
 
     void end(VicinalException error) {

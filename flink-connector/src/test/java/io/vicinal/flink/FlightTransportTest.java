@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.Mutation;
 import io.vicinal.flink.connection.Batching;
+import io.vicinal.flink.connection.MutationSize;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.Target;
 import io.vicinal.protocol.WriterName;
@@ -92,7 +93,7 @@ final class FlightTransportTest {
     try (MutationBatch batch = MutationBatch.allocate(channel.schema(), 1, allocator)) {
       batch.add(mutation, MutationSize.of(mutation), 0);
       batch.seal();
-      channel.append(batch.root()).join();
+      channel.append(batch).join();
     }
   }
 }

@@ -41,7 +41,11 @@ final class FlinkPageTest {
           Map.entry("sink.retry-timeout", "setRetryTimeout"),
           Map.entry("sink.request-timeout", "setRequestTimeout"),
           Map.entry("sink.invalid-records", "setInvalidRecordHandler"),
-          Map.entry("sink.create-collection", "setCreateCollection"));
+          Map.entry("sink.create-collection", "setCreateCollection"),
+          Map.entry("sink.delivery-guarantee", "setDeliveryGuarantee"),
+          Map.entry("sink.transactional-id", "setTransactionalId"),
+          Map.entry("sink.transaction.timeout", "setTransactionTimeout"),
+          Map.entry("sink.transaction.max-bytes", "setTransactionBytes"));
 
   private static List<ConfigOption<?>> options() {
     return Stream.concat(FACTORY.requiredOptions().stream(), FACTORY.optionalOptions().stream())

@@ -20,8 +20,8 @@ import org.apache.flink.api.common.functions.RichMapFunction;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
 /** A stream of numbered changes to a few keys, the job that writes it, and what it leaves. */
-final class KeyedChanges {
-  static final CollectionSchema SCHEMA =
+public final class KeyedChanges {
+  public static final CollectionSchema SCHEMA =
       new CollectionSchema(
           IdType.INT64,
           List.of(VectorField.of("v", 2, Metric.EUCLIDEAN)),
@@ -30,7 +30,7 @@ final class KeyedChanges {
   private KeyedChanges() {}
 
   /** A change of key = n mod keys: an upsert of version n, or a delete where n mod 7 is 0. */
-  static Mutation change(long n, int keys) {
+  public static Mutation change(long n, int keys) {
     RecordId id = RecordId.of(n % keys);
     if (n % 7 == 0) {
       return new Mutation.Delete(id);
@@ -63,7 +63,7 @@ final class KeyedChanges {
   }
 
   /** The versions that the node has, by id. */
-  static Map<String, Object> versions(TestNode node) {
+  public static Map<String, Object> versions(TestNode node) {
     Map<String, Object> versions = new TreeMap<>();
     node.records("points")
         .forEach(
@@ -73,7 +73,7 @@ final class KeyedChanges {
   }
 
   /** The versions that changes 1..n of so many keys leave, by id. */
-  static Map<String, Object> lastChanges(long n, int keys) {
+  public static Map<String, Object> lastChanges(long n, int keys) {
     Map<String, Object> versions = new TreeMap<>();
     for (long i = Math.max(1, n - keys + 1); i <= n; i++) {
       if (i % 7 != 0) {

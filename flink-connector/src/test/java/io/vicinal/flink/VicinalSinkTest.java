@@ -4,9 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.VectorRecord;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import org.apache.flink.test.junit5.MiniClusterExtension;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,6 +44,27 @@ final class VicinalSinkTest {
     KeyedChanges.job(10_000, 100, KeyedChanges.sink(node.uri(), 100).setBatchRows(64), n -> n)
         .execute();
     assertThat(KeyedChanges.versions(node)).isEqualTo(KeyedChanges.lastChanges(10_000, 100));
+  }
+
+  @Test
+  void keepsTheOrderOfAKeyWhenPatchesBeginInMidStream() throws Exception {
+    node.create(CollectionSpec.of("points", KeyedChanges.SCHEMA));
+    VicinalSinkBuilder<Long> sink =
+        KeyedChanges.sink(node.uri(), 10)
+            .setBatchRows(8)
+            .setConverter(
+                n -> {
+                  VectorRecord record =
+                      new VectorRecord(RecordId.of(n % 10), Map.of(), Map.of("version", n));
+                  return n <= 90 ? KeyedChanges.change(n, 10) : new Mutation.Patch(record);
+                });
+
+    KeyedChanges.job(100, 10, sink, n -> n).execute();
+
+    // Change 84 has deleted key 4, which a patch does not bring back.
+    assertThat(KeyedChanges.versions(node).values())
+        .containsExactly(100L, 91L, 92L, 93L, 95L, 96L, 97L, 98L, 99L);
+    assertThat(node.records("points").get("1").vectors()).containsValue(DenseVector.of(81, 1));
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.vicinal.flink.columns;
 
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.Condition;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IdType;
@@ -9,16 +10,24 @@ import io.vicinal.api.ListType;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.flink.MutationConverter;
 import io.vicinal.flink.columns.TableColumns.Column;
+import io.vicinal.flink.connection.DirectConverter;
 import java.nio.ByteBuffer;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.flink.table.data.ArrayData;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.data.TimestampData;
@@ -34,14 +43,16 @@ import org.jspecify.annotations.Nullable;
  * replace the row does not pass the filter. Where both come, they come in this order and are
  * written in it (decision 0070).
  */
-public final class RowMutations implements MutationConverter<RowData> {
+public final class RowMutations implements MutationConverter<RowData>, DirectConverter<RowData> {
   private static final long serialVersionUID = 1L;
 
   private final TableColumns table;
+  private final WriteMode mode;
   private transient @Nullable Binding binding;
 
   /** Columns by their duty in the collection. */
-  private record Binding(IdType idType, List<BoundColumn> vectors, List<BoundColumn> attributes) {}
+  private record Binding(
+      IdType idType, List<BoundColumn> vectors, List<BoundColumn> attributes, RowUpserts upserts) {}
 
   /** How a column is read: by the getter, as values of the type, which vectors have not. */
   private record BoundColumn(
@@ -51,39 +62,77 @@ public final class RowMutations implements MutationConverter<RowData> {
       ArrayData.@Nullable ElementGetter elements) {}
 
   /** For the rows of a table. */
-  public RowMutations(TableColumns table) {
+  public RowMutations(TableColumns table, WriteMode mode) {
     this.table = table;
+    this.mode = mode;
   }
 
   @Override
   public void open(CollectionSchema schema) {
-    table.check(schema);
+    table.checkWritten(schema, mode);
+    List<RowUpserts.Source> sources = new ArrayList<>();
+    sources.add(
+        new RowUpserts.Source(
+            table.key(), CollectionSchema.ID, true, DirectColumn.ofId(schema.idType())));
     List<BoundColumn> vectors = new ArrayList<>();
     List<BoundColumn> attributes = new ArrayList<>();
     for (int i = 0; i < table.columns().size(); i++) {
       Column column = table.columns().get(i);
       RowData.FieldGetter getter = RowData.createFieldGetter(column.type(), i);
-      if (schema.findVectorField(column.name()).isPresent() && i != table.key()) {
+      Optional<VectorField> vector = schema.findVectorField(column.name());
+      if (vector.isPresent() && i != table.key()) {
+        sources.add(
+            new RowUpserts.Source(
+                i, column.name(), true, new DirectColumn.Components(vector.get())));
         vectors.add(new BoundColumn(column.name(), null, getter, null));
       } else if (i != table.key()) {
         AttributeType type = schema.attribute(column.name()).type();
-        attributes.add(new BoundColumn(column.name(), type, getter, elements(column)));
+        BoundColumn bound = new BoundColumn(column.name(), type, getter, elements(column));
+        attributes.add(bound);
+        Function<RowData, Object> boxed =
+            row -> attribute(id(row, schema.idType()), bound, type, getter.getFieldOrNull(row));
+        sources.add(
+            new RowUpserts.Source(i, column.name(), false, DirectColumn.ofAttribute(type, boxed)));
       }
     }
-    binding = new Binding(schema.idType(), vectors, attributes);
+    binding = new Binding(schema.idType(), vectors, attributes, new RowUpserts(sources));
   }
 
   @Override
   public Mutation convert(RowData row) {
-    Binding bound = binding;
-    if (bound == null) {
-      throw new IllegalStateException("convert was called before open");
-    }
+    Binding bound = bound();
     RecordId id = id(row, bound.idType());
     return switch (row.getRowKind()) {
-      case INSERT, UPDATE_AFTER -> new Mutation.Upsert(record(row, id, bound));
+      case INSERT, UPDATE_AFTER -> change(record(row, id, bound), bound);
       case UPDATE_BEFORE, DELETE -> new Mutation.Delete(id);
     };
+  }
+
+  @Override
+  public long measure(RowData row) {
+    return mode == WriteMode.UPSERT ? bound().upserts().measure(row) : NOT_DIRECT;
+  }
+
+  @Override
+  public void write(RowData row, VectorSchemaRoot batch, int index) {
+    bound().upserts().write(row, batch, index);
+  }
+
+  private Binding bound() {
+    return Objects.requireNonNull(binding, "a row before open");
+  }
+
+  private Mutation change(VectorRecord record, Binding bound) {
+    if (mode == WriteMode.UPSERT) {
+      return new Mutation.Upsert(record);
+    }
+    // A null vector is among them, so that it is refused and not passed over.
+    Set<String> nulls = new HashSet<>();
+    bound.vectors().forEach(column -> nulls.add(column.name()));
+    bound.attributes().forEach(column -> nulls.add(column.name()));
+    nulls.removeAll(record.vectors().keySet());
+    nulls.removeAll(record.attributes().keySet());
+    return new Mutation.Patch(record, nulls, Condition.NONE);
   }
 
   private RecordId id(RowData row, IdType type) {

@@ -82,6 +82,14 @@ public record TableColumns(List<Column> columns, int key, Map<String, VectorOpti
         check(columns.get(i), schema);
       }
     }
+  }
+
+  /** As {@link #check(CollectionSchema)}, of a table that is written. */
+  public void checkWritten(CollectionSchema schema, WriteMode mode) {
+    check(schema);
+    if (mode == WriteMode.PATCH) {
+      return;
+    }
     for (VectorField field : schema.vectorFields()) {
       if (columns.stream().noneMatch(column -> column.name().equals(field.name()))) {
         throw new ValidationException(

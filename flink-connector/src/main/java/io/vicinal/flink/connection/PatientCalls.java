@@ -4,6 +4,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,16 @@ public final class PatientCalls implements AutoCloseable {
    */
   public <T> T call(Function<RemoteCollection, T> step) throws InterruptedException {
     return new Retries(patience.retryTimeout(), System::nanoTime).run(() -> attempt(step));
+  }
+
+  /** As {@link #call}, of a step without a result. */
+  public void run(Consumer<RemoteCollection> step) throws InterruptedException {
+    Boolean unused =
+        call(
+            collection -> {
+              step.accept(collection);
+              return true;
+            });
   }
 
   private <T> T attempt(Function<RemoteCollection, T> step) {

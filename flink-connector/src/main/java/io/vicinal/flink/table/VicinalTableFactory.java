@@ -7,20 +7,22 @@ import io.vicinal.client.RemoteDatabase;
 import io.vicinal.flink.InvalidRecordHandler;
 import io.vicinal.flink.VicinalSink;
 import io.vicinal.flink.VicinalSinkBuilder;
+import io.vicinal.flink.columns.PlainRows;
 import io.vicinal.flink.columns.RowMutations;
 import io.vicinal.flink.columns.TableColumns;
 import io.vicinal.flink.columns.TableColumns.Column;
 import io.vicinal.flink.columns.VectorOptions;
 import io.vicinal.flink.connection.ConnectorClassLoader;
 import io.vicinal.flink.connection.Target;
-import io.vicinal.flink.table.VicinalTableOptions.InvalidRecords;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ReadableConfig;
+import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.catalog.ResolvedSchema;
 import org.apache.flink.table.catalog.UniqueConstraint;
@@ -78,7 +80,11 @@ public final class VicinalTableFactory implements DynamicTableSinkFactory {
     CollectionSchema absent =
         options.get(VicinalTableOptions.CREATE_COLLECTION) ? table.newSchema() : null;
     VicinalSink<RowData> sink = sink(options, table, absent);
-    ConnectorClassLoader.run(() -> checkCollection(sink.target(), table));
+    ConnectorClassLoader.run(
+        () ->
+            checkCollection(
+                sink.target(),
+                schema -> table.checkWritten(schema, options.get(VicinalTableOptions.WRITE_MODE))));
     return new VicinalTableSink(
         sink,
         options.get(VicinalTableOptions.COLLECTION),
@@ -91,7 +97,11 @@ public final class VicinalTableFactory implements DynamicTableSinkFactory {
         VicinalSink.<RowData>builder()
             .setUri(options.get(VicinalTableOptions.URI))
             .setCollection(options.get(VicinalTableOptions.COLLECTION))
-            .setConverter(new RowMutations(table))
+            .setConverter(new RowMutations(table, options.get(VicinalTableOptions.WRITE_MODE)))
+            .setInvalidRecordHandler(invalidRecords(options, table))
+            .setDeliveryGuarantee(options.get(VicinalTableOptions.DELIVERY_GUARANTEE))
+            .setTransactionTimeout(options.get(VicinalTableOptions.TRANSACTION_TIMEOUT))
+            .setTransactionBytes(options.get(VicinalTableOptions.TRANSACTION_BYTES).getBytes())
             .setBatchRows(options.get(VicinalTableOptions.MAX_ROWS))
             .setBatchBytes(options.get(VicinalTableOptions.MAX_BYTES).getBytes())
             .setFlushInterval(options.get(VicinalTableOptions.INTERVAL))
@@ -99,8 +109,9 @@ public final class VicinalTableFactory implements DynamicTableSinkFactory {
             .setRetryTimeout(options.get(VicinalTableOptions.RETRY_TIMEOUT))
             .setRequestTimeout(options.get(VicinalTableOptions.REQUEST_TIMEOUT));
     options.getOptional(VicinalTableOptions.API_KEY).ifPresent(builder::setApiKey);
-    if (options.get(VicinalTableOptions.INVALID_RECORDS) == InvalidRecords.SKIP) {
-      builder.setInvalidRecordHandler(InvalidRecordHandler.skip());
+    if (options.get(VicinalTableOptions.DELIVERY_GUARANTEE) == DeliveryGuarantee.EXACTLY_ONCE) {
+      builder.setTransactionalId(
+          required(options, VicinalTableOptions.TRANSACTIONAL_ID, "exactly-once"));
     }
     if (absent != null) {
       builder.setCreateCollection(absent);
@@ -110,6 +121,27 @@ public final class VicinalTableFactory implements DynamicTableSinkFactory {
     } catch (VicinalException e) {
       throw new ValidationException(e.getMessage(), e);
     }
+  }
+
+  private static InvalidRecordHandler<RowData> invalidRecords(
+      ReadableConfig options, TableColumns table) {
+    return switch (options.get(VicinalTableOptions.INVALID_RECORDS)) {
+      case FAIL -> InvalidRecordHandler.fail();
+      case SKIP -> InvalidRecordHandler.skip();
+      case DEAD_LETTER ->
+          InvalidRecordHandler.toFiles(
+              required(options, VicinalTableOptions.DEAD_LETTER_PATH, "dead-letter"),
+              new PlainRows(table));
+    };
+  }
+
+  private static String required(ReadableConfig options, ConfigOption<String> option, String by) {
+    return options
+        .getOptional(option)
+        .orElseThrow(
+            () ->
+                new ValidationException(
+                    "'%s' without '%s'; expected that option, too".formatted(by, option.key())));
   }
 
   private static TableColumns columns(
@@ -136,10 +168,10 @@ public final class VicinalTableFactory implements DynamicTableSinkFactory {
   }
 
   /** Compares with the collection, if the node answers and there is one. */
-  private static void checkCollection(Target target, TableColumns table) {
+  private static void checkCollection(Target target, Consumer<CollectionSchema> check) {
     try (RemoteDatabase database = RemoteDatabase.connect(target.connection(PLANNING_TIMEOUT, 1))) {
       if (target.absent() == null || database.collectionNames().contains(target.collection())) {
-        table.check(database.collection(target.collection()).schema());
+        check.accept(database.collection(target.collection()).schema());
       }
     } catch (VicinalException e) {
       if (e.category() != ErrorCategory.UNAVAILABLE) {

@@ -1,14 +1,18 @@
 package io.vicinal.flink.table;
 
+import io.vicinal.flink.columns.WriteMode;
 import io.vicinal.flink.connection.Batching;
 import io.vicinal.flink.connection.Patience;
+import io.vicinal.flink.transaction.TransactionOptions;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.configuration.MemorySize;
+import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.table.factories.FactoryUtil;
 
 /** The options of tables with {@code 'connector' = 'vicinal'}. */
@@ -85,7 +89,7 @@ public final class VicinalTableOptions {
           .enumType(InvalidRecords.class)
           .defaultValue(InvalidRecords.FAIL)
           .withDescription(
-              "What becomes of rows that can never be written: fail the job, or skip and count.");
+              "What becomes of rows that can never be written: fail, skip or dead-letter.");
 
   /** Whether to create the collection. */
   public static final ConfigOption<Boolean> CREATE_COLLECTION =
@@ -95,6 +99,49 @@ public final class VicinalTableOptions {
           .withDescription(
               "Create the collection when the job starts and there is none of that name. Needs"
                   + " 'vector.<column>.dimension' for each vector field.");
+
+  /** What a failure does to the records since the last checkpoint. */
+  public static final ConfigOption<DeliveryGuarantee> DELIVERY_GUARANTEE =
+      ConfigOptions.key("sink.delivery-guarantee")
+          .enumType(DeliveryGuarantee.class)
+          .defaultValue(DeliveryGuarantee.AT_LEAST_ONCE)
+          .withDescription("With exactly-once, the rows of a checkpoint appear when it completes.");
+
+  /** The name of an exactly-once sink. */
+  public static final ConfigOption<String> TRANSACTIONAL_ID =
+      ConfigOptions.key("sink.transactional-id")
+          .stringType()
+          .noDefaultValue()
+          .withDescription("Names an exactly-once sink among those of its collection.");
+
+  /** How long staged rows are kept. */
+  public static final ConfigOption<Duration> TRANSACTION_TIMEOUT =
+      ConfigOptions.key("sink.transaction.timeout")
+          .durationType()
+          .defaultValue(TransactionOptions.DEFAULT_TIMEOUT)
+          .withDescription("How long the node keeps rows for their commit; at most 7 days.");
+
+  /** Bytes of a transaction. */
+  public static final ConfigOption<MemorySize> TRANSACTION_BYTES =
+      ConfigOptions.key("sink.transaction.max-bytes")
+          .memoryType()
+          .defaultValue(new MemorySize(TransactionOptions.DEFAULT_MAX_BYTES))
+          .withDescription("A larger checkpoint becomes several transactions; at most 256 mb.");
+
+  /** What a row does to its record. */
+  public static final ConfigOption<WriteMode> WRITE_MODE =
+      ConfigOptions.key("sink.write-mode")
+          .enumType(WriteMode.class)
+          .defaultValue(WriteMode.UPSERT)
+          .withDescription(
+              "With patch, a row changes only its columns, and only in a record that exists.");
+
+  /** Where rows go that cannot be written. */
+  public static final ConfigOption<String> DEAD_LETTER_PATH =
+      ConfigOptions.key("sink.dead-letter.path")
+          .stringType()
+          .noDefaultValue()
+          .withDescription("The folder of dead letters, which are lines of JSON.");
 
   /** Subtasks of the sink. */
   public static final ConfigOption<Integer> PARALLELISM = FactoryUtil.SINK_PARALLELISM;
@@ -112,6 +159,12 @@ public final class VicinalTableOptions {
           REQUEST_TIMEOUT,
           INVALID_RECORDS,
           CREATE_COLLECTION,
+          DELIVERY_GUARANTEE,
+          TRANSACTIONAL_ID,
+          TRANSACTION_TIMEOUT,
+          TRANSACTION_BYTES,
+          WRITE_MODE,
+          DEAD_LETTER_PATH,
           PARALLELISM);
 
   private VicinalTableOptions() {}
@@ -121,7 +174,14 @@ public final class VicinalTableOptions {
     /** The job fails. */
     FAIL,
     /** The row is left out and counted. */
-    SKIP
+    SKIP,
+    /** The row is also written to a file. */
+    DEAD_LETTER;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
   }
 
   static Set<ConfigOption<?>> set(List<ConfigOption<?>> options) {

@@ -1,4 +1,4 @@
-package io.vicinal.flink;
+package io.vicinal.flink.connection;
 
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.Mutation;
@@ -9,25 +9,31 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /** The bytes that a change takes in a batch, but for bitmaps and offsets. */
-final class MutationSize {
+public final class MutationSize {
   /** The widest single value. */
   private static final int SCALAR_BYTES = 8;
 
   private MutationSize() {}
 
-  static long of(Mutation mutation) {
+  /** The bytes of a change. */
+  public static long of(Mutation mutation) {
     long bytes = 1 + id(mutation.id());
     if (mutation instanceof Mutation.Upsert upsert) {
-      VectorRecord record = upsert.record();
-      for (DenseVector vector : record.vectors().values()) {
-        bytes += (long) Float.BYTES * vector.dimension();
-      }
-      for (SparseVector vector : record.sparseVectors().values()) {
-        bytes += (long) (Integer.BYTES + Float.BYTES) * vector.size();
-      }
-      for (Object value : record.attributes().values()) {
-        bytes += value(value);
-      }
+      return bytes + fields(upsert.record());
+    }
+    return mutation instanceof Mutation.Patch patch ? bytes + fields(patch.changes()) : bytes;
+  }
+
+  private static long fields(VectorRecord record) {
+    long bytes = 0;
+    for (DenseVector vector : record.vectors().values()) {
+      bytes += (long) Float.BYTES * vector.dimension();
+    }
+    for (SparseVector vector : record.sparseVectors().values()) {
+      bytes += (long) (Integer.BYTES + Float.BYTES) * vector.size();
+    }
+    for (Object value : record.attributes().values()) {
+      bytes += ofValue(value);
     }
     return bytes;
   }
@@ -36,7 +42,8 @@ final class MutationSize {
     return id instanceof RecordId.Text text ? utf8(text.value()) : SCALAR_BYTES;
   }
 
-  private static long value(Object value) {
+  /** The bytes of the value of an attribute. */
+  public static long ofValue(Object value) {
     if (value instanceof String text) {
       return utf8(text);
     }
@@ -46,7 +53,7 @@ final class MutationSize {
     if (value instanceof List<?> list) {
       long bytes = 0;
       for (Object element : list) {
-        bytes += value(element);
+        bytes += ofValue(element);
       }
       return bytes;
     }

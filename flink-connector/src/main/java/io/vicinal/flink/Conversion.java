@@ -1,0 +1,79 @@
+package io.vicinal.flink;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.VicinalException;
+import io.vicinal.flink.connection.DirectConverter;
+import io.vicinal.flink.connection.MutationSize;
+import io.vicinal.flink.connection.Patience;
+import io.vicinal.flink.connection.Retries;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Makes elements into changes that a collection takes. For the task's thread. */
+final class Conversion<IN> {
+  /** With the batch that it joins, it stays below what a node receives at once. */
+  private static final long MAX_CHANGE_BYTES = 32L << 20;
+
+  private final MutationConverter<IN> converter;
+  private final @Nullable DirectConverter<IN> direct;
+  private final MutationCheck check;
+  private final Patience patience;
+
+  @SuppressWarnings("unchecked") // A converter that is also a direct one is so of its elements.
+  Conversion(MutationConverter<IN> converter, CollectionSchema schema, Patience patience) {
+    this.converter = converter;
+    this.direct = converter instanceof DirectConverter<?> ? (DirectConverter<IN>) converter : null;
+    this.check = new MutationCheck(schema);
+    this.patience = patience;
+  }
+
+  /** The bytes of an element that {@link #direct} can write, or {@code NOT_DIRECT}. */
+  long directSize(IN element) {
+    long size = direct == null ? DirectConverter.NOT_DIRECT : direct.measure(element);
+    return size > MAX_CHANGE_BYTES ? DirectConverter.NOT_DIRECT : size;
+  }
+
+  DirectConverter<IN> direct() {
+    return Objects.requireNonNull(direct);
+  }
+
+  /**
+   * The change of an element. Waits for a service that the converter depends on, such as a schema
+   * registry, as for a node.
+   *
+   * @throws VicinalException why there is none
+   */
+  Mutation convert(IN element) throws InterruptedException {
+    try {
+      return attempt(element);
+    } catch (VicinalException e) {
+      if (!Retries.isRetryable(e)) {
+        throw e;
+      }
+      return new Retries(patience.retryTimeout(), System::nanoTime).run(() -> attempt(element));
+    }
+  }
+
+  private Mutation attempt(IN element) {
+    Mutation mutation;
+    try {
+      mutation = Objects.requireNonNull(converter.convert(element), "no change");
+    } catch (VicinalException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      throw new VicinalException(
+          ErrorCode.INVALID_RECORD, "the converter refused an element: " + e, e);
+    }
+    check.check(mutation);
+    long size = MutationSize.of(mutation);
+    if (size > MAX_CHANGE_BYTES) {
+      throw new VicinalException(
+          ErrorCode.TOO_LARGE,
+          "record %s has %d bytes; expected at most %d"
+              .formatted(mutation.id(), size, MAX_CHANGE_BYTES));
+    }
+    return mutation;
+  }
+}

@@ -1,0 +1,65 @@
+package io.vicinal.flink;
+
+import io.vicinal.api.StagedPart;
+import io.vicinal.api.VicinalException;
+import io.vicinal.flink.connection.Patience;
+import io.vicinal.flink.connection.PatientCalls;
+import io.vicinal.flink.connection.Target;
+import io.vicinal.flink.transaction.StagedBatch;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import org.apache.flink.api.connector.sink2.CommittingSinkWriter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A writer whose batches are staged, and handed on at each checkpoint. For the task's thread. */
+final class StagingWriter<IN> implements CommittingSinkWriter<IN, StagedBatch> {
+  private static final Logger LOG = LoggerFactory.getLogger(StagingWriter.class);
+  private static final Patience WHILE_CLOSING = new Patience(Duration.ZERO, Duration.ofSeconds(5));
+
+  private final MutationWriter<IN> writer;
+  private final Target target;
+
+  StagingWriter(MutationWriter<IN> writer, Target target) {
+    this.writer = writer;
+    this.target = target;
+  }
+
+  @Override
+  public void write(IN element, Context context) throws IOException, InterruptedException {
+    writer.write(element, context);
+  }
+
+  @Override
+  public void flush(boolean endOfInput) throws IOException, InterruptedException {
+    writer.flush(endOfInput);
+  }
+
+  @Override
+  public Collection<StagedBatch> prepareCommit() {
+    return writer.takeStaged();
+  }
+
+  @Override
+  public void close() throws IOException, InterruptedException {
+    try {
+      writer.close();
+    } finally {
+      discard(writer.takeStaged().stream().map(StagedBatch::part).toList());
+    }
+  }
+
+  /** No checkpoint has these. A job that fails again and again would fill the node with them. */
+  private void discard(List<StagedPart> parts) throws InterruptedException {
+    if (parts.isEmpty()) {
+      return;
+    }
+    try (PatientCalls calls = new PatientCalls(target, WHILE_CLOSING)) {
+      calls.run(collection -> collection.staging().discard(parts));
+    } catch (VicinalException e) {
+      LOG.warn("{} staged parts stay until their time is over: {}", parts.size(), e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,23 @@
+package io.vicinal.flink.transaction;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.flink.connection.Target;
+
+/** What a job is told when the collection's last transaction is not the one that it expects. */
+final class BrokenChain {
+  private BrokenChain() {}
+
+  static VicinalException of(Target target, String writer, long found, long expected) {
+    String cause =
+        found > expected
+            ? "another job has the same transactional id, or this one was restored from an older"
+                + " state than its last. To write the changes since then again"
+            : "the collection was restored or made anew, or another job has the same transactional"
+                + " id. To go on without what is missing";
+    return new VicinalException(
+        ErrorCode.WRITER_REPLACED,
+        "the last transaction of writer '%s' in %s is %d; expected %d: %s, give the sink a new one"
+            .formatted(writer, target, found, expected, cause));
+  }
+}

@@ -1,0 +1,180 @@
+package io.vicinal.flink.transaction;
+
+import static java.util.Objects.requireNonNull;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.flink.connection.Patience;
+import io.vicinal.flink.connection.PatientCalls;
+import io.vicinal.flink.connection.Target;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.flink.api.common.state.ListState;
+import org.apache.flink.api.common.state.ListStateDescriptor;
+import org.apache.flink.api.common.typeutils.base.array.BytePrimitiveArraySerializer;
+import org.apache.flink.core.execution.CheckpointingMode;
+import org.apache.flink.runtime.state.StateInitializationContext;
+import org.apache.flink.runtime.state.StateSnapshotContext;
+import org.apache.flink.streaming.api.connector.sink2.CommittableMessage;
+import org.apache.flink.streaming.api.connector.sink2.CommittableMessageTypeInfo;
+import org.apache.flink.streaming.api.connector.sink2.CommittableSummary;
+import org.apache.flink.streaming.api.connector.sink2.CommittableWithLineage;
+import org.apache.flink.streaming.api.datastream.DataStream;
+import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
+import org.apache.flink.streaming.api.environment.CheckpointConfig;
+import org.apache.flink.streaming.api.operators.AbstractStreamOperator;
+import org.apache.flink.streaming.api.operators.OneInputStreamOperator;
+import org.apache.flink.streaming.api.operators.util.SimpleVersionedListState;
+import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the batches of all writers into transactions, at each checkpoint, and chains these. Runs
+ * once for a sink, which is why a change of parallelism does not concern the chain.
+ *
+ * <p>Barriers are aligned within a sink: what has arrived before one belongs to its checkpoint, and
+ * the batches of each writer arrive in their order. None is left here when the state is taken.
+ */
+public final class Sequencer extends AbstractStreamOperator<CommittableMessage<Transaction>>
+    implements OneInputStreamOperator<
+        CommittableMessage<StagedBatch>, CommittableMessage<Transaction>> {
+  private static final long serialVersionUID = 1L;
+  private static final String NAME = "Sequencer";
+
+  private final Target target;
+  private final Patience patience;
+  private final TransactionOptions options;
+  private transient @Nullable ListState<ChainEnd> state;
+  private transient @Nullable List<StagedBatch> arrived;
+  private transient long last;
+  private transient long lastCheckpoint;
+
+  Sequencer(Target target, Patience patience, TransactionOptions options) {
+    this.target = target;
+    this.patience = patience;
+    this.options = options;
+  }
+
+  /**
+   * The transactions of what the writers of a sink have staged, all for one committer.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION} if barriers are not aligned
+   */
+  public static DataStream<CommittableMessage<Transaction>> after(
+      DataStream<CommittableMessage<StagedBatch>> staged,
+      Target target,
+      Patience patience,
+      TransactionOptions options) {
+    requireAlignment(staged.getExecutionEnvironment().getCheckpointConfig());
+    SingleOutputStreamOperator<CommittableMessage<Transaction>> transactions =
+        staged
+            .global()
+            .transform(
+                NAME,
+                CommittableMessageTypeInfo.of(() -> StateFormat.TRANSACTION),
+                new Sequencer(target, patience, options))
+            .setParallelism(1)
+            .setMaxParallelism(1);
+    // Flink refuses a uid within a sink that has none, and derives none from that of a sink.
+    if (staged.getTransformation().getInputs().stream().anyMatch(in -> in.getUid() != null)) {
+      transactions.uid(NAME);
+    }
+    return transactions.global();
+  }
+
+  private static void requireAlignment(CheckpointConfig checkpoints) {
+    if (checkpoints.isCheckpointingEnabled()
+        && checkpoints.getCheckpointingConsistencyMode() != CheckpointingMode.EXACTLY_ONCE) {
+      throw new VicinalException(
+          ErrorCode.INVALID_CONFIGURATION,
+          "an exactly-once sink with execution.checkpointing.mode AT_LEAST_ONCE; expected"
+              + " EXACTLY_ONCE");
+    }
+  }
+
+  @Override
+  public void initializeState(StateInitializationContext context) throws Exception {
+    super.initializeState(context);
+    ListStateDescriptor<byte[]> name =
+        new ListStateDescriptor<>("chain-end", BytePrimitiveArraySerializer.INSTANCE);
+    state =
+        new SimpleVersionedListState<>(
+            context.getOperatorStateStore().getListState(name), StateFormat.CHAIN_END);
+    arrived = new ArrayList<>();
+    lastCheckpoint = context.getRestoredCheckpointId().orElse(0);
+    last = resume(state.get());
+  }
+
+  /** The number that the next transaction follows. */
+  private long resume(Iterable<ChainEnd> restored) throws InterruptedException {
+    long committed;
+    try (PatientCalls calls = new PatientCalls(target, patience)) {
+      committed = calls.call(collection -> collection.lastCommitted(options.writer()));
+    }
+    for (ChainEnd end : restored) {
+      if (end.writer().equals(options.writer())) {
+        // It may be less: the committer is just repeating what the checkpoint holds.
+        if (committed > end.number()) {
+          throw BrokenChain.of(target, end.writer(), committed, end.number());
+        }
+        return end.number();
+      }
+    }
+    return committed;
+  }
+
+  @Override
+  public void processElement(StreamRecord<CommittableMessage<StagedBatch>> element) {
+    if (element.getValue() instanceof CommittableWithLineage<StagedBatch> staged) {
+      requireNonNull(arrived).add(staged.getCommittable());
+    }
+  }
+
+  @Override
+  public void prepareSnapshotPreBarrier(long checkpoint) {
+    lastCheckpoint = checkpoint;
+    emit(checkpoint);
+  }
+
+  @Override
+  public void finish() {
+    emit(lastCheckpoint + 1);
+  }
+
+  @Override
+  public void snapshotState(StateSnapshotContext context) throws Exception {
+    super.snapshotState(context);
+    requireNonNull(state).update(List.of(new ChainEnd(options.writer(), last)));
+  }
+
+  private void emit(long checkpoint) {
+    List<List<StagedBatch>> groups = takeArrived();
+    if (groups.isEmpty()) {
+      return;
+    }
+    output.collect(
+        new StreamRecord<>(new CommittableSummary<>(0, 1, checkpoint, groups.size(), 0)));
+    for (List<StagedBatch> batches : groups) {
+      Transaction transaction = new Transaction(options.writer(), last, checkpoint, batches);
+      last = transaction.number();
+      LOG.info("{}", transaction);
+      output.collect(new StreamRecord<>(new CommittableWithLineage<>(transaction, checkpoint, 0)));
+    }
+  }
+
+  /** In runs of at most the bytes of a transaction, or of one batch. */
+  private List<List<StagedBatch>> takeArrived() {
+    List<List<StagedBatch>> groups = new ArrayList<>();
+    long bytes = 0;
+    for (StagedBatch batch : requireNonNull(arrived)) {
+      if (groups.isEmpty() || bytes + batch.bytes() > options.maxBytes()) {
+        groups.add(new ArrayList<>());
+        bytes = 0;
+      }
+      groups.get(groups.size() - 1).add(batch);
+      bytes += batch.bytes();
+    }
+    arrived.clear();
+    return groups;
+  }
+}

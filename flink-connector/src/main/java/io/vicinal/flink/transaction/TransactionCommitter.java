@@ -1,0 +1,154 @@
+package io.vicinal.flink.transaction;
+
+import io.vicinal.api.CommitMode;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Staging;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.WriteResult;
+import io.vicinal.api.WriterClaim;
+import io.vicinal.client.RemoteCollection;
+import io.vicinal.flink.connection.Patience;
+import io.vicinal.flink.connection.PatientCalls;
+import io.vicinal.flink.connection.Target;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.apache.flink.api.connector.sink2.Committer;
+import org.apache.flink.api.connector.sink2.CommitterInitContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Commits transactions in the order of their chain. For the task's thread.
+ *
+ * <p>A sink has as many committers as writers. New transactions go to the first; those of a
+ * restored state may go to any, which commits them before it runs, and so before a new checkpoint
+ * can complete. A committer claims the writer's id only when it has the next link of the chain in
+ * hand: so idle ones fence nobody, and neither does a job that has lost its place.
+ */
+public final class TransactionCommitter implements Committer<Transaction> {
+  private static final Logger LOG = LoggerFactory.getLogger(TransactionCommitter.class);
+
+  private final Target target;
+  private final PatientCalls calls;
+  private final String writer;
+  private final long restoredCheckpoint;
+  private @Nullable WriterClaim claim;
+  private volatile long freshnessMillis;
+
+  private enum Outcome {
+    COMMITTED,
+    COMMITTED_BEFORE
+  }
+
+  TransactionCommitter(Target target, Patience patience, String writer, long restoredCheckpoint) {
+    this.target = target;
+    this.calls = new PatientCalls(target, patience);
+    this.writer = writer;
+    this.restoredCheckpoint = restoredCheckpoint;
+  }
+
+  /** The committer of a subtask; it connects when it has something to commit. */
+  public static TransactionCommitter of(
+      CommitterInitContext context, Target target, Patience patience, TransactionOptions options) {
+    TransactionCommitter committer =
+        new TransactionCommitter(
+            target, patience, options.writer(), context.getRestoredCheckpointId().orElse(0));
+    context.metricGroup().gauge("freshness", () -> committer.freshnessMillis);
+    return committer;
+  }
+
+  @Override
+  public void commit(Collection<CommitRequest<Transaction>> requests) throws InterruptedException {
+    List<CommitRequest<Transaction>> ordered = new ArrayList<>(requests);
+    ordered.sort(Comparator.comparingLong(request -> request.getCommittable().number()));
+    Set<Long> numbers = new HashSet<>();
+    ordered.forEach(request -> numbers.add(request.getCommittable().number()));
+    for (CommitRequest<Transaction> request : ordered) {
+      Transaction transaction = request.getCommittable();
+      // An error is thrown, not signalled: Flink would go on with the transactions after it.
+      Outcome outcome = calls.call(collection -> settle(transaction, numbers, collection));
+      if (outcome == Outcome.COMMITTED) {
+        freshnessMillis = System.currentTimeMillis() - transaction.firstMillis();
+        LOG.info("transaction {} is committed", transaction.number());
+      } else {
+        request.signalAlreadyCommitted();
+        LOG.info("transaction {} was committed before", transaction.number());
+      }
+    }
+  }
+
+  /** With the numbers of all transactions of its checkpoint. */
+  private Outcome settle(Transaction transaction, Set<Long> siblings, RemoteCollection collection) {
+    long last = collection.lastCommitted(transaction.writer());
+    if (!transaction.writer().equals(writer)) {
+      return settleOfFormerId(transaction, last, collection.staging());
+    }
+    // The sequencer refuses a collection that is beyond all of a restored state. A job in batch
+    // mode has no state: it gives its transactions to a new committer again.
+    boolean ownIsLast = transaction.checkpoint() <= restoredCheckpoint || siblings.contains(last);
+    if (last > transaction.number() && ownIsLast) {
+      return Outcome.COMMITTED_BEFORE;
+    }
+    requireNext(transaction, last);
+    WriterClaim own = claim;
+    if (own == null) {
+      own = collection.staging().claim(writer);
+      // Whoever had the id could commit until now.
+      requireNext(transaction, collection.lastCommitted(writer));
+      claim = own;
+    }
+    return apply(transaction, transaction.number(), own, collection.staging());
+  }
+
+  /** One that is the last already is sent again: that returns when every shard has it. */
+  private void requireNext(Transaction transaction, long last) {
+    if (last != transaction.previous() && last != transaction.number()) {
+      throw BrokenChain.of(target, writer, last, transaction.previous());
+    }
+  }
+
+  /**
+   * The sink was restored with a new id, so its former chain may be broken, and numbers prove
+   * nothing. But a part is committed at most once: what is still staged was not.
+   */
+  private Outcome settleOfFormerId(Transaction transaction, long last, Staging staging) {
+    long number = Math.max(transaction.number(), last + 1);
+    try {
+      return apply(transaction, number, staging.claim(transaction.writer()), staging);
+    } catch (VicinalException e) {
+      if (e.code() == ErrorCode.CONDITION_FAILED && last >= transaction.number()) {
+        return Outcome.COMMITTED_BEFORE;
+      }
+      throw e;
+    }
+  }
+
+  private Outcome apply(Transaction transaction, long number, WriterClaim own, Staging staging) {
+    try {
+      WriteResult result = staging.commit(own, number, transaction.parts(), CommitMode.APPEND);
+      return result.replayed() ? Outcome.COMMITTED_BEFORE : Outcome.COMMITTED;
+    } catch (VicinalException e) {
+      throw e.code() == ErrorCode.CONDITION_FAILED ? expired(transaction, e) : e;
+    }
+  }
+
+  private VicinalException expired(Transaction transaction, VicinalException cause) {
+    return new VicinalException(
+        cause.code(),
+        ("%d changes of checkpoint %d are no longer staged in %s, and were not committed; expected"
+                + " the job back within its transaction timeout. Start it from an earlier savepoint"
+                + " with a new transactional id, or without state from an earlier position")
+            .formatted(transaction.changes(), transaction.checkpoint(), target),
+        cause);
+  }
+
+  @Override
+  public void close() {
+    calls.close();
+  }
+}

@@ -1,0 +1,22 @@
+/**
+ * The second half of the exactly-once sink. Not for use outside the connector.
+ *
+ * <pre>
+ * writers (n) --StagedBatch--&gt; Sequencer (1) --Transaction--&gt; TransactionCommitter
+ * </pre>
+ *
+ * <p>The transactions of a sink form a chain: each names the one before it. Invariants:
+ *
+ * <ol>
+ *   <li>A transaction is committed only after a checkpoint that holds it has completed.
+ *   <li>It is committed only while the collection's last one is the one that it follows. So none is
+ *       missed or applied twice, and of two jobs with one id at most one goes on.
+ *   <li>A job does not start from a state that the collection has gone beyond.
+ * </ol>
+ *
+ * <p>Decision 0073 says why.
+ */
+@NullMarked
+package io.vicinal.flink.transaction;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,67 @@
+package io.vicinal.flink;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vicinal.api.Attribute;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.Condition;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.IdType;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.ScalarType;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.flink.connection.Patience;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** What is refused before it is sent, and what is waited for. */
+final class ConversionTest {
+  private static final CollectionSchema SCHEMA =
+      new CollectionSchema(
+          IdType.INT64,
+          KeyedChanges.SCHEMA.vectorFields(),
+          List.of(new Attribute("text", ScalarType.STRING)));
+  private static final VectorRecord RECORD =
+      VectorRecord.of(RecordId.of(7), "v", DenseVector.of(1, 1));
+
+  private static Mutation convert(MutationConverter<Long> converter) throws InterruptedException {
+    return new Conversion<>(converter, SCHEMA, Patience.DEFAULT).convert(1L);
+  }
+
+  @Test
+  void refusesARecordThatNoNodeWouldReceive() {
+    VectorRecord huge = RECORD.withAttributes(Map.of("text", "x".repeat(32 << 20)));
+
+    assertThatThrownBy(() -> convert(n -> new Mutation.Patch(huge)))
+        .hasMessageMatching("record 7 has \\d+ bytes; expected at most 33554432");
+  }
+
+  @Test
+  void refusesConditionsAndPatchesThatDoNotFit() {
+    assertThatThrownBy(() -> convert(n -> new Mutation.Upsert(RECORD, Condition.ABSENT)))
+        .hasMessageContaining("record 7 has a condition");
+    assertThatThrownBy(
+            () -> convert(n -> new Mutation.Patch(RECORD.withAttributes(Map.of("x", 1)))))
+        .hasMessageContaining("'x'");
+  }
+
+  @Test
+  void waitsForAServiceOfTheConverter() throws InterruptedException {
+    AtomicInteger attempts = new AtomicInteger();
+
+    Mutation mutation =
+        convert(
+            n -> {
+              if (attempts.incrementAndGet() < 3) {
+                throw FakeNode.away();
+              }
+              return new Mutation.Upsert(RECORD);
+            });
+
+    assertThat(mutation).isEqualTo(new Mutation.Upsert(RECORD));
+  }
+}

@@ -1,0 +1,218 @@
+package io.vicinal.flink;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.TransactionId;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
+import org.apache.flink.api.common.eventtime.WatermarkStrategy;
+import org.apache.flink.api.common.typeinfo.Types;
+import org.apache.flink.api.connector.source.util.ratelimit.RateLimiterStrategy;
+import org.apache.flink.configuration.CheckpointingOptions;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.configuration.PipelineOptions;
+import org.apache.flink.configuration.RestartStrategyOptions;
+import org.apache.flink.configuration.StateRecoveryOptions;
+import org.apache.flink.connector.base.DeliveryGuarantee;
+import org.apache.flink.connector.datagen.source.DataGeneratorSource;
+import org.apache.flink.core.execution.CheckpointingMode;
+import org.apache.flink.core.execution.JobClient;
+import org.apache.flink.core.execution.SavepointFormatType;
+import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+import org.apache.flink.test.junit5.MiniClusterExtension;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The exactly-once sink through failures and savepoints, in a MiniCluster. */
+final class ExactlyOnceSinkIT {
+  @RegisterExtension static final MiniClusterExtension CLUSTER = SmallCluster.create();
+
+  /** Made anew by running this test with {@code -Dvicinal.golden=write}; only for a new release. */
+  private static final Path GOLDEN = Path.of("src/test/resources/golden/0.1.0/sink");
+
+  private static final Duration LONGEST = Duration.ofMinutes(2);
+  private static final int KEYS = 50;
+  private static final AtomicBoolean FAILED = new AtomicBoolean();
+
+  @TempDir Path directory;
+  private TestNode node;
+
+  @BeforeEach
+  void startNode() {
+    node = TestNode.start(directory.resolve("node"));
+    node.create(new CollectionSpec("points", KeyedChanges.SCHEMA, 2));
+  }
+
+  @AfterEach
+  void stopNode() {
+    node.close();
+  }
+
+  @Test
+  void readersSeeOnlyPrefixesOfTheStreamThroughAFailoverAndARestartOfTheNode() throws Exception {
+    FAILED.set(false);
+    StreamExecutionEnvironment env = job(sink("job"), 2, new Configuration(), 1_000);
+    env.configure(
+        new Configuration()
+            .set(RestartStrategyOptions.RESTART_STRATEGY, "fixed-delay")
+            .set(RestartStrategyOptions.RESTART_STRATEGY_FIXED_DELAY_ATTEMPTS, 1)
+            .set(RestartStrategyOptions.RESTART_STRATEGY_FIXED_DELAY_DELAY, Duration.ZERO));
+    JobClient running = env.executeAsync();
+
+    long seen = watch(0, 1_500);
+    node.restart(() -> {});
+    watch(seen, seen + 1_000);
+
+    assertThat(FAILED).isTrue();
+    stop(running);
+  }
+
+  @Test
+  void goesOnFromItsLastSavepointAtAnotherParallelismAndRefusesAnOlderOne() throws Exception {
+    JobClient first = job(sink("job"), 2, new Configuration(), -1).executeAsync();
+    watch(0, 100);
+    String older = stop(first);
+    JobClient second = job(sink("job").setTransactionBytes(1), 1, from(older), -1).executeAsync();
+    watch(position(), position() + 100);
+    stop(second);
+    long reached = position();
+
+    assertThatThrownBy(() -> job(sink("job"), 2, from(older), -1).execute())
+        .hasStackTraceContaining("restored from an older state");
+    assertThat(position()).isEqualTo(reached);
+
+    JobClient renamed = job(sink("again"), 2, from(older), -1).executeAsync();
+    await().atMost(LONGEST).until(() -> newest(KeyedChanges.versions(node)) > reached + KEYS);
+    stop(renamed);
+    assertThat(position()).isGreaterThan(reached);
+  }
+
+  @Test
+  void goesOnFromTheSavepointOfRelease010() throws Exception {
+    Path facts = GOLDEN.resolve("transaction-and-position.txt");
+    if (System.getProperty("vicinal.golden", "").equals("write")) {
+      JobClient job = job(sink("golden"), 2, new Configuration(), -1).executeAsync();
+      watch(0, 100);
+      Files.createDirectories(GOLDEN);
+      Files.copy(Path.of(URI.create(stop(job))).resolve("_metadata"), GOLDEN.resolve("_metadata"));
+      Files.writeString(facts, lastCommitted("golden") + "\n" + position() + "\n");
+      return;
+    }
+    long transaction = Long.parseLong(Files.readAllLines(facts).get(0));
+    long position = Long.parseLong(Files.readAllLines(facts).get(1));
+    node.collection("points")
+        .commit(
+            new TransactionId("flink/golden", transaction),
+            LongStream.rangeClosed(1, position)
+                .mapToObj(n -> KeyedChanges.change(n, KEYS))
+                .toList());
+
+    JobClient job = job(sink("golden"), 1, from(GOLDEN.toUri().toString()), -1).executeAsync();
+    watch(position, position + 100);
+    stop(job);
+
+    assertThat(lastCommitted("golden") / 1_000_000).isGreaterThan(transaction / 1_000_000);
+  }
+
+  @Test
+  void refusesCheckpointsWhoseBarriersAreNotAligned() {
+    Configuration unaligned =
+        new Configuration()
+            .set(
+                CheckpointingOptions.CHECKPOINTING_CONSISTENCY_MODE,
+                CheckpointingMode.AT_LEAST_ONCE);
+
+    assertThatThrownBy(() -> job(sink("job"), 1, unaligned, -1).execute())
+        .hasMessageContaining("expected EXACTLY_ONCE");
+  }
+
+  /** Reads until the collection has so many changes, none of which it ever loses again. */
+  private long watch(long from, long until) {
+    AtomicLong seen = new AtomicLong(from);
+    await()
+        .atMost(LONGEST)
+        .pollInterval(Duration.ofMillis(20))
+        .until(
+            () -> {
+              long now = position();
+              assertThat(now).isGreaterThanOrEqualTo(seen.getAndSet(now));
+              return now >= until;
+            });
+    return seen.get();
+  }
+
+  /** The length of the prefix of the stream that the collection holds, which it must. */
+  private long position() {
+    Map<String, Object> versions = KeyedChanges.versions(node);
+    long newest = newest(versions);
+    // The last change may be a deletion.
+    long position = versions.equals(KeyedChanges.lastChanges(newest, KEYS)) ? newest : newest + 1;
+    assertThat(versions).isEqualTo(KeyedChanges.lastChanges(position, KEYS));
+    return position;
+  }
+
+  private static long newest(Map<String, Object> versions) {
+    return versions.values().stream().mapToLong(Long.class::cast).max().orElse(0);
+  }
+
+  private long lastCommitted(String id) {
+    return node.collection("points").lastCommitted("flink/" + id);
+  }
+
+  private VicinalSinkBuilder<Long> sink(String id) {
+    return KeyedChanges.sink(node.uri(), KEYS)
+        .setBatchRows(20)
+        .setDeliveryGuarantee(DeliveryGuarantee.EXACTLY_ONCE)
+        .setTransactionalId(id);
+  }
+
+  private static Configuration from(String savepoint) {
+    return new Configuration().set(StateRecoveryOptions.SAVEPOINT_PATH, savepoint);
+  }
+
+  private String stop(JobClient job) throws Exception {
+    String folder = directory.resolve("savepoints").toUri().toString();
+    return job.stopWithSavepoint(false, folder, SavepointFormatType.CANONICAL).get();
+  }
+
+  /** Changes without end; the job fails once at that of a number. */
+  private static StreamExecutionEnvironment job(
+      VicinalSinkBuilder<Long> sink, int parallelism, Configuration settings, long failAt) {
+    settings
+        .set(CheckpointingOptions.CHECKPOINTING_INTERVAL, Duration.ofMillis(100))
+        .set(RestartStrategyOptions.RESTART_STRATEGY, "none")
+        .set(PipelineOptions.GENERIC_TYPES, false);
+    StreamExecutionEnvironment env = StreamExecutionEnvironment.getExecutionEnvironment(settings);
+    env.setParallelism(parallelism);
+    DataGeneratorSource<Long> changes =
+        new DataGeneratorSource<>(
+            i -> {
+              if (i == failAt && FAILED.compareAndSet(false, true)) {
+                throw new IllegalStateException("injected");
+              }
+              return i + 1;
+            },
+            Long.MAX_VALUE,
+            RateLimiterStrategy.perSecond(1_000),
+            Types.LONG);
+    env.fromSource(changes, WatermarkStrategy.noWatermarks(), "changes")
+        .uid("changes")
+        .setParallelism(1)
+        .keyBy(n -> n % KEYS)
+        .sinkTo(sink.build())
+        .uid("sink");
+    return env;
+  }
+}

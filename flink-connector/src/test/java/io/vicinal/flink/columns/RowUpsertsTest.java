@@ -1,0 +1,138 @@
+package io.vicinal.flink.columns;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import io.vicinal.api.Metric;
+import io.vicinal.arrow.WriteBatches;
+import io.vicinal.flink.columns.TableColumns.Column;
+import io.vicinal.flink.connection.DirectConverter;
+import java.lang.management.ManagementFactory;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.apache.arrow.memory.RootAllocator;
+import org.apache.arrow.vector.FieldVector;
+import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.flink.table.data.GenericArrayData;
+import org.apache.flink.table.data.GenericRowData;
+import org.apache.flink.table.data.RowData;
+import org.apache.flink.table.data.StringData;
+import org.apache.flink.table.types.logical.ArrayType;
+import org.apache.flink.table.types.logical.BigIntType;
+import org.apache.flink.table.types.logical.FloatType;
+import org.apache.flink.table.types.logical.IntType;
+import org.apache.flink.table.types.logical.VarCharType;
+import org.apache.flink.types.RowKind;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The short way of rows into a batch, against the long one. */
+final class RowUpsertsTest {
+  private static final int DIMENSION = 768;
+  private static final TableColumns TABLE =
+      new TableColumns(
+          List.of(
+              new Column("name", new VarCharType(VarCharType.MAX_LENGTH)),
+              new Column("v", new ArrayType(new FloatType())),
+              new Column("n", new BigIntType()),
+              new Column("text", new VarCharType(VarCharType.MAX_LENGTH)),
+              new Column("tags", new ArrayType(new IntType()))),
+          0,
+          Map.of("v", new VectorOptions(DIMENSION, Metric.COSINE)));
+
+  private final WriteBatches layout = WriteBatches.of(TABLE.newSchema());
+  private final RootAllocator allocator = new RootAllocator();
+  private final VectorSchemaRoot batch = VectorSchemaRoot.create(layout.schema(), allocator);
+  private final RowMutations converter = new RowMutations(TABLE, WriteMode.UPSERT);
+
+  @BeforeEach
+  void open() {
+    converter.open(TABLE.newSchema());
+    batch.allocateNew();
+  }
+
+  @AfterEach
+  void close() {
+    batch.close();
+    allocator.close();
+  }
+
+  @Test
+  void writesWhatTheLongWayDoesAndKeepsNullsNull() {
+    List<RowData> rows =
+        List.of(
+            row(),
+            with(with(row(), 2, null), 3, null),
+            with(row(), 3, StringData.fromString("")),
+            with(row(), 4, new GenericArrayData(new int[] {1, 2})));
+
+    for (int i = 0; i < rows.size(); i++) {
+      assertThat(converter.measure(rows.get(i))).isGreaterThan(Float.BYTES * DIMENSION);
+      converter.write(rows.get(i), batch, i);
+    }
+    batch.setRowCount(rows.size());
+
+    assertThat(layout.decode(batch)).isEqualTo(rows.stream().map(converter::convert).toList());
+  }
+
+  @Test
+  void leavesAllThatIsDoubtfulToTheLongWay() {
+    float[] infinite = new float[DIMENSION];
+    infinite[5] = Float.POSITIVE_INFINITY;
+    GenericRowData deletion = row();
+    deletion.setRowKind(RowKind.DELETE);
+
+    assertThat(
+            List.of(
+                deletion,
+                with(row(), 0, null),
+                with(row(), 0, StringData.fromString("")),
+                with(row(), 0, StringData.fromString("x".repeat(1025))),
+                with(row(), 3, StringData.fromBytes(new byte[] {'a', (byte) 0xc3})),
+                with(row(), 1, null),
+                with(row(), 1, new GenericArrayData(new float[] {1})),
+                with(row(), 1, new GenericArrayData(new float[DIMENSION])),
+                with(row(), 1, new GenericArrayData(new Float[DIMENSION])),
+                with(row(), 1, new GenericArrayData(infinite))))
+        .allMatch(row -> converter.measure(row) == DirectConverter.NOT_DIRECT);
+  }
+
+  @Test
+  void makesNoGarbageOfVectorsNumbersAndStrings() {
+    RowData row = row();
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    int rows = 200;
+    long before = 0;
+    // The first round makes room.
+    for (int round = 0; round < 2; round++) {
+      batch.getFieldVectors().forEach(FieldVector::reset);
+      before = threads.getCurrentThreadAllocatedBytes();
+      for (int i = 0; i < rows; i++) {
+        converter.measure(row);
+        converter.write(row, batch, i);
+      }
+    }
+    long bytes = threads.getCurrentThreadAllocatedBytes() - before;
+
+    assertThat(bytes / rows).as("bytes for a row").isLessThan(16);
+  }
+
+  private static GenericRowData row() {
+    float[] vector = new float[DIMENSION];
+    Arrays.fill(vector, 0.5f);
+    return GenericRowData.of(
+        StringData.fromString("a"),
+        new GenericArrayData(vector),
+        1_000L,
+        StringData.fromString("fünf"),
+        null);
+  }
+
+  private static GenericRowData with(GenericRowData row, int position, @Nullable Object value) {
+    row.setField(position, value);
+    return row;
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.vicinal.flink.columns;
+
+import org.jspecify.annotations.NullMarked;

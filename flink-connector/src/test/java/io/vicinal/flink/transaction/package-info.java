@@ -1,0 +1,4 @@
+@NullMarked
+package io.vicinal.flink.transaction;
+
+import org.jspecify.annotations.NullMarked;
