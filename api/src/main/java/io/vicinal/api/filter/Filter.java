@@ -35,6 +35,17 @@ public sealed interface Filter {
     public String sql() {
       return sql;
     }
+
+    /** The operator that says the same with its sides exchanged: {@code >} of {@code <}. */
+    public Operator reversed() {
+      return switch (this) {
+        case LESS -> GREATER;
+        case LESS_OR_EQUAL -> GREATER_OR_EQUAL;
+        case GREATER -> LESS;
+        case GREATER_OR_EQUAL -> LESS_OR_EQUAL;
+        case EQUAL, NOT_EQUAL -> this;
+      };
+    }
   }
 
   /** {@code field op literal}; unknown where the field is null. */

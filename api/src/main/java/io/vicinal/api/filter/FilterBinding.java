@@ -41,6 +41,16 @@ public final class FilterBinding {
     return new FilterBinding(schema).bind(filter);
   }
 
+  /** Whether a node takes the filter as text: NaN has none, and length and depth have limits. */
+  public static boolean isAccepted(Filter filter, CollectionSchema schema) {
+    try {
+      bind(FilterParser.parse(FilterText.toSql(filter)), schema);
+      return true;
+    } catch (VicinalException refused) {
+      return false;
+    }
+  }
+
   private Filter bind(Filter filter) {
     if (filter instanceof Filter.Comparison comparison) {
       return comparison(comparison);

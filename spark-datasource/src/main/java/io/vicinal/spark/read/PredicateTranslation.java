@@ -3,13 +3,10 @@ package io.vicinal.spark.read;
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ScalarType;
-import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.FieldReference;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.Filter.Operator;
 import io.vicinal.api.filter.FilterBinding;
-import io.vicinal.api.filter.FilterParser;
-import io.vicinal.api.filter.FilterText;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
@@ -164,7 +161,7 @@ public final class PredicateTranslation {
 
   private Optional<Filter> comparison(Expression[] operands, Operator operator) {
     if (operands[0] instanceof Literal<?>) {
-      return comparison(new Expression[] {operands[1], operands[0]}, reversed(operator));
+      return comparison(new Expression[] {operands[1], operands[0]}, operator.reversed());
     }
     return comparable(operands[0])
         .flatMap(
@@ -257,24 +254,8 @@ public final class PredicateTranslation {
     return Optional.empty();
   }
 
-  private static Operator reversed(Operator operator) {
-    return switch (operator) {
-      case LESS -> Operator.GREATER;
-      case LESS_OR_EQUAL -> Operator.GREATER_OR_EQUAL;
-      case GREATER -> Operator.LESS;
-      case GREATER_OR_EQUAL -> Operator.LESS_OR_EQUAL;
-      case EQUAL, NOT_EQUAL -> operator;
-    };
-  }
-
-  /** Whether the store takes the filter as text: NaN has none, and length and depth have limits. */
   private boolean isAccepted(Filter filter) {
-    try {
-      FilterBinding.bind(FilterParser.parse(FilterText.toSql(filter)), schema);
-      return true;
-    } catch (VicinalException refused) {
-      return false;
-    }
+    return FilterBinding.isAccepted(filter, schema);
   }
 
   private static boolean isId(String name) {
