@@ -126,6 +126,19 @@ public final class ChangeFollower {
         .forEach(this::delete);
   }
 
+  /** The positions of this follower's name that there are, oldest first. */
+  public List<String> positions() {
+    return collection.snapshots().stream()
+        .map(Snapshot::name)
+        .filter(name -> name.startsWith(prefix))
+        .toList();
+  }
+
+  /** Deletes just these positions, for a stream that has to keep some of the older ones. */
+  public void releaseOnly(List<String> positions) {
+    positions.forEach(this::delete);
+  }
+
   /** No name is used twice, so that a stored position never comes to mean another state. */
   private Snapshot keep() {
     return collection.createSnapshot(prefix + UUID.randomUUID(), Optional.of(keepFor));
