@@ -49,6 +49,7 @@ final class FlinkPageTest {
 
   private static List<ConfigOption<?>> options() {
     return Stream.concat(FACTORY.requiredOptions().stream(), FACTORY.optionalOptions().stream())
+        .filter(option -> !option.key().startsWith("scan.")) // on a page of their own
         .toList();
   }
 

@@ -12,7 +12,7 @@ import org.apache.flink.table.types.logical.LogicalTypeRoot;
 /** The types of SQL columns and those of a collection, one to one. */
 final class ColumnTypes {
   /** Digits of a second that a timestamp attribute keeps. */
-  private static final int TIMESTAMP_PRECISION = 6;
+  static final int TIMESTAMP_PRECISION = 6;
 
   private ColumnTypes() {}
 

@@ -42,6 +42,11 @@ public record TableColumns(List<Column> columns, int key, Map<String, VectorOpti
     }
   }
 
+  /** The name of the primary key. */
+  public String keyName() {
+    return columns.get(key).name();
+  }
+
   /** The schema of a collection made for this table. */
   public CollectionSchema newSchema() {
     List<VectorField> vectorFields = new ArrayList<>();

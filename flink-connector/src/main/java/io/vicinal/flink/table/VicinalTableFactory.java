@@ -16,19 +16,23 @@ import io.vicinal.flink.connection.ConnectorClassLoader;
 import io.vicinal.flink.connection.Target;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ReadableConfig;
 import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.table.api.ValidationException;
+import org.apache.flink.table.catalog.ResolvedCatalogTable;
 import org.apache.flink.table.catalog.ResolvedSchema;
 import org.apache.flink.table.catalog.UniqueConstraint;
 import org.apache.flink.table.connector.sink.DynamicTableSink;
+import org.apache.flink.table.connector.source.DynamicTableSource;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.factories.DynamicTableSinkFactory;
+import org.apache.flink.table.factories.DynamicTableSourceFactory;
 import org.apache.flink.table.factories.FactoryUtil;
 import org.apache.flink.table.types.DataType;
 import org.apache.flink.table.types.logical.RowType;
@@ -42,7 +46,8 @@ import org.slf4j.LoggerFactory;
  * <p>A table is checked against its collection when a statement is planned, if the node answers
  * then, and in any case when the job starts.
  */
-public final class VicinalTableFactory implements DynamicTableSinkFactory {
+public final class VicinalTableFactory
+    implements DynamicTableSinkFactory, DynamicTableSourceFactory {
   private static final Logger LOG = LoggerFactory.getLogger(VicinalTableFactory.class);
   private static final Duration PLANNING_TIMEOUT = Duration.ofSeconds(5);
 
@@ -64,27 +69,49 @@ public final class VicinalTableFactory implements DynamicTableSinkFactory {
 
   @Override
   public Set<ConfigOption<?>> optionalOptions() {
-    return VicinalTableOptions.set(VicinalTableOptions.OPTIONAL);
+    Set<ConfigOption<?>> options = new HashSet<>(VicinalTableOptions.OPTIONAL);
+    options.addAll(ScanOptions.ALL);
+    return options;
+  }
+
+  @Override
+  public DynamicTableSource createDynamicTableSource(Context context) {
+    ReadableConfig options = options(context);
+    TableColumns table = columns(context.getCatalogTable());
+    Target target = target(options);
+    Optional<CollectionSchema> schema = ConnectorClassLoader.call(() -> schemaNow(target));
+    schema.ifPresent(table::check);
+    return new VicinalTableSource(target, options, table, schema);
+  }
+
+  private ReadableConfig options(Context context) {
+    FactoryUtil.TableFactoryHelper helper = FactoryUtil.createTableFactoryHelper(this, context);
+    helper.validateExcept(VectorOptions.PREFIX);
+    return helper.getOptions();
+  }
+
+  private static Target target(ReadableConfig options) {
+    try {
+      return Target.of(
+          options.get(VicinalTableOptions.URI),
+          options.get(VicinalTableOptions.API_KEY),
+          options.get(VicinalTableOptions.COLLECTION),
+          null);
+    } catch (VicinalException e) {
+      throw new ValidationException(e.getMessage(), e);
+    }
   }
 
   @Override
   public DynamicTableSink createDynamicTableSink(Context context) {
-    FactoryUtil.TableFactoryHelper helper = FactoryUtil.createTableFactoryHelper(this, context);
-    helper.validateExcept(VectorOptions.PREFIX);
-    ReadableConfig options = helper.getOptions();
-    TableColumns table =
-        columns(
-            context.getCatalogTable().getResolvedSchema(),
-            context.getPhysicalRowDataType(),
-            VectorOptions.parse(context.getCatalogTable().getOptions()));
+    ReadableConfig options = options(context);
+    TableColumns table = columns(context.getCatalogTable());
     CollectionSchema absent =
         options.get(VicinalTableOptions.CREATE_COLLECTION) ? table.newSchema() : null;
     VicinalSink<RowData> sink = sink(options, table, absent);
-    ConnectorClassLoader.run(
-        () ->
-            checkCollection(
-                sink.target(),
-                schema -> table.checkWritten(schema, options.get(VicinalTableOptions.WRITE_MODE))));
+    ConnectorClassLoader.call(() -> schemaNow(sink.target()))
+        .ifPresent(
+            schema -> table.checkWritten(schema, options.get(VicinalTableOptions.WRITE_MODE)));
     return new VicinalTableSink(
         sink,
         options.get(VicinalTableOptions.COLLECTION),
@@ -144,8 +171,10 @@ public final class VicinalTableFactory implements DynamicTableSinkFactory {
                     "'%s' without '%s'; expected that option, too".formatted(by, option.key())));
   }
 
-  private static TableColumns columns(
-      ResolvedSchema schema, DataType physical, Map<String, VectorOptions> vectors) {
+  static TableColumns columns(ResolvedCatalogTable table) {
+    ResolvedSchema schema = table.getResolvedSchema();
+    DataType physical = schema.toPhysicalRowDataType();
+    Map<String, VectorOptions> vectors = VectorOptions.parse(table.getOptions());
     UniqueConstraint key =
         schema
             .getPrimaryKey()
@@ -167,11 +196,11 @@ public final class VicinalTableFactory implements DynamicTableSinkFactory {
     return new TableColumns(columns, names.indexOf(key.getColumns().get(0)), vectors);
   }
 
-  /** Compares with the collection, if the node answers and there is one. */
-  private static void checkCollection(Target target, Consumer<CollectionSchema> check) {
+  /** That of the collection; none if the node does not answer, or it is yet to be created. */
+  private static Optional<CollectionSchema> schemaNow(Target target) {
     try (RemoteDatabase database = RemoteDatabase.connect(target.connection(PLANNING_TIMEOUT, 1))) {
       if (target.absent() == null || database.collectionNames().contains(target.collection())) {
-        check.accept(database.collection(target.collection()).schema());
+        return Optional.of(database.collection(target.collection()).schema());
       }
     } catch (VicinalException e) {
       if (e.category() != ErrorCategory.UNAVAILABLE) {
@@ -179,5 +208,6 @@ public final class VicinalTableFactory implements DynamicTableSinkFactory {
       }
       LOG.warn("the table is checked when the job starts, as now {}", e.getMessage());
     }
+    return Optional.empty();
   }
 }

@@ -29,7 +29,7 @@ public final class VicinalTableOptions {
       ConfigOptions.key("collection")
           .stringType()
           .noDefaultValue()
-          .withDescription("Name of the collection that is written.");
+          .withDescription("Name of the collection.");
 
   /** The key. */
   public static final ConfigOption<String> API_KEY =

@@ -1,0 +1,90 @@
+package io.vicinal.flink.source;
+
+import io.vicinal.client.RemoteCollection;
+import io.vicinal.flink.connection.ConnectorClassLoader;
+import io.vicinal.flink.connection.PatientCalls;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * A thread that calls the node, one step after the other, so that those of Flink never wait for it
+ * and go on with checkpoints while it is away. Thread safe.
+ */
+final class NodeThread {
+  private final PatientCalls calls;
+  private final ScheduledExecutorService executor;
+
+  /** The thread starts with the first call. */
+  NodeThread(String name, SourceOptions options) {
+    this.calls = new PatientCalls(options.target(), options.patience());
+    this.executor =
+        Executors.newSingleThreadScheduledExecutor(
+            steps -> {
+              Thread thread = new Thread(steps, name);
+              thread.setDaemon(true);
+              thread.setContextClassLoader(ConnectorClassLoader.get());
+              return thread;
+            });
+  }
+
+  /** The outcome of a step that is run as {@link PatientCalls#call} does. */
+  <T> CompletableFuture<T> call(Function<RemoteCollection, T> step) {
+    return callAfter(Duration.ZERO, step);
+  }
+
+  /** As {@link #call}, after a pause, in which other steps may run. */
+  <T> CompletableFuture<T> callAfter(Duration pause, Function<RemoteCollection, T> step) {
+    CompletableFuture<T> outcome = new CompletableFuture<>();
+    var unused =
+        executor.schedule(() -> run(step, outcome), pause.toMillis(), TimeUnit.MILLISECONDS);
+    return outcome;
+  }
+
+  private <T> void run(Function<RemoteCollection, T> step, CompletableFuture<T> outcome) {
+    try {
+      outcome.complete(calls.call(step));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      outcome.completeExceptionally(e);
+    } catch (RuntimeException | Error e) {
+      outcome.completeExceptionally(e);
+    }
+  }
+
+  /**
+   * Interrupts the step that runs, drops those that wait, and ends the connection.
+   *
+   * @param last frees what lives on the connection, when no step runs any more
+   */
+  void close(Runnable last) {
+    executor.shutdownNow();
+    awaitEnd();
+    try {
+      ConnectorClassLoader.run(last);
+    } finally {
+      calls.close();
+    }
+  }
+
+  /** Also through an interrupt, by which Flink cancels a task: the connection has to be freed. */
+  private void awaitEnd() {
+    boolean interrupted = false;
+    while (!executor.isTerminated()) {
+      try {
+        if (!executor.awaitTermination(1, TimeUnit.SECONDS)) {
+          // A library may have swallowed the interrupt.
+          executor.shutdownNow();
+        }
+      } catch (InterruptedException e) {
+        interrupted = true;
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
