@@ -43,7 +43,7 @@ final class StagingWriter<IN> implements CommittingSinkWriter<IN, StagedBatch> {
   }
 
   @Override
-  public void close() throws IOException, InterruptedException {
+  public void close() throws IOException {
     try {
       writer.close();
     } finally {
@@ -52,7 +52,7 @@ final class StagingWriter<IN> implements CommittingSinkWriter<IN, StagedBatch> {
   }
 
   /** No checkpoint has these. A job that fails again and again would fill the node with them. */
-  private void discard(List<StagedPart> parts) throws InterruptedException {
+  private void discard(List<StagedPart> parts) {
     if (parts.isEmpty()) {
       return;
     }
@@ -60,6 +60,9 @@ final class StagingWriter<IN> implements CommittingSinkWriter<IN, StagedBatch> {
       calls.run(collection -> collection.staging().discard(parts));
     } catch (VicinalException e) {
       LOG.warn("{} staged parts stay until their time is over: {}", parts.size(), e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      LOG.warn("{} staged parts stay until their time is over: interrupted", parts.size());
     }
   }
 }

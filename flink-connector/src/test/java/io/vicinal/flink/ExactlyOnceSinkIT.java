@@ -46,11 +46,12 @@ final class ExactlyOnceSinkIT {
   private static final int KEYS = 50;
   private static final AtomicBoolean FAILED = new AtomicBoolean();
 
-  @TempDir Path directory;
+  private Path directory;
   private TestNode node;
 
   @BeforeEach
-  void startNode() {
+  void startNode(@TempDir Path temporary) {
+    directory = temporary;
     node = TestNode.start(directory.resolve("node"));
     node.create(new CollectionSpec("points", KeyedChanges.SCHEMA, 2));
   }

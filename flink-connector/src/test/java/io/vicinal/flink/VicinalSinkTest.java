@@ -64,7 +64,9 @@ final class VicinalSinkTest {
     // Change 84 has deleted key 4, which a patch does not bring back.
     assertThat(KeyedChanges.versions(node).values())
         .containsExactly(100L, 91L, 92L, 93L, 95L, 96L, 97L, 98L, 99L);
-    assertThat(node.records("points").get("1").vectors()).containsValue(DenseVector.of(81, 1));
+    assertThat(node.records("points").values())
+        .extracting(VectorRecord::vectors)
+        .contains(Map.of("v", DenseVector.of(81, 1)));
   }
 
   @Test

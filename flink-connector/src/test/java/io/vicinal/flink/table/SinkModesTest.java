@@ -34,12 +34,11 @@ final class SinkModesTest {
   private static final String EXACTLY_ONCE =
       ", 'sink.delivery-guarantee' = 'exactly-once', 'sink.transactional-id' = 'sql'";
 
-  @TempDir Path directory;
   private TestNode node;
 
   @BeforeEach
-  void start() {
-    node = TestNode.start(directory.resolve("node"));
+  void start(@TempDir Path directory) {
+    node = TestNode.start(directory);
     node.create(CollectionSpec.of("points", KeyedChanges.SCHEMA));
   }
 
@@ -82,8 +81,7 @@ final class SinkModesTest {
   }
 
   @Test
-  void aRowThatDoesNotFitBecomesADeadLetterWithItsError() throws Exception {
-    Path letters = directory.resolve("letters");
+  void aRowThatDoesNotFitBecomesADeadLetterWithItsError(@TempDir Path letters) throws Exception {
     String options =
         ", 'sink.invalid-records' = 'dead-letter', 'sink.dead-letter.path' = '%s'"
             .formatted(letters.toUri());

@@ -34,14 +34,13 @@ final class TransactionCommitterTest {
   private static final int KEYS = 3;
   private static final long NOT_RESTORED = 0;
 
-  @TempDir static Path directory;
   private static TestNode node;
 
   private final List<TransactionCommitter> committers = new ArrayList<>();
   private RemoteCollection points;
 
   @BeforeAll
-  static void startNode() {
+  static void startNode(@TempDir Path directory) {
     node = TestNode.start(directory);
   }
 
