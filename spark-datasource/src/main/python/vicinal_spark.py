@@ -35,8 +35,9 @@ def knn_join(queries, targets, query_vector, target_vector=None, *, k=1, per_gro
 
     The queries may be a stream. `target_vector` is `query_vector` unless given. `per_group` names
     a column of the targets, for each of whose values there are k neighbours; `left_outer` keeps
-    queries without neighbours; `distance` names a column to add. `aliases` are the names of the
-    two sides in `where` and in the result; with None they keep those that they have.
+    a query without neighbours, once for each such value; `distance` names a column to add.
+    `aliases` are the names of the two sides in `where` and in the result; with None they keep
+    those that they have.
     """
     session = queries.sparkSession
     jvm = _jvm(session)
@@ -101,6 +102,8 @@ def knn_graph(spark, table, vector, *, graph, checkpoint, every=None, **search):
     `distances` of each record of `table`; with a new `checkpoint` all of it is replaced. The query
     looks for changes `every` so often, as in "1 minute", or else catches up once and ends.
     """
+    if every is not None and not isinstance(every, str):
+        raise TypeError(f"every is {every!r}; expected a text with a unit, as '1 minute'")
     triggers = _jvm(spark).org.apache.spark.sql.streaming.Trigger
     trigger = triggers.AvailableNow() if every is None else triggers.ProcessingTime(every)
     lists = _applications(spark).KnnGraph.of(spark._jsparkSession, table, vector)
@@ -110,17 +113,21 @@ def knn_graph(spark, table, vector, *, graph, checkpoint, every=None, **search):
 
 def audit_recall(records, vector, *, ef, sample=1000, queries=None, query_id="id",
                  query_vector=None, **search):
-    """For each width of the list `ef` the `recall` of an index, and the `least_recall` of a query.
+    """For the width or widths `ef` the `recall` of an index, and the `least_recall` of a query.
 
     `records` are a collection or a directory of segments. The queries are a `sample` of `queries`,
     or else of the records, each of which looks for the others.
     """
+    for keyword in ("recall_target", "exact"):
+        if search.get(keyword):
+            raise ValueError(f"an audit with {keyword}; expected only the widths of ef")
+    widths = [ef] if isinstance(ef, int) else [int(width) for width in ef]
     session = records.sparkSession
     audit = _applications(session).RecallAudit.of(records._jdf, vector).sample(sample)
     if queries is not None:
         audit = audit.queries(queries._jdf, query_id, query_vector or vector)
     audit = audit.searching(_neighborhood(session, **search))
-    return DataFrame(audit.at([int(width) for width in ef]), session)
+    return DataFrame(audit.at(widths), session)
 
 
 def _jvm(session):

@@ -91,6 +91,19 @@ def test_joins_by_the_module_in_the_jar(spark, points, vicinal_spark):
         vicinal_spark.knn_join(table, table, "v", metric="l3")
 
 
+def test_takes_the_keywords_of_groups_and_of_an_audit(spark, points, vicinal_spark):
+    table = spark.table("vec.default.points")
+    own = table.where("id = 7")
+    joined = vicinal_spark.knn_join(own, table, "v", per_group="kind", left_outer=True, within=0.01,
+                                    recall_target=0.99)
+    assert {row.id for row in joined.select("t.id").collect()} == {7, None}
+
+    (audit,) = vicinal_spark.audit_recall(table, "v", ef=500, queries=own).collect()
+    assert (audit.ef, audit.recall, audit.queries) == (500, 1.0, 1)
+    with pytest.raises(TypeError, match="every is 60; expected a text with a unit"):
+        vicinal_spark.knn_graph(spark, "vec.points", "v", graph="vec.g", checkpoint="c", every=60)
+
+
 def test_names_the_record_that_cannot_be_written(spark, points):
     frame = spark.createDataFrame([(900, [1.0, 2.0], "odd")], "id bigint, v array<float>, kind string")
     with pytest.raises(Exception, match="record 900, vector field 'v': dimension 2; expected 16"):

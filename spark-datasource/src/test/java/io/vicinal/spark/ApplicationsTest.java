@@ -80,6 +80,26 @@ final class ApplicationsTest {
   }
 
   @Test
+  void rowsWithoutIdsAreRefusedAndNotMatchedForEver() {
+    Dataset<Row> nameless = rows(Map.of(1L, 0.0)).selectExpr("nullif(id, 1) AS name", "v");
+    EntityMatching matching =
+        EntityMatching.of(nameless, "name", "v").with(nameless, "name", "v").searching(NEAREST);
+
+    assertThatThrownBy(matching::oneToOne).hasMessageContaining("column 'name' has a null");
+  }
+
+  @Test
+  void aRowWithAGeneratedIdIsNotItsOwnNeighbour() {
+    Dataset<Row> rows =
+        rows(Map.of(1L, 0.0, 2L, 1.0, 3L, 3.0))
+            .selectExpr("reflect('java.util.UUID', 'randomUUID') AS id", "v");
+
+    Dataset<Row> scores = OutlierScores.of(rows, "id", "v").searching(NEAREST).meanDistance();
+
+    assertThat(texts(scores.select("score"))).containsExactlyInAnyOrder("[2.0]", "[1.5]", "[2.5]");
+  }
+
+  @Test
   void outlierScoresAreThoseOfTheirDefinitions() {
     Map<Long, Double> places = Map.of(1L, 0.0, 2L, 1.0, 3L, 3.0, 4L, 7.0, 5L, 15.0, 6L, 99.0);
     Dataset<Row> rows = rows(places).union(spark.sql("SELECT 0L, CAST(NULL AS ARRAY<FLOAT>)"));
@@ -128,6 +148,10 @@ final class ApplicationsTest {
     Files.deleteIfExists(checkpoint.resolve("commits/.1.crc"));
     assertGraphCatchesUp(places, checkpoint);
     assertThat(checkpoint.resolve("commits/1")).exists();
+
+    spark.sql("DROP TABLE vec.places_graph");
+    assertThatThrownBy(() -> assertGraphCatchesUp(places, checkpoint))
+        .hasMessageContaining("expected a new checkpoint");
   }
 
   private void assertGraphCatchesUp(Map<Long, Double> places, Path checkpoint) throws Exception {

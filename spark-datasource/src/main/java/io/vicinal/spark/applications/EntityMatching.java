@@ -59,7 +59,8 @@ public final class EntityMatching {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT, "a matching without right rows; expected a call of with(…)");
     }
-    return left.neighborsIn(right, neighborhood).toDF(LEFT, RIGHT, "distance");
+    return left.neighborsIn(right, neighborhood)
+        .select(col("id").as(LEFT), right.checkedId(col("neighbor")).as(RIGHT), col("distance"));
   }
 
   /** The candidates that are the best both of their left and of their right row. */

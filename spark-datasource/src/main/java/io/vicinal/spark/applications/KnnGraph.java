@@ -3,10 +3,16 @@ package io.vicinal.spark.applications;
 import static org.apache.spark.sql.functions.max;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.ChangeColumns;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.table.ChangesTable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.concurrent.TimeoutException;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.Path;
 import org.apache.spark.api.java.function.VoidFunction2;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -57,16 +63,33 @@ public final class KnnGraph {
    *
    * @param graph its table, which is created unless it exists; nothing else may write it
    * @param checkpoint the folder of the query; with a new one, all of the graph is replaced
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if the checkpoint is that of a
+   *     graph that is gone
    * @throws TimeoutException if an earlier run of the same query does not stop
    */
   public StreamingQuery start(String graph, String checkpoint, Trigger trigger)
       throws TimeoutException {
+    if (!session.catalog().tableExists(graph) && hasCommits(checkpoint)) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "there is no table %s, and %s has a query's progress; expected a new checkpoint"
+              .formatted(graph, checkpoint));
+    }
     GraphTable lists = new GraphTable(graph, neighborhood);
     lists.createFor(new Points(session.table(table), CollectionSchema.ID, vector));
-    VoidFunction2<Dataset<Row>, Long> update = (changes, epoch) -> update(lists, changes, epoch);
+    VoidFunction2<Dataset<Row>, Long> update =
+        (changes, epoch) -> {
+          try {
+            update(lists, changes.persist(), epoch);
+          } finally {
+            changes.unpersist();
+          }
+        };
     return session
         .readStream()
         .option(TableOption.STREAM_START.key(), "all")
+        // A part of the changes between two snapshots would cost as much as all of them.
+        .option(TableOption.STREAM_MAX_ROWS.key(), Integer.MAX_VALUE)
         .table(table + "." + ChangesTable.NAME)
         .select(CollectionSchema.ID, ChangeColumns.SEQUENCE_NUMBER)
         .writeStream()
@@ -74,6 +97,16 @@ public final class KnnGraph {
         .option("checkpointLocation", checkpoint)
         .trigger(trigger)
         .start();
+  }
+
+  private boolean hasCommits(String checkpoint) {
+    Path commits = new Path(checkpoint, "commits");
+    try {
+      FileSystem files = commits.getFileSystem(session.sessionState().newHadoopConf());
+      return files.exists(commits) && files.listStatusIterator(commits).hasNext();
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read the checkpoint " + checkpoint, e);
+    }
   }
 
   private void update(GraphTable lists, Dataset<Row> changes, long epoch) {

@@ -44,9 +44,10 @@ public final class NearDuplicates {
    * of its {@code cluster}, and the {@code size} of that, which is 1 if it has no duplicate.
    */
   public Dataset<Row> clustersWithin(double maxDistance) {
-    Dataset<Row> links = points.othersIn(points, neighborhood.within(maxDistance));
+    Points rows = points.settled();
+    Dataset<Row> links = rows.othersIn(rows, neighborhood.within(maxDistance));
     WindowSpec component = Window.partitionBy("component");
-    return ConnectedComponents.of(points.ids(), links)
+    return ConnectedComponents.of(Checkpoints.of(rows.ids()), links)
         .select(
             col("id"),
             min("id").over(component).as("cluster"),

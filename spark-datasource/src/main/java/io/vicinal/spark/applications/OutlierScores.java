@@ -18,7 +18,8 @@ import org.apache.spark.sql.Row;
  * }</pre>
  *
  * <p>Results have for each row its {@code id} and a {@code score} of type {@code DOUBLE}, which is
- * greater for a stranger row, and null for one without neighbours.
+ * greater for a stranger row, and null for one without neighbours. So a {@linkplain
+ * Neighborhood#within greatest distance} is of no use here: it takes the score from the strangest.
  */
 public final class OutlierScores {
   /** Keeps the density of more than k equal rows finite. */
@@ -55,7 +56,7 @@ public final class OutlierScores {
   /**
    * Runs the join, and tells how much denser the rows lie around the neighbours of a row than
    * around itself: about 1 inside of a cluster, however dense that is. It means nothing under the
-   * metric dot, whose distances may be negative.
+   * metric dot, whose distances may be negative, and is null if no neighbour has neighbours.
    *
    * <p>Breunig, Kriegel, Ng and Sander, "LOF: identifying density-based local outliers", SIGMOD
    * 2000; with k neighbours also where more are equally far.
@@ -71,7 +72,8 @@ public final class OutlierScores {
   }
 
   private Dataset<Row> pairs() {
-    return points.othersIn(points, neighborhood.and(KnnJoin::leftOuter));
+    Points rows = points.settled();
+    return rows.othersIn(rows, neighborhood.and(KnnJoin::leftOuter));
   }
 
   private static Dataset<Row> forEachRow(Dataset<Row> pairs, Column aggregate, String name) {

@@ -20,10 +20,21 @@ record Points(Dataset<?> rows, String id, String vector) {
     return new Points(others, id, vector);
   }
 
+  /** Rows that are the same each time they are read, which those with generated ids are not. */
+  Points settled() {
+    boolean repeatable = rows.queryExecution().analyzed().deterministic();
+    return repeatable ? this : withRows(Checkpoints.of(rows.toDF()));
+  }
+
   /** The one column {@code id}. */
   Dataset<Row> ids() {
-    Column refusal = raise_error(lit("column '" + id + "' has a null; expected an id in each row"));
-    return rows.select(coalesce(col(id), refusal).as("id"));
+    return rows.select(checkedId(col(id)).as("id"));
+  }
+
+  /** A column that has ids of these rows, and fails the job at a null. */
+  Column checkedId(Column ids) {
+    return coalesce(
+        ids, raise_error(lit("column '" + id + "' has a null; expected an id in each row")));
   }
 
   /** The columns {@code id}, {@code neighbor} and {@code distance}. */
@@ -34,7 +45,7 @@ record Points(Dataset<?> rows, String id, String vector) {
         .withDistance(DISTANCE)
         .join()
         .select(
-            col("q." + id).as("id"),
+            checkedId(col("q." + id)).as("id"),
             col("t." + targets.id).as("neighbor"),
             col(DISTANCE).as("distance"));
   }

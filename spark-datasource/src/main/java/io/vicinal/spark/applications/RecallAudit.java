@@ -65,7 +65,7 @@ public final class RecallAudit {
     return new RecallAudit(records, new Points(rows, id, vector), neighborhood, sampleRows);
   }
 
-  /** With other neighbours than the ten nearest. */
+  /** With other neighbours than the ten nearest; {@link #at} says how well they are looked for. */
   public RecallAudit searching(Neighborhood other) {
     return new RecallAudit(records, queries, other, sampleRows);
   }
@@ -90,9 +90,9 @@ public final class RecallAudit {
       throw invalid("an audit at no width; expected at least one ef");
     }
     Points all = queries == null ? records : queries;
-    Points sample =
-        all.withRows(
-            Checkpoints.of(all.rows().toDF().orderBy(xxhash64(col(all.id()))).limit(sampleRows)));
+    Dataset<Row> chosen = all.rows().toDF().orderBy(xxhash64(col(all.id()))).limit(sampleRows);
+    // The second limit tells the planner how few they are, which a checkpoint forgets.
+    Points sample = all.withRows(Checkpoints.of(chosen).limit(sampleRows));
     List<Dataset<Row>> searches =
         widths.stream().map(ef -> IndexHint.force(pairs(sample, neighborhood.ef(ef)))).toList();
     Dataset<Row> truth =
