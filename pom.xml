@@ -49,6 +49,8 @@
     <errorprone.version>2.42.0</errorprone.version>
     <extjwnl.data.version>1.2</extjwnl.data.version>
     <flink.version>2.3.0</flink.version>
+    <flink.cdc.version>3.6.0-2.2</flink.cdc.version>
+    <flink.cdc.guava.version>31.1-jre-17.0</flink.cdc.guava.version>
     <flink.kafka.version>5.0.0-2.2</flink.kafka.version>
     <googlejavaformat.version>1.28.0</googlejavaformat.version>
     <grpc.version>1.79.0</grpc.version>
@@ -435,6 +437,40 @@
         <groupId>org.apache.flink</groupId>
         <artifactId>flink-test-utils</artifactId>
         <version>${flink.version}</version>
+      </dependency>
+      <!-- Flink CDC names the libraries of an older Flink, and SQL's parser for its transforms. -->
+      <dependency>
+        <groupId>org.apache.flink</groupId>
+        <artifactId>flink-cdc-common</artifactId>
+        <version>${flink.cdc.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.flink</groupId>
+        <artifactId>flink-cdc-runtime</artifactId>
+        <version>${flink.cdc.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.flink</groupId>
+        <artifactId>flink-cdc-flink2-compat</artifactId>
+        <version>${flink.cdc.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
 
       <dependency>

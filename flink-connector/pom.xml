@@ -107,10 +107,40 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.apache.flink</groupId>
+      <artifactId>flink-cdc-common</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.flink</groupId>
+      <artifactId>flink-cdc-runtime</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- Last, as in Flink CDC's own script: it has classes with the names of Flink's. -->
+    <dependency>
+      <groupId>org.apache.flink</groupId>
+      <artifactId>flink-cdc-flink2-compat</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- Flink CDC's operators need this release beside Flink's, in a package of its own. -->
+          <additionalClasspathDependencies>
+            <additionalClasspathDependency>
+              <groupId>org.apache.flink</groupId>
+              <artifactId>flink-shaded-guava</artifactId>
+              <version>${flink.cdc.guava.version}</version>
+            </additionalClasspathDependency>
+          </additionalClasspathDependencies>
+        </configuration>
+      </plugin>
       <!--
         The one jar. Flink loads a job's classes child first, but a jar in lib/ shares its class
         path with everybody: all that is not part of our public packages moves below

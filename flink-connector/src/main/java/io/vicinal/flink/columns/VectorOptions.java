@@ -47,7 +47,8 @@ public record VectorOptions(@Nullable Integer dimension, @Nullable Metric metric
     return parsed;
   }
 
-  Metric metricOrDefault() {
+  /** The metric of a new field. */
+  public Metric metricOrDefault() {
     return metric == null ? DEFAULT_METRIC : metric;
   }
 

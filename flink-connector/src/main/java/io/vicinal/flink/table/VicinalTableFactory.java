@@ -121,21 +121,13 @@ public final class VicinalTableFactory
   private static VicinalSink<RowData> sink(
       ReadableConfig options, TableColumns table, @Nullable CollectionSchema absent) {
     VicinalSinkBuilder<RowData> builder =
-        VicinalSink.<RowData>builder()
-            .setUri(options.get(VicinalTableOptions.URI))
+        VicinalTableOptions.<RowData>sinkBuilder(options)
             .setCollection(options.get(VicinalTableOptions.COLLECTION))
             .setConverter(new RowMutations(table, options.get(VicinalTableOptions.WRITE_MODE)))
             .setInvalidRecordHandler(invalidRecords(options, table))
             .setDeliveryGuarantee(options.get(VicinalTableOptions.DELIVERY_GUARANTEE))
             .setTransactionTimeout(options.get(VicinalTableOptions.TRANSACTION_TIMEOUT))
-            .setTransactionBytes(options.get(VicinalTableOptions.TRANSACTION_BYTES).getBytes())
-            .setBatchRows(options.get(VicinalTableOptions.MAX_ROWS))
-            .setBatchBytes(options.get(VicinalTableOptions.MAX_BYTES).getBytes())
-            .setFlushInterval(options.get(VicinalTableOptions.INTERVAL))
-            .setMaxInFlight(options.get(VicinalTableOptions.MAX_IN_FLIGHT))
-            .setRetryTimeout(options.get(VicinalTableOptions.RETRY_TIMEOUT))
-            .setRequestTimeout(options.get(VicinalTableOptions.REQUEST_TIMEOUT));
-    options.getOptional(VicinalTableOptions.API_KEY).ifPresent(builder::setApiKey);
+            .setTransactionBytes(options.get(VicinalTableOptions.TRANSACTION_BYTES).getBytes());
     if (options.get(VicinalTableOptions.DELIVERY_GUARANTEE) == DeliveryGuarantee.EXACTLY_ONCE) {
       builder.setTransactionalId(
           required(options, VicinalTableOptions.TRANSACTIONAL_ID, "exactly-once"));

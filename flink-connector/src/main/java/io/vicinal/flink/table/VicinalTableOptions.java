@@ -1,5 +1,7 @@
 package io.vicinal.flink.table;
 
+import io.vicinal.flink.VicinalSink;
+import io.vicinal.flink.VicinalSinkBuilder;
 import io.vicinal.flink.columns.WriteMode;
 import io.vicinal.flink.connection.Batching;
 import io.vicinal.flink.connection.Patience;
@@ -12,6 +14,7 @@ import java.util.Set;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.configuration.MemorySize;
+import org.apache.flink.configuration.ReadableConfig;
 import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.table.factories.FactoryUtil;
 
@@ -182,6 +185,21 @@ public final class VicinalTableOptions {
     public String toString() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
+  }
+
+  /** A builder with what the options say about the node, batches and timeouts. */
+  public static <T> VicinalSinkBuilder<T> sinkBuilder(ReadableConfig options) {
+    VicinalSinkBuilder<T> builder =
+        VicinalSink.<T>builder()
+            .setUri(options.get(URI))
+            .setBatchRows(options.get(MAX_ROWS))
+            .setBatchBytes(options.get(MAX_BYTES).getBytes())
+            .setFlushInterval(options.get(INTERVAL))
+            .setMaxInFlight(options.get(MAX_IN_FLIGHT))
+            .setRetryTimeout(options.get(RETRY_TIMEOUT))
+            .setRequestTimeout(options.get(REQUEST_TIMEOUT));
+    options.getOptional(API_KEY).ifPresent(builder::setApiKey);
+    return builder;
   }
 
   static Set<ConfigOption<?>> set(List<ConfigOption<?>> options) {

@@ -1,0 +1,135 @@
+package io.vicinal.flink.cdc;
+
+import io.vicinal.api.Attribute;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.ScalarType;
+import io.vicinal.flink.InvalidRecordHandler;
+import io.vicinal.flink.MutationConverter;
+import io.vicinal.flink.VicinalSink;
+import io.vicinal.flink.columns.VectorOptions;
+import io.vicinal.flink.connection.Patience;
+import io.vicinal.flink.connection.PatientCalls;
+import io.vicinal.flink.connection.Target;
+import io.vicinal.flink.table.VicinalTableOptions;
+import java.io.Serializable;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.flink.cdc.common.event.TableId;
+import org.apache.flink.configuration.ConfigOption;
+import org.apache.flink.configuration.ConfigOptions;
+import org.apache.flink.configuration.Configuration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where the tables of a pipeline go, and how: the options of its sink.
+ *
+ * @param options as the pipeline has them
+ * @param zone of timestamps that have none
+ */
+record Destination(Configuration options, ZoneId zone) implements Serializable {
+  /** The attribute of type json that takes the columns which have none of their own. */
+  static final ConfigOption<String> EXTRA_COLUMNS =
+      ConfigOptions.key("sink.extra-columns").stringType().noDefaultValue();
+
+  static final ConfigOption<NullVectors> NULL_VECTORS =
+      ConfigOptions.key("sink.null-vectors")
+          .enumType(NullVectors.class)
+          .defaultValue(NullVectors.INVALID);
+
+  static final ConfigOption<InvalidRecords> INVALID_RECORDS =
+      ConfigOptions.key(VicinalTableOptions.INVALID_RECORDS.key())
+          .enumType(InvalidRecords.class)
+          .defaultValue(InvalidRecords.FAIL);
+
+  /** The keys of the options that a pipeline may leave out, but for those of vectors. */
+  static final List<String> OPTIONAL =
+      Stream.of(
+              VicinalTableOptions.API_KEY,
+              VicinalTableOptions.MAX_ROWS,
+              VicinalTableOptions.MAX_BYTES,
+              VicinalTableOptions.INTERVAL,
+              VicinalTableOptions.MAX_IN_FLIGHT,
+              VicinalTableOptions.RETRY_TIMEOUT,
+              VicinalTableOptions.REQUEST_TIMEOUT,
+              INVALID_RECORDS,
+              EXTRA_COLUMNS,
+              NULL_VECTORS)
+          .map(ConfigOption::key)
+          .toList();
+
+  /** What becomes of rows that can never be written. */
+  enum InvalidRecords {
+    FAIL,
+    SKIP
+  }
+
+  /** What a row means that has null for a vector. */
+  enum NullVectors {
+    /** It cannot be written. */
+    INVALID,
+    /** Its key has no record. */
+    DELETE
+  }
+
+  /** Refuses illegal values now, and not when the first row comes. */
+  static Destination of(Map<String, String> options, ZoneId zone) {
+    Destination destination = new Destination(Configuration.fromMap(options), zone);
+    destination.vectors();
+    destination.nullVectors();
+    destination.extraColumns();
+    destination.sink("any", row -> new Mutation.Delete(RecordId.of(0)));
+    return destination;
+  }
+
+  /** The name of a table's collection. */
+  static String collection(TableId table) {
+    return table.getTableName();
+  }
+
+  Map<String, VectorOptions> vectors() {
+    return VectorOptions.parse(options.toMap());
+  }
+
+  Optional<Attribute> extraColumns() {
+    return options.getOptional(EXTRA_COLUMNS).map(name -> new Attribute(name, ScalarType.JSON));
+  }
+
+  NullVectors nullVectors() {
+    return options.get(NULL_VECTORS);
+  }
+
+  <T> VicinalSink<T> sink(String collection, MutationConverter<T> converter) {
+    return VicinalTableOptions.<T>sinkBuilder(options)
+        .setCollection(collection)
+        .setConverter(converter)
+        .setInvalidRecordHandler(
+            switch (options.get(INVALID_RECORDS)) {
+              case FAIL -> InvalidRecordHandler.fail();
+              case SKIP -> InvalidRecordHandler.skip();
+            })
+        .build();
+  }
+
+  /**
+   * Calls to a collection.
+   *
+   * @param absent what it is created with if there is none
+   */
+  PatientCalls calls(String collection, @Nullable CollectionSchema absent) {
+    return new PatientCalls(
+        Target.of(
+            options.get(VicinalTableOptions.URI),
+            options.get(VicinalTableOptions.API_KEY),
+            collection,
+            absent == null ? null : CollectionSpec.of(collection, absent)),
+        new Patience(
+            options.get(VicinalTableOptions.RETRY_TIMEOUT),
+            options.get(VicinalTableOptions.REQUEST_TIMEOUT)));
+  }
+}

@@ -1,0 +1,143 @@
+package io.vicinal.flink.cdc;
+
+import io.vicinal.flink.VicinalSink;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.apache.flink.api.connector.sink2.SinkWriter;
+import org.apache.flink.api.connector.sink2.WriterInitContext;
+import org.apache.flink.cdc.common.event.CreateTableEvent;
+import org.apache.flink.cdc.common.event.DataChangeEvent;
+import org.apache.flink.cdc.common.event.Event;
+import org.apache.flink.cdc.common.event.SchemaChangeEvent;
+import org.apache.flink.cdc.common.event.TableId;
+import org.apache.flink.cdc.common.schema.Schema;
+import org.apache.flink.cdc.common.utils.SchemaUtils;
+import org.apache.flink.table.api.ValidationException;
+import org.apache.flink.util.IOUtils;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A subtask of a pipeline's sink. It hears of the schemas of all tables, and writes those whose
+ * rows come to it, each by a writer of the {@link VicinalSink}. For the task's thread.
+ */
+final class EventWriter implements SinkWriter<Event> {
+  private final Destination destination;
+  private final WriterInitContext task;
+  private final Map<String, Table> byCollection = new LinkedHashMap<>();
+
+  EventWriter(Destination destination, WriterInitContext task) {
+    this.destination = destination;
+    this.task = task;
+  }
+
+  @Override
+  public void write(Event event, Context context) throws IOException, InterruptedException {
+    if (event instanceof DataChangeEvent change) {
+      table(change.tableId()).write(change, context);
+    } else if (event instanceof CreateTableEvent create) {
+      byCollection.computeIfAbsent(
+          Destination.collection(create.tableId()),
+          name -> new Table(create.tableId(), create.getSchema()));
+      table(create.tableId()).reshape(create.getSchema());
+    } else if (event instanceof SchemaChangeEvent change) {
+      table(change.tableId()).alter(change);
+    }
+  }
+
+  private Table table(TableId id) {
+    String name = Destination.collection(id);
+    Table table = byCollection.get(name);
+    if (table == null) {
+      throw new IllegalStateException("a change of table " + id + " came before its schema");
+    }
+    if (!table.id.equals(id)) {
+      throw new ValidationException(
+          "tables %s and %s would share collection '%s'; expected a route for one or both"
+              .formatted(table.id, id, name));
+    }
+    return table;
+  }
+
+  @Override
+  public void flush(boolean endOfInput) throws IOException, InterruptedException {
+    for (Table table : byCollection.values()) {
+      table.flush();
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    try {
+      IOUtils.closeAll(byCollection.values());
+    } catch (Exception e) {
+      throw new IOException("closing the writers of " + byCollection.keySet() + " failed", e);
+    }
+  }
+
+  /** A table, with a writer from its first row to the next change of its schema. */
+  private final class Table implements AutoCloseable {
+    private final TableId id;
+    private Schema schema;
+    private RowConverter converter;
+    private @Nullable CollectionContext view;
+    private @Nullable SinkWriter<RowConverter.Change> writer;
+
+    Table(TableId id, Schema schema) {
+      this.id = id;
+      this.schema = schema;
+      this.converter = new RowConverter(new TableShape(schema, destination));
+    }
+
+    void write(DataChangeEvent event, Context context) throws IOException, InterruptedException {
+      SinkWriter<RowConverter.Change> open = writer();
+      for (RowConverter.Change change : converter.changes(event)) {
+        open.write(change, context);
+      }
+    }
+
+    private SinkWriter<RowConverter.Change> writer() throws IOException {
+      if (writer == null) {
+        String name = Destination.collection(id);
+        if (view == null) {
+          view = CollectionContext.of(task, name);
+        }
+        writer = destination.sink(name, converter).createWriter(view);
+      }
+      return writer;
+    }
+
+    /** After a restart, the schema that a subtask is told first may have the change already. */
+    void alter(SchemaChangeEvent change) throws IOException, InterruptedException {
+      if (!SchemaUtils.isSchemaChangeEventRedundant(schema, change)) {
+        reshape(SchemaUtils.applySchemaChangeEvent(schema, change));
+      }
+    }
+
+    void reshape(Schema next) throws IOException, InterruptedException {
+      if (!next.equals(schema)) {
+        flush();
+        close();
+        schema = next;
+        converter = new RowConverter(new TableShape(next, destination));
+      }
+    }
+
+    void flush() throws IOException, InterruptedException {
+      if (writer != null) {
+        writer.flush(false);
+      }
+    }
+
+    @Override
+    public void close() throws IOException {
+      SinkWriter<RowConverter.Change> open = writer;
+      writer = null;
+      try {
+        IOUtils.closeAll(open);
+      } catch (Exception e) {
+        throw new IOException("closing the writer of table " + id + " failed", e);
+      }
+    }
+  }
+}

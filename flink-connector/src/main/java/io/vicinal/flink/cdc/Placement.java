@@ -1,0 +1,66 @@
+package io.vicinal.flink.cdc;
+
+import io.vicinal.api.Attribute;
+import io.vicinal.api.AttributeType;
+import io.vicinal.api.CollectionSchema;
+import java.util.Optional;
+import org.apache.flink.cdc.common.schema.Column;
+import org.apache.flink.table.api.ValidationException;
+
+/** Says where in a collection the values of a column go. */
+record Placement(CollectionSchema schema, Destination destination) {
+  /** A part of a record. */
+  enum Place {
+    VECTOR,
+    ATTRIBUTE,
+    /** A key of the JSON object in {@link Destination#extraColumns}. */
+    EXTRA
+  }
+
+  /** Whether a vector field or an attribute has the column's name. */
+  boolean hasField(Column column) {
+    return schema.findVectorField(column.getName()).isPresent() || attribute(column).isPresent();
+  }
+
+  /**
+   * The place of a column that is not the key.
+   *
+   * @throws ValidationException if it has none, or its values do not fit there
+   */
+  Place of(Column column) {
+    if (schema.findVectorField(column.getName()).isPresent()) {
+      Vectors.require(column);
+      return Place.VECTOR;
+    }
+    Optional<Attribute> attribute = attribute(column);
+    if (attribute.isEmpty()) {
+      requireExtra(column);
+      return Place.EXTRA;
+    }
+    AttributeType type = attribute.get().type();
+    if (!Values.fit(column.getType(), type)) {
+      throw new ValidationException(
+          "column %s needs an attribute of type %s; that of the collection is %s"
+              .formatted(column.asSummaryString(), Values.typeOf(column.getType()), type));
+    }
+    return Place.ATTRIBUTE;
+  }
+
+  /** That of the extra columns is no column's own, whatever their names. */
+  private Optional<Attribute> attribute(Column column) {
+    return schema
+        .findAttribute(column.getName())
+        .filter(found -> !destination.extraColumns().equals(Optional.of(found)));
+  }
+
+  private void requireExtra(Column column) {
+    if (destination.extraColumns().filter(schema.attributes()::contains).isEmpty()) {
+      throw new ValidationException(
+          "column %s has no attribute; expected '%s' to name one of type json among %s"
+              .formatted(
+                  column.asSummaryString(),
+                  Destination.EXTRA_COLUMNS.key(),
+                  schema.attributes().stream().map(Attribute::name).toList()));
+    }
+  }
+}

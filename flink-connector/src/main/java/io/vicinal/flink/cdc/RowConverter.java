@@ -1,0 +1,139 @@
+package io.vicinal.flink.cdc;
+
+import io.vicinal.api.Attribute;
+import io.vicinal.api.AttributeType;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VicinalException;
+import io.vicinal.flink.MutationConverter;
+import io.vicinal.protocol.Json;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.apache.flink.cdc.common.data.RecordData;
+import org.apache.flink.cdc.common.event.DataChangeEvent;
+import org.apache.flink.cdc.common.event.OperationType;
+import org.apache.flink.cdc.common.schema.Column;
+import org.jspecify.annotations.Nullable;
+
+/** The rows of a table, while it has one shape, as changes of its collection. */
+final class RowConverter implements MutationConverter<RowConverter.Change> {
+  private static final long serialVersionUID = 1L;
+
+  private final TableShape table;
+  private final RecordData.FieldGetter key;
+  private transient @Nullable Binding binding;
+
+  /**
+   * A row that the table has now, or has no more.
+   *
+   * @param gone whether it has it no more
+   */
+  record Change(RecordData row, boolean gone) {}
+
+  private record BoundColumn(Column column, RecordData.FieldGetter getter, Placement.Place place) {}
+
+  private record Binding(
+      List<BoundColumn> columns,
+      Map<String, AttributeType> types,
+      Optional<Attribute> extra,
+      boolean deletesWithoutVector,
+      Values values) {}
+
+  RowConverter(TableShape table) {
+    this.table = table;
+    this.key = table.getter(table.key());
+  }
+
+  /** What an event does, in order: an update of the key removes one record and writes another. */
+  List<Change> changes(DataChangeEvent event) {
+    RecordData before = event.before();
+    if (event.op() == OperationType.DELETE) {
+      return List.of(new Change(before, true));
+    }
+    Change after = new Change(event.after(), false);
+    boolean moved =
+        before != null
+            && !Objects.equals(key.getFieldOrNull(before), key.getFieldOrNull(event.after()));
+    return moved ? List.of(new Change(before, true), after) : List.of(after);
+  }
+
+  @Override
+  public void open(CollectionSchema schema) {
+    table.requireFits(schema);
+    Destination destination = table.destination();
+    Placement placement = new Placement(schema, destination);
+    binding =
+        new Binding(
+            table.values().stream()
+                .map(column -> new BoundColumn(column, table.getter(column), placement.of(column)))
+                .toList(),
+            schema.attributes().stream()
+                .collect(Collectors.toMap(Attribute::name, Attribute::type)),
+            destination.extraColumns(),
+            destination.nullVectors() == Destination.NullVectors.DELETE,
+            new Values(destination.zone()));
+  }
+
+  @Override
+  public Mutation convert(Change change) {
+    Binding bound = Objects.requireNonNull(binding, "convert was called before open");
+    RecordId id = id(change.row());
+    return change.gone() ? new Mutation.Delete(id) : write(id, change.row(), bound);
+  }
+
+  private RecordId id(RecordData row) {
+    Object value = key.getFieldOrNull(row);
+    if (value == null) {
+      throw new VicinalException(
+          ErrorCode.INVALID_RECORD,
+          "primary key '%s' is null; every record needs an id".formatted(table.key().getName()));
+    }
+    return value instanceof Number number
+        ? RecordId.of(number.longValue())
+        : RecordId.of(value.toString());
+  }
+
+  private static Mutation write(RecordId id, RecordData row, Binding bound) {
+    Map<String, DenseVector> vectors = new HashMap<>();
+    Map<String, Object> attributes = new HashMap<>();
+    Map<String, Object> extra = new LinkedHashMap<>();
+    for (BoundColumn each : bound.columns()) {
+      Column column = each.column();
+      Object value = each.getter().getFieldOrNull(row);
+      if (value != null) {
+        switch (each.place()) {
+          case VECTOR -> vectors.put(column.getName(), Vectors.of(id, column, value));
+          case ATTRIBUTE -> attributes.put(column.getName(), attribute(id, column, value, bound));
+          case EXTRA -> extra.put(column.getName(), bound.values().plain(column.getType(), value));
+        }
+      } else if (each.place() == Placement.Place.VECTOR && bound.deletesWithoutVector()) {
+        return new Mutation.Delete(id);
+      }
+    }
+    if (!extra.isEmpty()) {
+      attributes.put(bound.extra().orElseThrow().name(), Json.writeString(extra));
+    }
+    return new Mutation.Upsert(new VectorRecord(id, vectors, attributes));
+  }
+
+  private static Object attribute(RecordId id, Column column, Object value, Binding bound) {
+    AttributeType type = Objects.requireNonNull(bound.types().get(column.getName()));
+    try {
+      return bound.values().attribute(column.getType(), value, type);
+    } catch (IllegalArgumentException e) {
+      throw new VicinalException(
+          ErrorCode.INVALID_RECORD,
+          "record %s, attribute '%s': %s".formatted(id, column.getName(), e.getMessage()),
+          e);
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package io.vicinal.flink.cdc;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.client.RemoteCollection;
+import io.vicinal.flink.connection.PatientCalls;
+import java.util.EnumSet;
+import java.util.Set;
+import org.apache.flink.cdc.common.event.AddColumnEvent;
+import org.apache.flink.cdc.common.event.AlterColumnTypeEvent;
+import org.apache.flink.cdc.common.event.CreateTableEvent;
+import org.apache.flink.cdc.common.event.SchemaChangeEvent;
+import org.apache.flink.cdc.common.event.SchemaChangeEventType;
+import org.apache.flink.cdc.common.exceptions.SchemaEvolveException;
+import org.apache.flink.cdc.common.exceptions.UnsupportedSchemaChangeEventException;
+import org.apache.flink.cdc.common.schema.Column;
+import org.apache.flink.cdc.common.sink.MetadataApplier;
+import org.apache.flink.table.api.ValidationException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prepares collections for the changes of their tables, before rows of the new shape come. It runs
+ * in the JobManager and keeps nothing: a change may come again after a failure.
+ *
+ * @param accepted the kinds of changes that the pipeline does not leave out
+ */
+record SchemaChanges(Destination destination, Set<SchemaChangeEventType> accepted)
+    implements MetadataApplier {
+  @Override
+  public MetadataApplier setAcceptedSchemaEvolutionTypes(Set<SchemaChangeEventType> types) {
+    return new SchemaChanges(destination, Set.copyOf(types));
+  }
+
+  @Override
+  public boolean acceptsSchemaEvolutionType(SchemaChangeEventType type) {
+    return accepted.contains(type);
+  }
+
+  @Override
+  public Set<SchemaChangeEventType> getSupportedSchemaEvolutionTypes() {
+    return EnumSet.of(
+        SchemaChangeEventType.CREATE_TABLE,
+        SchemaChangeEventType.ADD_COLUMN,
+        SchemaChangeEventType.ALTER_COLUMN_TYPE,
+        SchemaChangeEventType.ALTER_TABLE_COMMENT);
+  }
+
+  @Override
+  public void applySchemaChange(SchemaChangeEvent change) {
+    if (!getSupportedSchemaEvolutionTypes().contains(change.getType())) {
+      throw new UnsupportedSchemaChangeEventException(
+          change,
+          "collection '%s' cannot follow '%s'; expected it in the sink's 'exclude.schema.changes'"
+              .formatted(Destination.collection(change.tableId()), change.getType().getTag()));
+    }
+    try {
+      follow(change);
+    } catch (ValidationException e) {
+      // Of these, and of no others, a pipeline that only tries to evolve takes no notice.
+      throw change instanceof CreateTableEvent
+          ? new SchemaEvolveException(change, String.valueOf(e.getMessage()), e)
+          : new UnsupportedSchemaChangeEventException(change, String.valueOf(e.getMessage()), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new SchemaEvolveException(change, "interrupted while waiting for the node", e);
+    }
+  }
+
+  /** A connection lasts for one change. */
+  @Override
+  public void close() {}
+
+  private void follow(SchemaChangeEvent change) throws InterruptedException {
+    String name = Destination.collection(change.tableId());
+    if (change instanceof CreateTableEvent create) {
+      TableShape table = new TableShape(create.getSchema(), destination);
+      table.requireFits(findOrCreate(name, table));
+    } else if (change instanceof AddColumnEvent add) {
+      Placement placement = new Placement(schema(name, null), destination);
+      add.getAddedColumns().forEach(added -> placement.of(added.getAddColumn()));
+    } else if (change instanceof AlterColumnTypeEvent alter) {
+      CollectionSchema schema = schema(name, null);
+      Placement placement = new Placement(schema, destination);
+      // The others are the key, which only the writers know, and those that go into JSON.
+      alter.getTypeMapping().entrySet().stream()
+          .map(altered -> Column.physicalColumn(altered.getKey(), altered.getValue()))
+          .filter(placement::hasField)
+          .forEach(placement::of);
+    }
+  }
+
+  /** A collection that exists needs no options that describe it. */
+  private CollectionSchema findOrCreate(String name, TableShape table) throws InterruptedException {
+    try {
+      return schema(name, null);
+    } catch (VicinalException e) {
+      if (e.code() != ErrorCode.UNKNOWN_COLLECTION) {
+        throw e;
+      }
+      return schema(name, table.newSchema());
+    }
+  }
+
+  private CollectionSchema schema(String name, @Nullable CollectionSchema absent)
+      throws InterruptedException {
+    try (PatientCalls calls = destination.calls(name, absent)) {
+      return calls.call(RemoteCollection::schema);
+    }
+  }
+}

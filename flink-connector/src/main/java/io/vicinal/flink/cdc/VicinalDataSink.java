@@ -1,0 +1,44 @@
+package io.vicinal.flink.cdc;
+
+import java.util.Set;
+import org.apache.flink.api.connector.sink2.Sink;
+import org.apache.flink.api.connector.sink2.SinkWriter;
+import org.apache.flink.api.connector.sink2.WriterInitContext;
+import org.apache.flink.cdc.common.event.DataChangeEvent;
+import org.apache.flink.cdc.common.event.Event;
+import org.apache.flink.cdc.common.event.SchemaChangeEventType;
+import org.apache.flink.cdc.common.function.HashFunctionProvider;
+import org.apache.flink.cdc.common.sink.DataSink;
+import org.apache.flink.cdc.common.sink.EventSinkProvider;
+import org.apache.flink.cdc.common.sink.FlinkSinkProvider;
+import org.apache.flink.cdc.common.sink.MetadataApplier;
+
+/** What a pipeline is composed of: who writes its rows, and who follows its schemas. */
+record VicinalDataSink(Destination destination) implements DataSink {
+  @Override
+  public EventSinkProvider getEventSinkProvider() {
+    return FlinkSinkProvider.of(new EventSink(destination));
+  }
+
+  @Override
+  public MetadataApplier getMetadataApplier() {
+    return new SchemaChanges(destination, Set.of(SchemaChangeEventType.values()));
+  }
+
+  /**
+   * All rows of a collection go to one subtask. Spread by key, an update of the key would delete
+   * the former record in another subtask than the one that writes it (decision 0079).
+   */
+  @Override
+  public HashFunctionProvider<DataChangeEvent> getDataChangeEventHashFunctionProvider() {
+    return (table, schema) ->
+        event -> Destination.collection(event.tableId()).hashCode() & Integer.MAX_VALUE;
+  }
+
+  private record EventSink(Destination destination) implements Sink<Event> {
+    @Override
+    public SinkWriter<Event> createWriter(WriterInitContext context) {
+      return new EventWriter(destination, context);
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package io.vicinal.flink.cdc;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.ServiceLoader;
+import org.apache.flink.api.connector.sink2.Sink;
+import org.apache.flink.cdc.common.configuration.Configuration;
+import org.apache.flink.cdc.common.event.Event;
+import org.apache.flink.cdc.common.factories.DataSinkFactory;
+import org.apache.flink.cdc.common.factories.Factory;
+import org.apache.flink.cdc.common.factories.FactoryHelper;
+import org.apache.flink.cdc.common.pipeline.RouteMode;
+import org.apache.flink.cdc.common.pipeline.SchemaChangeBehavior;
+import org.apache.flink.cdc.common.sink.DataSink;
+import org.apache.flink.cdc.common.sink.FlinkSinkProvider;
+import org.apache.flink.cdc.runtime.operators.schema.regular.SchemaOperatorFactory;
+import org.apache.flink.cdc.runtime.operators.sink.DataSinkWriterOperatorFactory;
+import org.apache.flink.cdc.runtime.partitioning.EventPartitioner;
+import org.apache.flink.cdc.runtime.partitioning.PartitioningEventKeySelector;
+import org.apache.flink.cdc.runtime.partitioning.PostPartitionProcessor;
+import org.apache.flink.cdc.runtime.partitioning.RegularPrePartitionOperator;
+import org.apache.flink.cdc.runtime.typeutils.EventTypeInfo;
+import org.apache.flink.cdc.runtime.typeutils.PartitioningEventTypeInfo;
+import org.apache.flink.runtime.jobgraph.OperatorID;
+import org.apache.flink.shaded.guava33.com.google.common.hash.Hashing;
+import org.apache.flink.streaming.api.connector.sink2.CommittableMessageTypeInfo;
+import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+
+/**
+ * A pipeline of Flink CDC's own operators, in the order in which its composer puts them. The
+ * composer, which reads YAML, is not on Maven Central.
+ */
+final class Pipeline {
+  private static final String SCHEMA_OPERATOR = "schema-operator";
+  private static final int PARALLELISM = 2;
+
+  private Pipeline() {}
+
+  /** The sink with these options, found as Flink CDC finds it. */
+  static DataSink sink(Map<String, String> options) {
+    DataSinkFactory factory =
+        (DataSinkFactory)
+            ServiceLoader.load(Factory.class).stream()
+                .map(ServiceLoader.Provider::get)
+                .filter(each -> each.identifier().equals("vicinal"))
+                .findAny()
+                .orElseThrow();
+    return factory.createDataSink(
+        new FactoryHelper.DefaultContext(
+            Configuration.fromMap(options),
+            Configuration.fromMap(Map.of("local-time-zone", "Europe/Berlin")),
+            Pipeline.class.getClassLoader()));
+  }
+
+  static void run(DataSink sink, SchemaChangeBehavior behavior, List<Event> events)
+      throws Exception {
+    StreamExecutionEnvironment env = StreamExecutionEnvironment.getExecutionEnvironment();
+    env.setParallelism(PARALLELISM);
+    OperatorID schemaOperator =
+        new OperatorID(
+            Hashing.murmur3_128(0).hashString(SCHEMA_OPERATOR, StandardCharsets.UTF_8).asBytes());
+    Sink<Event> writer = ((FlinkSinkProvider) sink.getEventSinkProvider()).getSink();
+    env.fromData(events, new EventTypeInfo())
+        .partitionCustom((Integer key, int subtasks) -> key, event -> 0)
+        .transform("schemas", new EventTypeInfo(), schemas(sink, behavior))
+        .uid(SCHEMA_OPERATOR)
+        .transform(
+            "partitions",
+            new PartitioningEventTypeInfo(),
+            new RegularPrePartitionOperator(
+                schemaOperator,
+                PARALLELISM,
+                sink.getDataChangeEventHashFunctionProvider(PARALLELISM)))
+        .partitionCustom(new EventPartitioner(), new PartitioningEventKeySelector())
+        .map(new PostPartitionProcessor(), new EventTypeInfo())
+        .transform(
+            "sink",
+            CommittableMessageTypeInfo.noOutput(),
+            new DataSinkWriterOperatorFactory<>(writer, false, schemaOperator));
+    env.execute();
+  }
+
+  private static SchemaOperatorFactory schemas(DataSink sink, SchemaChangeBehavior behavior) {
+    return new SchemaOperatorFactory(
+        sink.getMetadataApplier(),
+        List.of(),
+        RouteMode.ALL_MATCH,
+        Duration.ofMinutes(1),
+        behavior,
+        "UTC");
+  }
+}

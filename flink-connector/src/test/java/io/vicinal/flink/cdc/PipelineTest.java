@@ -1,0 +1,198 @@
+package io.vicinal.flink.cdc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.IdType;
+import io.vicinal.api.Metric;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.flink.SmallCluster;
+import io.vicinal.flink.TestNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.flink.cdc.common.event.AddColumnEvent;
+import org.apache.flink.cdc.common.event.AlterColumnTypeEvent;
+import org.apache.flink.cdc.common.event.CreateTableEvent;
+import org.apache.flink.cdc.common.event.DropColumnEvent;
+import org.apache.flink.cdc.common.event.DropTableEvent;
+import org.apache.flink.cdc.common.event.Event;
+import org.apache.flink.cdc.common.event.RenameColumnEvent;
+import org.apache.flink.cdc.common.event.SchemaChangeEventType;
+import org.apache.flink.cdc.common.event.TableId;
+import org.apache.flink.cdc.common.event.TruncateTableEvent;
+import org.apache.flink.cdc.common.exceptions.UnsupportedSchemaChangeEventException;
+import org.apache.flink.cdc.common.pipeline.SchemaChangeBehavior;
+import org.apache.flink.cdc.common.schema.Schema;
+import org.apache.flink.cdc.common.sink.DataSink;
+import org.apache.flink.cdc.common.sink.MetadataApplier;
+import org.apache.flink.cdc.common.types.DataTypes;
+import org.apache.flink.test.junit5.MiniClusterExtension;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Pipelines of Flink CDC in a MiniCluster, and what their sink does about schemas. */
+final class PipelineTest {
+  @RegisterExtension static final MiniClusterExtension CLUSTER = SmallCluster.create();
+
+  private static final List<Float> EAST = List.of(1f, 0f);
+  private static final List<Float> NORTH = List.of(0f, 1f);
+  private static final Schema DOCS =
+      Schema.newBuilder()
+          .physicalColumn("key", DataTypes.INT().notNull())
+          .physicalColumn("embedding", DataTypes.ARRAY(DataTypes.FLOAT()))
+          .physicalColumn("title", DataTypes.STRING())
+          .primaryKey("key")
+          .build();
+
+  private static TestNode node;
+
+  @BeforeAll
+  static void startNode(@TempDir Path directory) {
+    node = TestNode.start(directory);
+  }
+
+  @AfterAll
+  static void stopNode() {
+    node.close();
+  }
+
+  private static DataSink sink(Map<String, String> more) {
+    Map<String, String> options = new HashMap<>(more);
+    options.put("uri", node.uri());
+    options.putIfAbsent("vector.embedding.dimension", "2");
+    return Pipeline.sink(options);
+  }
+
+  private static Rows docs(String name) {
+    return new Rows(TableId.tableId("shop", name), DOCS);
+  }
+
+  private static VectorRecord record(long id, List<Float> vector, Map<String, Object> attributes) {
+    return VectorRecord.of(
+            RecordId.of(id), "embedding", DenseVector.of(vector.get(0), vector.get(1)))
+        .withAttributes(attributes);
+  }
+
+  @Test
+  void mirrorsTablesWhileTheirRowsAndColumnsChange() throws Exception {
+    Rows books = docs("books");
+    Rows films = docs("films");
+    AddColumnEvent add = books.add("year", DataTypes.INT());
+    Rows wider = books.after(add);
+    Pipeline.run(
+        sink(Map.of("sink.extra-columns", "extra", "vector.embedding.metric", "dot")),
+        SchemaChangeBehavior.LENIENT,
+        List.of(
+            books.create(),
+            books.insert(1, EAST, "kept"),
+            books.insert(2, EAST, "updated"),
+            books.insert(3, EAST, "deleted"),
+            films.create(),
+            films.insert(1, EAST, "moved"),
+            films.update(films.row(1, EAST, "moved"), 2, NORTH, "moved"),
+            add,
+            wider.update(wider.row(2, EAST, "updated", null), 2, NORTH, null, 1999),
+            wider.delete(3, null, null, null)));
+
+    assertThat(node.records("books").values())
+        .containsExactly(
+            record(1, EAST, Map.of("title", "kept")),
+            record(2, NORTH, Map.of("extra", "{\"year\":1999}")));
+    assertThat(node.records("films").values())
+        .containsExactly(record(2, NORTH, Map.of("title", "moved")));
+    assertThat(node.collection("films").schema().vectorFields())
+        .containsExactly(VectorField.of("embedding", 2, Metric.DOT));
+  }
+
+  @Test
+  void refusesTwoTablesOfOneName() {
+    Rows other = new Rows(TableId.tableId("archive", "twins"), DOCS);
+    List<Event> events = List.of(docs("twins").create(), other.create());
+    assertThatThrownBy(() -> Pipeline.run(sink(Map.of()), SchemaChangeBehavior.EVOLVE, events))
+        .hasStackTraceContaining("tables shop.twins and archive.twins would share");
+  }
+
+  @Test
+  void refusesByNameWhatACollectionCannotFollow() {
+    Rows docs = docs("fixed");
+    TableId table = docs.table();
+    MetadataApplier applier = sink(Map.of()).getMetadataApplier();
+    applier.applySchemaChange(new CreateTableEvent(table, DOCS));
+    applier.applySchemaChange(new AlterColumnTypeEvent(table, Map.of("key", DataTypes.BIGINT())));
+    Map.of(
+            new DropColumnEvent(table, List.of("title")),
+            "'drop.column'",
+            new RenameColumnEvent(table, Map.of("title", "name")),
+            "'rename.column'",
+            new TruncateTableEvent(table),
+            "'truncate.table'",
+            new DropTableEvent(table),
+            "'drop.table'",
+            new AlterColumnTypeEvent(table, Map.of("title", DataTypes.INT())),
+            "type INT32",
+            docs.add("_year", DataTypes.INT()),
+            "sink.extra-columns")
+        .forEach(
+            (change, reason) ->
+                assertThatThrownBy(() -> applier.applySchemaChange(change))
+                    .isInstanceOfSatisfying(
+                        UnsupportedSchemaChangeEventException.class,
+                        e -> assertThat(e.getExceptionMessage()).contains(reason)));
+  }
+
+  @Test
+  void comparesATableWithTheCollectionThatExists() {
+    CollectionSchema schema =
+        new CollectionSchema(
+            IdType.STRING, List.of(VectorField.of("embedding", 2, Metric.DOT)), List.of());
+    node.create(CollectionSpec.of("texts", schema));
+    MetadataApplier applier = Pipeline.sink(Map.of("uri", node.uri())).getMetadataApplier();
+    assertThatThrownBy(
+            () -> applier.applySchemaChange(new CreateTableEvent(docs("texts").table(), DOCS)))
+        .hasMessageContaining("the ids of the collection are STRING");
+    assertThatThrownBy(
+            () -> applier.applySchemaChange(new CreateTableEvent(docs("new").table(), DOCS)))
+        .hasMessageContaining("vector.<column>.dimension");
+    assertThat(node.exists("new")).isFalse();
+  }
+
+  @Test
+  void leavesOutTheChangesThatThePipelineExcludes() {
+    MetadataApplier applier =
+        sink(Map.of())
+            .getMetadataApplier()
+            .setAcceptedSchemaEvolutionTypes(Set.of(SchemaChangeEventType.CREATE_TABLE));
+    assertThat(SchemaChangeEventType.values())
+        .filteredOn(applier::acceptsSchemaEvolutionType)
+        .containsExactly(SchemaChangeEventType.CREATE_TABLE);
+  }
+
+  @Test
+  void refusesIllegalOptionsBeforeAJobRuns() {
+    assertThatThrownBy(() -> sink(Map.of("sink.delivery-guarantee", "exactly-once")))
+        .hasMessageContaining("sink.delivery-guarantee");
+    assertThatThrownBy(() -> sink(Map.of("sink.null-vectors", "zero")))
+        .hasMessageContaining("sink.null-vectors");
+    assertThatThrownBy(() -> sink(Map.of("sink.max-in-flight", "0")))
+        .hasMessageContaining("maxInFlight");
+  }
+
+  @Test
+  void everyOptionIsOnThePage() throws IOException {
+    assertThat(Files.readString(Path.of("../docs/flink-cdc.md")))
+        .contains(Destination.OPTIONAL.stream().map(key -> "`" + key + "`").toList());
+  }
+}
