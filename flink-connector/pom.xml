@@ -28,6 +28,10 @@
     </dependency>
     <dependency>
       <groupId>io.vicinal</groupId>
+      <artifactId>vicinal-formats</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.vicinal</groupId>
       <artifactId>vicinal-protocol</artifactId>
     </dependency>
     <dependency>
@@ -49,6 +53,16 @@
     <dependency>
       <groupId>org.apache.flink</groupId>
       <artifactId>flink-core</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.flink</groupId>
+      <artifactId>flink-connector-kafka</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-clients</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -187,6 +201,10 @@
                 <relocation>
                   <pattern>org.apache.arrow</pattern>
                   <shadedPattern>${shaded}.org.apache.arrow</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.apache.avro</pattern>
+                  <shadedPattern>${shaded}.org.apache.avro</shadedPattern>
                 </relocation>
                 <relocation>
                   <pattern>org.apache.commons.codec</pattern>

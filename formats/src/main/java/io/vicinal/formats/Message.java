@@ -1,5 +1,9 @@
 package io.vicinal.formats;
 
+import io.vicinal.api.VicinalException;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,9 +16,28 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent") // A copy of each message would be waste.
 public record Message(
     String topic, int partition, long offset, byte @Nullable [] key, byte @Nullable [] value) {
+  /**
+   * The headers of this message in a topic of dead letters, as texts in UTF-8: {@code
+   * vicinal.topic}, {@code vicinal.partition}, {@code vicinal.offset}, {@code vicinal.error.code}
+   * and {@code vicinal.error.message}.
+   */
+  public Map<String, byte[]> deadLetterHeaders(VicinalException error) {
+    Map<String, byte[]> headers = new LinkedHashMap<>();
+    headers.put("vicinal.topic", utf8(topic));
+    headers.put("vicinal.partition", utf8(partition));
+    headers.put("vicinal.offset", utf8(offset));
+    headers.put("vicinal.error.code", utf8(error.code()));
+    headers.put("vicinal.error.message", utf8(error.getMessage()));
+    return headers;
+  }
+
   /** Where the message lies, as errors name it: {@code topic docs, partition 2, offset 17}. */
   @Override
   public String toString() {
     return "topic " + topic + ", partition " + partition + ", offset " + offset;
+  }
+
+  private static byte[] utf8(@Nullable Object value) {
+    return String.valueOf(value).getBytes(StandardCharsets.UTF_8);
   }
 }

@@ -39,7 +39,8 @@ class ModulesTest {
               "server",
               Set.of("api", "arrow", "core", "simd", "protocol", "client", "cluster", "embedding")),
           Map.entry(
-              "flink-connector", Set.of("api", "arrow", "core", "protocol", "client", "embedding")),
+              "flink-connector",
+              Set.of("api", "arrow", "formats", "core", "protocol", "client", "embedding")),
           Map.entry(
               "spark-datasource",
               Set.of("api", "arrow", "core", "simd", "protocol", "client", "embedding")));

@@ -30,7 +30,7 @@ class PackagesTest {
           Map.entry("org.apache.ratis", Set.of("cluster")),
           Map.entry("org.apache.flink", Set.of("flink-connector", "examples", "benchmarks")),
           Map.entry("org.apache.spark", Set.of("spark-datasource", "examples", "benchmarks")),
-          Map.entry("org.apache.kafka", Set.of("examples", "benchmarks")),
+          Map.entry("org.apache.kafka", Set.of("flink-connector", "examples", "benchmarks")),
           Map.entry("io.javalin", Set.of("server")),
           Map.entry("picocli", Set.of("server", "examples", "benchmarks")),
           Map.entry("ai.onnxruntime", Set.of("embedding")),

@@ -1,0 +1,32 @@
+package io.vicinal.flink.kafka;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.Mutation;
+import io.vicinal.flink.MutationConverter;
+import io.vicinal.formats.Message;
+import io.vicinal.formats.MessageDecoder;
+import io.vicinal.formats.MessageFormat;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Decodes messages for the collection that the sink has found. */
+final class MessageConverter implements MutationConverter<Message> {
+  private static final long serialVersionUID = 1L;
+
+  private final MessageFormat format;
+  private transient @Nullable MessageDecoder decoder;
+
+  MessageConverter(MessageFormat format) {
+    this.format = format;
+  }
+
+  @Override
+  public void open(CollectionSchema schema) {
+    decoder = format.decoder(schema);
+  }
+
+  @Override
+  public Mutation convert(Message message) {
+    return Objects.requireNonNull(decoder, "not open").decode(message);
+  }
+}

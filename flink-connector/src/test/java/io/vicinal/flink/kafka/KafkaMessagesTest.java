@@ -1,0 +1,107 @@
+package io.vicinal.flink.kafka;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.IdType;
+import io.vicinal.api.Metric;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.VicinalException;
+import io.vicinal.flink.MutationConverter;
+import io.vicinal.formats.Message;
+import io.vicinal.formats.MessageFormat;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.apache.flink.api.common.serialization.SerializerConfigImpl;
+import org.apache.flink.api.common.typeutils.TypeSerializer;
+import org.apache.flink.util.InstantiationUtil;
+import org.apache.kafka.clients.producer.MockProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Test;
+
+class KafkaMessagesTest {
+  private static final Message TOMBSTONE = new Message("docs", 2, 17, "a".getBytes(UTF_8), null);
+  private static final Message SHORT =
+      new Message("docs", 2, 18, "a".getBytes(UTF_8), "{\"v\": [1]}".getBytes(UTF_8));
+
+  private final VicinalException error =
+      new VicinalException(ErrorCode.INVALID_VECTOR, "dimension 1; expected 2");
+  private final MockProducer<byte[], byte[]> producer =
+      new MockProducer<>(false, null, new ByteArraySerializer(), new ByteArraySerializer());
+  private final DeadLetterTopic letters = new DeadLetterTopic(() -> producer, "dead");
+
+  @Test
+  void carriesMessagesAndTombstonesWithoutKryo() throws IOException {
+    SerializerConfigImpl withoutKryo = new SerializerConfigImpl();
+    withoutKryo.setGenericTypes(false);
+    TypeSerializer<Message> serializer =
+        KafkaMessages.deserializer().getProducedType().createSerializer(withoutKryo);
+
+    for (Message message : List.of(SHORT, TOMBSTONE)) {
+      byte[] bytes = InstantiationUtil.serializeToByteArray(serializer, message);
+      assertThat(
+              List.of(
+                  InstantiationUtil.deserializeFromByteArray(serializer, bytes),
+                  serializer.copy(message)))
+          .usingRecursiveFieldByFieldElementComparator()
+          .containsOnly(message);
+    }
+  }
+
+  @Test
+  void convertsInATaskAndNamesThePlaceOfWhatItRefuses() throws Exception {
+    MutationConverter<Message> converter =
+        InstantiationUtil.clone(KafkaMessages.converter(MessageFormat.of(Map.of())));
+    converter.open(
+        new CollectionSchema(
+            IdType.STRING, List.of(VectorField.of("v", 2, Metric.DOT)), List.of()));
+
+    assertThat(converter.convert(TOMBSTONE)).isEqualTo(new Mutation.Delete(RecordId.of("a")));
+    assertThatThrownBy(() -> converter.convert(SHORT))
+        .hasMessageStartingWith("topic docs, partition 2, offset 18: ")
+        .hasMessageEndingWith("dimension 1; expected 2");
+  }
+
+  @Test
+  void sendsADeadLetterAsItWasAndWaitsForItAtACheckpoint() throws IOException {
+    letters.open();
+    letters.handle(SHORT, error);
+    letters.flush();
+
+    assertThat(producer.flushed()).isTrue();
+    ProducerRecord<byte[], byte[]> letter = producer.history().get(0);
+    assertThat(letter.topic()).isEqualTo("dead");
+    assertThat(letter.key()).isEqualTo(SHORT.key());
+    assertThat(letter.value()).isEqualTo(SHORT.value());
+    assertThat(letter.headers())
+        .extracting(Header::key, header -> new String(header.value(), UTF_8))
+        .containsExactly(
+            tuple("vicinal.topic", "docs"),
+            tuple("vicinal.partition", "2"),
+            tuple("vicinal.offset", "18"),
+            tuple("vicinal.error.code", "INVALID_VECTOR"),
+            tuple("vicinal.error.message", "dimension 1; expected 2"));
+  }
+
+  @Test
+  void letsNoCheckpointPassBehindADeadLetterThatWasLost() throws IOException {
+    letters.open();
+    letters.handle(SHORT, error);
+    producer.errorNext(new RecordTooLargeException("too large"));
+
+    assertThatThrownBy(letters::flush)
+        .hasMessage(
+            "topic dead did not take the dead letter of topic docs, partition 2, offset 18:"
+                + " too large");
+  }
+}
