@@ -1,7 +1,6 @@
 package io.vicinal.flink;
 
 import io.vicinal.api.Mutation;
-import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.flink.connection.Batching;
 import io.vicinal.flink.connection.DirectConverter;
@@ -43,6 +42,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
   private final ProcessingTimeService timers;
   private final Delivery delivery;
   private final SinkMetrics metrics;
+  private final long vectorBytes;
   private final AtomicBoolean mailPosted = new AtomicBoolean();
   private final ArrayDeque<MutationBatch> free = new ArrayDeque<>();
   private final List<MutationBatch> all = new ArrayList<>();
@@ -68,6 +68,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
             this::postMail);
     try {
       this.conversion = new Conversion<>(parts.converter(), delivery.schema(), options.patience());
+      this.vectorBytes = MutationSize.ofVectors(delivery.schema());
       this.metrics = new SinkMetrics(task.metrics(), delivery::inFlight, delivery::resends);
     } catch (RuntimeException | Error e) {
       delivery.close();
@@ -126,7 +127,9 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     if (mutation instanceof Mutation.Patch && !patches) {
       changeToBatchesForPatches();
     }
-    openBatch().add(mutation, MutationSize.of(mutation), timers.getCurrentProcessingTime());
+    // A deletion or a patch takes the room of the vectors that it lacks.
+    long size = Math.max(MutationSize.of(mutation), vectorBytes);
+    openBatch().add(mutation, size, timers.getCurrentProcessingTime());
   }
 
   private void refuse(IN element, VicinalException error) throws IOException {
@@ -243,11 +246,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
 
   /** Rows to reserve memory for: what fits the limit of bytes, if that is less. */
   private int capacity() {
-    long vectorBytes = 1;
-    for (VectorField field : delivery.schema().vectorFields()) {
-      vectorBytes += (long) Float.BYTES * field.dimension();
-    }
-    long fitting = options.batching().bytes() / vectorBytes + 1;
+    long fitting = options.batching().bytes() / (vectorBytes + 1) + 1;
     return (int) Math.min(options.batching().rows(), fitting);
   }
 

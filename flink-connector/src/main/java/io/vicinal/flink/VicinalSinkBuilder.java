@@ -137,7 +137,7 @@ public final class VicinalSinkBuilder<IN> {
   }
 
   /**
-   * The name of an exactly-once sink among those of its collection: up to 122 printable ASCII
+   * The name of an exactly-once sink among those of its collection: up to 121 printable ASCII
    * characters without spaces. Keep it over restarts and upgrades, and give it to no other sink.
    */
   public VicinalSinkBuilder<IN> setTransactionalId(String value) {
@@ -146,8 +146,8 @@ public final class VicinalSinkBuilder<IN> {
   }
 
   /**
-   * How long the node keeps staged records; a day unless set, at most seven. A job that fails
-   * between a checkpoint and its commit has to be back within that time.
+   * How long the node keeps staged records; a day unless set, at most seven. They have to be
+   * committed within that time, also if the job fails after their checkpoint.
    */
   public VicinalSinkBuilder<IN> setTransactionTimeout(Duration value) {
     transactionTimeout = value;

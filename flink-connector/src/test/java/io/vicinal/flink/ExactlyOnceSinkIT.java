@@ -128,7 +128,7 @@ final class ExactlyOnceSinkIT {
   }
 
   @Test
-  void refusesCheckpointsWhoseBarriersAreNotAligned() {
+  void refusesCheckpointsThatAreNotAlignedOrOutlastTheirBatches() {
     Configuration unaligned =
         new Configuration()
             .set(
@@ -137,6 +137,9 @@ final class ExactlyOnceSinkIT {
 
     assertThatThrownBy(() -> job(sink("job"), 1, unaligned, -1).execute())
         .hasMessageContaining("expected EXACTLY_ONCE");
+    VicinalSinkBuilder<Long> hasty = sink("job").setTransactionTimeout(Duration.ofMinutes(1));
+    assertThatThrownBy(() -> job(hasty, 1, new Configuration(), -1).execute())
+        .hasMessageContaining("a transaction timeout of PT1M; expected more than the PT10M0.1S");
   }
 
   /** Reads until the collection has so many changes, none of which it ever loses again. */

@@ -70,6 +70,17 @@ final class VicinalSinkTest {
   }
 
   @Test
+  void leavesLateVersionsWithoutEffectWhereAFieldDecides() throws Exception {
+    node.create(CollectionSpec.of("points", KeyedChanges.SCHEMA.withVersionField("version")));
+    VicinalSinkBuilder<Long> backwards =
+        KeyedChanges.sink(node.uri(), 3).setConverter(n -> KeyedChanges.change(7 - n, 3));
+
+    KeyedChanges.job(6, 3, backwards, n -> n).execute();
+
+    assertThat(KeyedChanges.versions(node)).isEqualTo(KeyedChanges.lastChanges(6, 3));
+  }
+
+  @Test
   void createsTheCollectionIfThereIsNone() throws Exception {
     VicinalSinkBuilder<Long> sink =
         KeyedChanges.sink(node.uri(), 10).setCreateCollection(KeyedChanges.SCHEMA);

@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.flink.table.data.ArrayData;
 import org.apache.flink.table.data.RowData;
@@ -104,7 +105,7 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
     RecordId id = id(row, bound.idType());
     return switch (row.getRowKind()) {
       case INSERT, UPDATE_AFTER -> change(record(row, id, bound), bound);
-      case UPDATE_BEFORE, DELETE -> new Mutation.Delete(id);
+      case UPDATE_BEFORE, DELETE -> retraction(id, bound);
     };
   }
 
@@ -133,6 +134,16 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
     nulls.removeAll(record.vectors().keySet());
     nulls.removeAll(record.attributes().keySet());
     return new Mutation.Patch(record, nulls, Condition.NONE);
+  }
+
+  /** A table of patches owns its attributes, and not the record. */
+  private Mutation retraction(RecordId id, Binding bound) {
+    if (mode == WriteMode.UPSERT) {
+      return new Mutation.Delete(id);
+    }
+    Set<String> attributes =
+        bound.attributes().stream().map(BoundColumn::name).collect(Collectors.toSet());
+    return new Mutation.Patch(new VectorRecord(id, Map.of(), Map.of()), attributes, Condition.NONE);
   }
 
   private RecordId id(RowData row, IdType type) {

@@ -1,9 +1,11 @@
 package io.vicinal.flink.connection;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.SparseVector;
+import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -22,6 +24,12 @@ public final class MutationSize {
       return bytes + fields(upsert.record());
     }
     return mutation instanceof Mutation.Patch patch ? bytes + fields(patch.changes()) : bytes;
+  }
+
+  /** The bytes of the dense vectors of a record. */
+  public static long ofVectors(CollectionSchema schema) {
+    return (long) Float.BYTES
+        * schema.vectorFields().stream().mapToInt(VectorField::dimension).sum();
   }
 
   private static long fields(VectorRecord record) {

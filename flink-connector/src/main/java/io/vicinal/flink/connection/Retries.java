@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether and when to try again. What the node could not do now, and what it may or may not
- * have done, is tried again: writes replace whole records by key, so that writing once more leaves
- * what writing once leaves. All other errors are final.
+ * have done, is tried again: changes that are written once more, in their order, leave what they
+ * left the first time. All other errors are final.
  *
  * <p>Not thread safe.
  */

@@ -11,9 +11,9 @@ final class BrokenChain {
   static VicinalException of(Target target, String writer, long found, long expected) {
     String cause =
         found > expected
-            ? "another job has the same transactional id, or this one was restored from an older"
+            ? "another sink has the same transactional id, or this one was restored from an older"
                 + " state than its last. To write the changes since then again"
-            : "the collection was restored or made anew, or another job has the same transactional"
+            : "the collection was restored or made anew, or another sink has the same transactional"
                 + " id. To go on without what is missing";
     return new VicinalException(
         ErrorCode.WRITER_REPLACED,

@@ -7,6 +7,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.PatientCalls;
 import io.vicinal.flink.connection.Target;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.flink.api.common.state.ListState;
@@ -58,14 +59,15 @@ public final class Sequencer extends AbstractStreamOperator<CommittableMessage<T
   /**
    * The transactions of what the writers of a sink have staged, all for one committer.
    *
-   * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION} if barriers are not aligned
+   * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION} if barriers are not aligned,
+   *     or a checkpoint may take longer than its batches are kept
    */
   public static DataStream<CommittableMessage<Transaction>> after(
       DataStream<CommittableMessage<StagedBatch>> staged,
       Target target,
       Patience patience,
       TransactionOptions options) {
-    requireAlignment(staged.getExecutionEnvironment().getCheckpointConfig());
+    check(staged.getExecutionEnvironment().getCheckpointConfig(), options.timeout());
     SingleOutputStreamOperator<CommittableMessage<Transaction>> transactions =
         staged
             .global()
@@ -82,13 +84,26 @@ public final class Sequencer extends AbstractStreamOperator<CommittableMessage<T
     return transactions.global();
   }
 
-  private static void requireAlignment(CheckpointConfig checkpoints) {
-    if (checkpoints.isCheckpointingEnabled()
-        && checkpoints.getCheckpointingConsistencyMode() != CheckpointingMode.EXACTLY_ONCE) {
+  private static void check(CheckpointConfig checkpoints, Duration timeout) {
+    if (!checkpoints.isCheckpointingEnabled()) {
+      LOG.warn("an exactly-once sink without checkpoints commits only when its input ends");
+      return;
+    }
+    if (checkpoints.getCheckpointingConsistencyMode() != CheckpointingMode.EXACTLY_ONCE) {
       throw new VicinalException(
           ErrorCode.INVALID_CONFIGURATION,
           "an exactly-once sink with execution.checkpointing.mode AT_LEAST_ONCE; expected"
               + " EXACTLY_ONCE");
+    }
+    Duration round =
+        Duration.ofMillis(checkpoints.getCheckpointInterval())
+            .plusMillis(checkpoints.getMinPauseBetweenCheckpoints())
+            .plusMillis(checkpoints.getCheckpointTimeout());
+    if (timeout.compareTo(round) <= 0) {
+      throw new VicinalException(
+          ErrorCode.INVALID_CONFIGURATION,
+          "a transaction timeout of %s; expected more than the %s that a checkpoint may be away"
+              .formatted(timeout, round));
     }
   }
 
@@ -119,6 +134,11 @@ public final class Sequencer extends AbstractStreamOperator<CommittableMessage<T
         }
         return end.number();
       }
+    }
+    if (committed > 0) {
+      LOG.warn(
+          "writer '{}' has no state, and has committed before: its input may be written again",
+          options.writer());
     }
     return committed;
   }

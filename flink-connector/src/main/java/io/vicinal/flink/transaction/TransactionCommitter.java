@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.flink.api.connector.sink2.Committer;
 import org.apache.flink.api.connector.sink2.CommitterInitContext;
@@ -86,7 +87,7 @@ public final class TransactionCommitter implements Committer<Transaction> {
   private Outcome settle(Transaction transaction, Set<Long> siblings, RemoteCollection collection) {
     long last = collection.lastCommitted(transaction.writer());
     if (!transaction.writer().equals(writer)) {
-      return settleOfFormerId(transaction, last, collection.staging());
+      return settleOfFormerId(transaction, last, collection);
     }
     // The sequencer refuses a collection that is beyond all of a restored state. A job in batch
     // mode has no state: it gives its transactions to a new committer again.
@@ -102,7 +103,8 @@ public final class TransactionCommitter implements Committer<Transaction> {
       requireNext(transaction, collection.lastCommitted(writer));
       claim = own;
     }
-    return apply(transaction, transaction.number(), own, collection.staging());
+    return apply(transaction, transaction.number(), own, collection.staging())
+        .orElseThrow(() -> expired(transaction));
   }
 
   /** One that is the last already is sent again: that returns when every shard has it. */
@@ -113,38 +115,50 @@ public final class TransactionCommitter implements Committer<Transaction> {
   }
 
   /**
-   * The sink was restored with a new id, so its former chain may be broken, and numbers prove
-   * nothing. But a part is committed at most once: what is still staged was not.
+   * The sink was restored with a new id, so its former chain may be broken, or go on in another
+   * job, which must not be disturbed. Numbers prove little then; but a part is committed at most
+   * once, so what is still staged was not.
    */
-  private Outcome settleOfFormerId(Transaction transaction, long last, Staging staging) {
-    long number = Math.max(transaction.number(), last + 1);
-    try {
-      return apply(transaction, number, staging.claim(transaction.writer()), staging);
-    } catch (VicinalException e) {
-      if (e.code() == ErrorCode.CONDITION_FAILED && last >= transaction.number()) {
-        return Outcome.COMMITTED_BEFORE;
-      }
-      throw e;
+  private Outcome settleOfFormerId(
+      Transaction transaction, long last, RemoteCollection collection) {
+    if (last == transaction.number()) {
+      return Outcome.COMMITTED_BEFORE;
     }
+    WriterClaim heir = collection.staging().claim(TransactionOptions.heirOf(writer));
+    long number = collection.lastCommitted(heir.writer()) + 1;
+    Optional<Outcome> outcome = apply(transaction, number, heir, collection.staging());
+    if (outcome.isEmpty() && last < transaction.number()) {
+      LOG.error(
+          "{} changes of checkpoint {} are no longer staged, and writer '{}' has not committed"
+              + " them; the sink has a new id, and goes on",
+          transaction.changes(),
+          transaction.checkpoint(),
+          transaction.writer());
+    }
+    return outcome.orElse(Outcome.COMMITTED_BEFORE);
   }
 
-  private Outcome apply(Transaction transaction, long number, WriterClaim own, Staging staging) {
+  /** Empty if a part is no longer staged. */
+  private static Optional<Outcome> apply(
+      Transaction transaction, long number, WriterClaim own, Staging staging) {
     try {
       WriteResult result = staging.commit(own, number, transaction.parts(), CommitMode.APPEND);
-      return result.replayed() ? Outcome.COMMITTED_BEFORE : Outcome.COMMITTED;
+      return Optional.of(result.replayed() ? Outcome.COMMITTED_BEFORE : Outcome.COMMITTED);
     } catch (VicinalException e) {
-      throw e.code() == ErrorCode.CONDITION_FAILED ? expired(transaction, e) : e;
+      if (e.code() != ErrorCode.CONDITION_FAILED) {
+        throw e;
+      }
+      return Optional.empty();
     }
   }
 
-  private VicinalException expired(Transaction transaction, VicinalException cause) {
+  private VicinalException expired(Transaction transaction) {
     return new VicinalException(
-        cause.code(),
-        ("%d changes of checkpoint %d are no longer staged in %s, and were not committed; expected"
-                + " the job back within its transaction timeout. Start it from an earlier savepoint"
-                + " with a new transactional id, or without state from an earlier position")
-            .formatted(transaction.changes(), transaction.checkpoint(), target),
-        cause);
+        ErrorCode.CONDITION_FAILED,
+        ("%d changes of checkpoint %d are no longer staged in %s; expected their commit within the"
+                + " transaction timeout. Give the sink a new transactional id: from an earlier"
+                + " savepoint it writes them again, from this state it goes on without them")
+            .formatted(transaction.changes(), transaction.checkpoint(), target));
   }
 
   @Override

@@ -28,7 +28,7 @@ public record TransactionOptions(String id, Duration timeout, long maxBytes)
   /** Refuses what a node would, with {@link ErrorCode#INVALID_ARGUMENT}. */
   public TransactionOptions {
     TransactionId.checkWriter(id);
-    TransactionId.checkWriter(writer(id));
+    TransactionId.checkWriter(heirOf(writer(id)));
     Ranges.within("transactionTimeout", timeout, Duration.ofSeconds(1), Staging.MAX_KEEP);
     Ranges.within("transactionBytes", maxBytes, 1L, MOST_BYTES);
   }
@@ -36,6 +36,11 @@ public record TransactionOptions(String id, Duration timeout, long maxBytes)
   /** The id under which the collection knows the sink. */
   String writer() {
     return writer(id);
+  }
+
+  /** The id under which a writer commits what its state holds of a former one. */
+  static String heirOf(String writer) {
+    return writer + "~";
   }
 
   private static String writer(String id) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.vicinal.api.Metric;
+import io.vicinal.api.Mutation;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.flink.columns.TableColumns.Column;
 import io.vicinal.flink.connection.DirectConverter;
@@ -98,6 +99,22 @@ final class RowUpsertsTest {
                 with(row(), 1, new GenericArrayData(new Float[DIMENSION])),
                 with(row(), 1, new GenericArrayData(infinite))))
         .allMatch(row -> converter.measure(row) == DirectConverter.NOT_DIRECT);
+  }
+
+  @Test
+  void aRetractedPatchTakesItsAttributesAndLeavesTheRecord() {
+    RowMutations patches = new RowMutations(TABLE, WriteMode.PATCH);
+    patches.open(TABLE.newSchema());
+    GenericRowData before = row();
+    before.setRowKind(RowKind.UPDATE_BEFORE);
+
+    assertThat(patches.convert(before))
+        .isInstanceOfSatisfying(
+            Mutation.Patch.class,
+            patch ->
+                assertThat(patch.fields())
+                    .isEqualTo(patch.removed())
+                    .containsOnly("n", "text", "tags"));
   }
 
   @Test

@@ -100,7 +100,7 @@ final class TransactionCommitterTest {
     commit(successor, next);
     assertThatThrownBy(() -> commit(committer(1), stale))
         .hasMessageContaining("is %d; expected %d", next.number(), common.number())
-        .hasMessageContaining("another job has the same transactional id");
+        .hasMessageContaining("another sink has the same transactional id");
 
     commit(successor, stage(next.number(), 3, 7, 9));
     assertHolds(9);
@@ -116,14 +116,13 @@ final class TransactionCommitterTest {
   }
 
   @Test
-  void partsThatAreGoneAreNeverPassedOver() {
+  void partsThatAreGoneArePassedOverOnlyUnderANewId() throws Exception {
     Transaction expired = stage(0, 1, 1, 3);
     points.staging().discard(expired.parts());
 
-    for (String writer : List.of(WRITER, "flink/renamed")) {
-      assertThatThrownBy(() -> commit(committer(writer, 1), expired))
-          .hasMessageContaining("3 changes of checkpoint 1 are no longer staged");
-    }
+    assertThatThrownBy(() -> commit(committer(1), expired))
+        .hasMessageContaining("3 changes of checkpoint 1 are no longer staged");
+    assertThat(commit(committer("flink/renamed", 1), expired)).isEqualTo(1);
   }
 
   @Test
@@ -132,10 +131,15 @@ final class TransactionCommitterTest {
     Transaction inSavepoint = stage(first.number(), 2, 4, 9);
     // The former job fails, goes on from checkpoint 1, and does not get as far.
     Transaction second = stage(first.number(), 3, 4, 4);
-    commit(committer(NOT_RESTORED), first, second, stage(second.number(), 4, 5, 5));
+    Transaction third = stage(second.number(), 4, 5, 5);
+    TransactionCommitter former = committer(NOT_RESTORED);
+    commit(former, first, second, third);
 
     assertThat(commit(committer("flink/renamed", 2), first, inSavepoint)).isEqualTo(1);
     assertHolds(9);
+
+    commit(former, stage(third.number(), 5, 6, 12));
+    assertHolds(12);
   }
 
   @Test
