@@ -18,6 +18,10 @@
     <vicinal.unit.flags>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</vicinal.unit.flags>
     <vicinal.unit.forks>2</vicinal.unit.forks>
     <vicinal.it.forks>2</vicinal.it.forks>
+    <!-- Whatever the file system's order is: in this one no long test is left for the end. -->
+    <surefire.runOrder>alphabetical</surefire.runOrder>
+    <!-- Under its usual name it would hold for those, too, who use the jar of these tests. -->
+    <vicinal.test.flags>-Dlogback.configurationFile=logback-core.xml</vicinal.test.flags>
   </properties>
 
   <dependencies>

@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
  * does, while it works.
  */
 public final class KilledProcess {
-  /** They start fast and need little: there may be a thousand. The classes are of this build. */
+  /**
+   * They start fast and need little: there may be a thousand. The classes are of this build, and
+   * nobody reads what they log.
+   */
   private static final List<String> FLAGS =
       List.of(
           "-Xmx256m",
@@ -25,6 +28,7 @@ public final class KilledProcess {
           "-XX:+UnlockDiagnosticVMOptions",
           "-XX:-BytecodeVerificationRemote",
           "-XX:+UseSerialGC",
+          "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
           "--add-opens=java.base/java.nio=ALL-UNNAMED",
           "-Dio.netty.noUnsafe=false");
 
