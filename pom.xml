@@ -94,9 +94,10 @@
     <vicinal.test.heap>1g</vicinal.test.heap>
     <vicinal.test.flags></vicinal.test.flags>
     <!-- Little runs often enough in a test to be worth the best code, which takes half of the
-         processor's time to make. -->
-    <vicinal.unit.flags>-XX:TieredStopAtLevel=1</vicinal.unit.flags>
-    <vicinal.it.flags>-XX:TieredStopAtLevel=1</vicinal.it.flags>
+         processor's time to make. Nor do tests need short pauses, or javac's classes verified. -->
+    <vicinal.quick.flags>-XX:TieredStopAtLevel=1 -XX:+UseParallelGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</vicinal.quick.flags>
+    <vicinal.unit.flags>${vicinal.quick.flags}</vicinal.unit.flags>
+    <vicinal.it.flags>${vicinal.quick.flags}</vicinal.it.flags>
     <vicinal.unit.forks>1</vicinal.unit.forks>
     <vicinal.it.forks>1</vicinal.it.forks>
     <!-- Where nodes run in the tests it is SEPARATE_THREAD: one that waits for a node may not heed an

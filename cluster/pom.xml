@@ -15,7 +15,10 @@
   <properties>
     <!-- Nothing else can be done meanwhile. -->
     <vicinal.unit.forks>2</vicinal.unit.forks>
-    <vicinal.it.forks>2</vicinal.it.forks>
+    <!-- Most wait for elections, and use less than half a core. In this order the simulations, which
+         use a whole one, are not left for the end. -->
+    <vicinal.it.forks>3</vicinal.it.forks>
+    <surefire.runOrder>alphabetical</surefire.runOrder>
     <vicinal.test.thread>SEPARATE_THREAD</vicinal.test.thread>
   </properties>
 

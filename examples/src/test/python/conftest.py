@@ -49,7 +49,8 @@ def spark(node, tmp_path_factory):
     [jar] = [jar for jar in (ROOT / "spark-datasource" / "target").glob("vicinal-spark-*.jar")
              if not jar.stem.endswith(("tests", "sources"))]
     os.environ["PYSPARK_PYTHON"] = sys.executable
-    os.environ["PYSPARK_SUBMIT_ARGS"] = f"--jars {jar} --driver-memory 1g pyspark-shell"
+    os.environ["PYSPARK_SUBMIT_ARGS"] = (
+        f"--jars {jar} --driver-memory 1g --driver-java-options -XX:TieredStopAtLevel=1 pyspark-shell")
     active = SparkSession.getActiveSession()
     if active is not None:
         active.stop()

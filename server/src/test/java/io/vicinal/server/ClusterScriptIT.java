@@ -160,7 +160,7 @@ class ClusterScriptIT {
     Path output = Files.createTempFile(folder, "run", ".txt");
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
-    builder.environment().put("VICINAL_JAVA_OPTS", "-Xmx512m -XX:TieredStopAtLevel=1");
+    builder.environment().put("VICINAL_JAVA_OPTS", NodeProcess.JAVA_OPTIONS);
     int code = builder.start().waitFor();
     return new Run(code, Files.readString(output));
   }

@@ -24,6 +24,12 @@ import java.util.regex.Pattern;
 /** The real thing: a process started by the launcher. Its process is the node's own. */
 final class NodeProcess implements AutoCloseable {
   static final Path LAUNCHER = Path.of("..", "bin", "vicinal").toAbsolutePath().normalize();
+
+  /** Starting is most of what such a node does. Its classes are of this build. */
+  static final String JAVA_OPTIONS =
+      "-Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
+          + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
+
   private static final Pattern READY =
       Pattern.compile("vicinal \\S+ is ready: REST (\\S+), Flight (\\S+), data (.+)");
   private static final long START_SECONDS = 120;
@@ -64,7 +70,7 @@ final class NodeProcess implements AutoCloseable {
     List<String> command = new ArrayList<>(List.of(LAUNCHER.toString()));
     command.addAll(words);
     ProcessBuilder builder = new ProcessBuilder(command).redirectError(errors.toFile());
-    builder.environment().put("VICINAL_JAVA_OPTS", "-Xmx512m -XX:TieredStopAtLevel=1");
+    builder.environment().put("VICINAL_JAVA_OPTS", JAVA_OPTIONS);
     return builder.start();
   }
 

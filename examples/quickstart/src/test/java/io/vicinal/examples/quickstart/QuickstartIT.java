@@ -25,6 +25,9 @@ class QuickstartIT {
   private static final Duration PATIENCE = Duration.ofMinutes(4);
   private static final int RECORDS = 120;
 
+  /** For so few records, the processes end before the best code has paid for its making. */
+  private static final String QUICK_START = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
+
   @Test
   void printsAndWritesAReportThatHoldsItsPromises(@TempDir Path folder) throws Exception {
     Path file = folder.resolve("report.json");
@@ -125,7 +128,9 @@ class QuickstartIT {
       command.addAll(List.of("--records", Integer.toString(RECORDS), "--queries", "30"));
     }
     command.addAll(List.of(options));
-    return new ProcessBuilder(command)
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().put("JDK_JAVA_OPTIONS", QUICK_START);
+    return builder
         .directory(folder.toFile())
         .redirectErrorStream(true)
         .redirectOutput(folder.resolve("output.txt").toFile())
