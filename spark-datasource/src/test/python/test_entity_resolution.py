@@ -16,7 +16,7 @@ ROUNDING = 1e-5
 
 
 @pytest.mark.skipif(not DATA.is_dir(), reason=f"the data sets are not in {DATA}")
-@pytest.mark.parametrize("left, right", [("abt", "buy"), ("dblp", "acm")])
+@pytest.mark.parametrize("left, right", [("abt", "buy"), pytest.param("dblp", "acm", marks=pytest.mark.slow)])
 def test_joins_find_the_true_neighbours_and_matches(spark, capsys, left, right):
     folder = DATA / f"{left}_{right}"
     queries, targets = (f"parquet.`{folder / name}.parquet`" for name in (left, right))

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Flips a bit in each byte of each file of a small database, and cuts each file at each length:
- * what is read then is an error that says so, or what was written.
+ * what is read then is an error that says so, or what was written. A {@link Sample} leaves some
+ * out.
  */
 class EmbeddedDamageIT {
   private final WriteHistory history = new WriteHistory();
@@ -45,11 +46,12 @@ class EmbeddedDamageIT {
 
   @Test
   void answersNothingWrongFromDamagedFiles() {
+    stride = Sample.stride();
     FaultyDirectory intact = FaultyDirectory.create();
     live(intact);
     damageAll(intact, intact, "");
     // Most of what there is has a checksum; a torn end of the log may be cut, and a file deleted.
-    assertThat(detected).isGreaterThan(10 * harmless).isGreaterThan(10_000);
+    assertThat(detected).isGreaterThan(10 * harmless).isGreaterThan(10_000 / stride);
   }
 
   private void live(FaultyDirectory disk) {

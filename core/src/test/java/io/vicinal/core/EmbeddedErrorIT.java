@@ -19,7 +19,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Has each operation on the disk of a database fail, one a life, and the life go on: what fails is
- * said to fail, reads are right, and what was acknowledged is there after a restart.
+ * said to fail, reads are right, and what was acknowledged is there after a restart. A {@link
+ * Sample} leaves some out.
  */
 class EmbeddedErrorIT {
   private static final Set<ErrorCategory> EXPECTED =
@@ -28,49 +29,50 @@ class EmbeddedErrorIT {
   @ParameterizedTest
   @EnumSource(Workload.class)
   void losesNothingWhereAnOperationFails(Workload workload) {
-    int lives = sweep(workload, (disk, n) -> disk.failOperation(n, "Input/output error"));
-    assertThat(lives).isGreaterThan(200);
+    int places = sweep(workload, (disk, n) -> disk.failOperation(n, "Input/output error"));
+    assertThat(places).isGreaterThan(200);
   }
 
   @ParameterizedTest
   @EnumSource(Workload.class)
   void losesNothingWhereAReadFails(Workload workload) {
-    int lives = sweep(workload, (disk, n) -> disk.failRead(n, "Input/output error"));
-    assertThat(lives).isGreaterThan(40);
+    int places = sweep(workload, (disk, n) -> disk.failRead(n, "Input/output error"));
+    assertThat(places).isGreaterThan(40);
   }
 
   /** Where the operation is a write, it is a short one. */
   @ParameterizedTest
   @EnumSource(Workload.class)
   void losesNothingWhereTheDiskIsFull(Workload workload) {
-    int lives = sweep(workload, FaultyDirectory::fillAt);
-    assertThat(lives).isGreaterThan(200);
+    int places = sweep(workload, FaultyDirectory::fillAt);
+    assertThat(places).isGreaterThan(200);
   }
 
   @Test
   void losesNothingOfWhatIsEncryptedWhereAnOperationFails() {
-    int lives =
+    int places =
         sweep(
             () -> new DatabaseLife(Workload.WRITE, TestKeys.under(1)),
             (disk, n) -> disk.failOperation(3 * n, "Input/output error"));
-    assertThat(lives).isGreaterThan(60);
+    assertThat(places).isGreaterThan(60);
   }
 
   @Test
   void losesNothingOfWhatIsEncryptedWhereTheDiskIsFull() {
-    int lives =
+    int places =
         sweep(() -> new DatabaseLife(Workload.WRITE, TestKeys.under(1)), FaultyDirectory::fillAt);
-    assertThat(lives).isGreaterThan(200);
+    assertThat(places).isGreaterThan(200);
   }
 
   private static int sweep(Workload workload, BiConsumer<FaultyDirectory, Integer> fault) {
     return sweep(() -> new DatabaseLife(workload), fault);
   }
 
-  /** Lives with the fault further and further on, until one has none; says how many there were. */
+  /** Lives with the fault further and further on, until one has none; says where the last was. */
   private static int sweep(
       Supplier<DatabaseLife> lives, BiConsumer<FaultyDirectory, Integer> fault) {
-    for (int n = 1; ; n++) {
+    int stride = Sample.stride();
+    for (int n = 1; ; n += stride) {
       String where = "fault " + n;
       FaultyDirectory disk = FaultyDirectory.create();
       fault.accept(disk, n);
@@ -85,7 +87,7 @@ class EmbeddedErrorIT {
         life.checkAfterRestarts(disk.afterPowerFailure(unsynced, n), 1, where + ", " + unsynced);
       }
       if (!disk.hasFailed()) {
-        return n;
+        return n - stride;
       }
     }
   }

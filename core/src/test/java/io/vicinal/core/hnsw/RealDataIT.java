@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.Metric;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Recall on many real vectors. */
+@Tag("slow") // RealDataTest has a smaller data set.
 class RealDataIT {
   @ParameterizedTest
   @CsvSource({

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,6 +67,7 @@ class AnnCommandIT {
   }
 
   @Test
+  @Tag("slow") // Of a benchmark tool.
   void findsTheSameInMappedVectorsAndNeedsNoMemoryForThem() throws IOException {
     String command = "ann --base %s --query %s --metric cosine --ef 500 --build-threads 1";
     JsonNode inMemory = JSON.readTree(BenchRun.of(command, base, query).output());
@@ -81,6 +83,7 @@ class AnnCommandIT {
   }
 
   @Test
+  @Tag("slow") // Of a benchmark tool.
   void limitsTheRowsOfTheBase() throws IOException {
     BenchRun run =
         BenchRun.of(
@@ -92,6 +95,7 @@ class AnnCommandIT {
   }
 
   @Test
+  @Tag("slow") // Of a benchmark tool.
   void aZeroVectorIsAVectorWhereItNeedsNoDirection() throws IOException {
     List<float[]> vectors = VectorFiles.random(5, 20, 1);
     vectors.set(3, new float[20]);

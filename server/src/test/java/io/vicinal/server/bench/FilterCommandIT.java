@@ -14,10 +14,12 @@ import org.apache.parquet.example.data.Group;
 import org.apache.parquet.example.data.simple.SimpleGroup;
 import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.MessageTypeParser;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command where it measures, which takes seconds for each filter. */
+@Tag("slow") // Of a benchmark tool.
 class FilterCommandIT {
   private static final int ROWS = 400;
   private static final MessageType SCHEMA =

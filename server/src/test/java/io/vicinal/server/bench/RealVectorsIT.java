@@ -6,10 +6,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The command on real vectors, against the neighbours that the data sets state. */
+@Tag("slow") // The contract asks for these recalls on random vectors, RealDataTest on real.
 class RealVectorsIT {
   @ParameterizedTest
   @CsvSource({

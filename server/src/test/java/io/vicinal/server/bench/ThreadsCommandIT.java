@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command where it measures, which takes seconds. */
+@Tag("slow") // Of a benchmark tool.
 class ThreadsCommandIT {
   private final String files;
 

@@ -18,12 +18,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes, ended by SIGKILL in the middle of their work. */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
+@Tag("slow") // FlinkProcessesIT kills a node and a task manager under a job, too.
 class KilledNodeIT {
   /** Records published while the node runs, and as many while it is away. */
   private static final int RECORDS = 300;
