@@ -1,18 +1,16 @@
 package io.vicinal.flink.source;
 
 import io.vicinal.api.ChangeRange;
+import io.vicinal.flink.connection.StateSerializer;
+import java.io.DataInput;
+import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.apache.flink.core.io.SimpleVersionedSerializer;
-import org.apache.flink.core.memory.DataInputDeserializer;
-import org.apache.flink.core.memory.DataOutputSerializer;
-import org.apache.flink.util.function.BiConsumerWithException;
-import org.apache.flink.util.function.FunctionWithException;
 
 /**
- * The bytes of the source's state, as {@link java.io.DataOutput} writes them. Version 1:
+ * The bytes of the source's state, as {@link DataOutput} writes them. Version 1:
  *
  * <pre>
  * split       part:int parts:int from:utf to:utf count:int fingerprint:long...
@@ -22,47 +20,17 @@ import org.apache.flink.util.function.FunctionWithException;
  * <p>An empty {@code from} is none. Savepoints outlive releases: a change is a new version, and the
  * old ones are still read.
  */
-final class StateFormat<T> implements SimpleVersionedSerializer<T> {
-  static final StateFormat<VicinalSplit> SPLITS =
-      new StateFormat<>(StateFormat::writeSplit, StateFormat::readSplit);
-  static final StateFormat<EnumeratorState> ENUMERATOR =
-      new StateFormat<>(StateFormat::writeEnumerator, StateFormat::readEnumerator);
-
+final class StateFormat {
   private static final int VERSION = 1;
 
-  private final BiConsumerWithException<T, DataOutputSerializer, IOException> writer;
-  private final FunctionWithException<DataInputDeserializer, T, IOException> reader;
+  static final StateSerializer<VicinalSplit> SPLITS =
+      new StateSerializer<>(VERSION, StateFormat::writeSplit, StateFormat::readSplit);
+  static final StateSerializer<EnumeratorState> ENUMERATOR =
+      new StateSerializer<>(VERSION, StateFormat::writeEnumerator, StateFormat::readEnumerator);
 
-  private StateFormat(
-      BiConsumerWithException<T, DataOutputSerializer, IOException> writer,
-      FunctionWithException<DataInputDeserializer, T, IOException> reader) {
-    this.writer = writer;
-    this.reader = reader;
-  }
+  private StateFormat() {}
 
-  @Override
-  public int getVersion() {
-    return VERSION;
-  }
-
-  @Override
-  public byte[] serialize(T state) throws IOException {
-    DataOutputSerializer out = new DataOutputSerializer(256);
-    writer.accept(state, out);
-    return out.getCopyOfBuffer();
-  }
-
-  @Override
-  public T deserialize(int version, byte[] bytes) throws IOException {
-    if (version != VERSION) {
-      throw new IOException(
-          "state of a Vicinal source in version %d; expected %d, or a newer connector"
-              .formatted(version, VERSION));
-    }
-    return reader.apply(new DataInputDeserializer(bytes));
-  }
-
-  private static void writeSplit(VicinalSplit split, DataOutputSerializer out) throws IOException {
+  private static void writeSplit(VicinalSplit split, DataOutput out) throws IOException {
     out.writeInt(split.part());
     out.writeInt(split.parts());
     out.writeUTF(split.range().from().orElse(""));
@@ -73,7 +41,7 @@ final class StateFormat<T> implements SimpleVersionedSerializer<T> {
     }
   }
 
-  private static VicinalSplit readSplit(DataInputDeserializer in) throws IOException {
+  private static VicinalSplit readSplit(DataInput in) throws IOException {
     int part = in.readInt();
     int parts = in.readInt();
     Optional<String> from = Optional.of(in.readUTF()).filter(name -> !name.isEmpty());
@@ -85,8 +53,7 @@ final class StateFormat<T> implements SimpleVersionedSerializer<T> {
     return new VicinalSplit(part, parts, range, new Fingerprints(emitted));
   }
 
-  private static void writeEnumerator(EnumeratorState state, DataOutputSerializer out)
-      throws IOException {
+  private static void writeEnumerator(EnumeratorState state, DataOutput out) throws IOException {
     out.writeBoolean(state.changelog());
     out.writeUTF(state.follower());
     out.writeInt(state.parts());
@@ -96,7 +63,7 @@ final class StateFormat<T> implements SimpleVersionedSerializer<T> {
     }
   }
 
-  private static EnumeratorState readEnumerator(DataInputDeserializer in) throws IOException {
+  private static EnumeratorState readEnumerator(DataInput in) throws IOException {
     boolean changelog = in.readBoolean();
     String follower = in.readUTF();
     int parts = in.readInt();

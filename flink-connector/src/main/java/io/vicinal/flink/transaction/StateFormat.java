@@ -1,17 +1,13 @@
 package io.vicinal.flink.transaction;
 
 import io.vicinal.api.StagedPart;
+import io.vicinal.flink.connection.StateSerializer;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import org.apache.flink.core.io.SimpleVersionedSerializer;
-import org.apache.flink.core.memory.DataInputDeserializer;
-import org.apache.flink.core.memory.DataOutputSerializer;
-import org.apache.flink.util.function.BiConsumerWithException;
-import org.apache.flink.util.function.FunctionWithException;
 
 /**
  * The bytes of what the sink sends between its operators and keeps in checkpoints. Version 1:
@@ -23,54 +19,23 @@ import org.apache.flink.util.function.FunctionWithException;
  * </pre>
  *
  * <p>Numbers are big-endian, and {@code utf} is that of {@link DataOutput#writeUTF}.
- *
- * @param <T> what is written
  */
-public final class StateFormat<T> implements SimpleVersionedSerializer<T> {
-  /** Of what writers hand on. */
-  public static final StateFormat<StagedBatch> BATCH =
-      new StateFormat<>(StateFormat::write, StateFormat::readBatch);
-
-  /** Of committables. */
-  public static final StateFormat<Transaction> TRANSACTION =
-      new StateFormat<>(StateFormat::write, StateFormat::readTransaction);
-
-  static final StateFormat<ChainEnd> CHAIN_END =
-      new StateFormat<>(StateFormat::write, in -> new ChainEnd(in.readUTF(), in.readLong()));
-
+public final class StateFormat {
   private static final int VERSION = 1;
 
-  private final BiConsumerWithException<T, DataOutput, IOException> writer;
-  private final FunctionWithException<DataInput, T, IOException> reader;
+  /** Of what writers hand on. */
+  public static final StateSerializer<StagedBatch> BATCH =
+      new StateSerializer<>(VERSION, StateFormat::write, StateFormat::readBatch);
 
-  private StateFormat(
-      BiConsumerWithException<T, DataOutput, IOException> writer,
-      FunctionWithException<DataInput, T, IOException> reader) {
-    this.writer = writer;
-    this.reader = reader;
-  }
+  /** Of committables. */
+  public static final StateSerializer<Transaction> TRANSACTION =
+      new StateSerializer<>(VERSION, StateFormat::write, StateFormat::readTransaction);
 
-  @Override
-  public int getVersion() {
-    return VERSION;
-  }
+  static final StateSerializer<ChainEnd> CHAIN_END =
+      new StateSerializer<>(
+          VERSION, StateFormat::write, in -> new ChainEnd(in.readUTF(), in.readLong()));
 
-  @Override
-  public byte[] serialize(T value) throws IOException {
-    DataOutputSerializer out = new DataOutputSerializer(64);
-    writer.accept(value, out);
-    return out.getCopyOfBuffer();
-  }
-
-  @Override
-  public T deserialize(int version, byte[] bytes) throws IOException {
-    if (version != VERSION) {
-      throw new IOException(
-          "state of a Vicinal sink in version %d; expected %d: use the connector that wrote it"
-              .formatted(version, VERSION));
-    }
-    return reader.apply(new DataInputDeserializer(bytes));
-  }
+  private StateFormat() {}
 
   private static void write(StagedBatch batch, DataOutput out) throws IOException {
     out.writeLong(batch.part().id().getMostSignificantBits());

@@ -1,0 +1,43 @@
+package io.vicinal.flink.connection;
+
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import org.apache.flink.core.io.SimpleVersionedSerializer;
+import org.apache.flink.core.memory.DataInputDeserializer;
+import org.apache.flink.core.memory.DataOutputSerializer;
+import org.apache.flink.util.function.BiConsumerWithException;
+import org.apache.flink.util.function.FunctionWithException;
+
+/**
+ * Writes and reads state in one version of its format, and refuses others. Thread safe.
+ *
+ * @param <T> what is written
+ */
+public record StateSerializer<T>(
+    int version,
+    BiConsumerWithException<T, DataOutput, IOException> writer,
+    FunctionWithException<DataInput, T, IOException> reader)
+    implements SimpleVersionedSerializer<T> {
+  @Override
+  public int getVersion() {
+    return version;
+  }
+
+  @Override
+  public byte[] serialize(T value) throws IOException {
+    DataOutputSerializer out = new DataOutputSerializer(64);
+    writer.accept(value, out);
+    return out.getCopyOfBuffer();
+  }
+
+  @Override
+  public T deserialize(int found, byte[] bytes) throws IOException {
+    if (found != version) {
+      throw new IOException(
+          "state of Vicinal's connector in version %d; expected %d: use the one that wrote it"
+              .formatted(found, version));
+    }
+    return reader.apply(new DataInputDeserializer(bytes));
+  }
+}
