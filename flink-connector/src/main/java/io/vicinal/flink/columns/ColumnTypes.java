@@ -36,7 +36,7 @@ final class ColumnTypes {
         && array.getElementType().getTypeRoot() == LogicalTypeRoot.FLOAT;
   }
 
-  /** The SQL type for an attribute, for messages. */
+  /** The SQL type for an attribute. */
   static String sql(AttributeType attribute) {
     if (attribute instanceof ListType list) {
       return "ARRAY<" + sql(list.element()) + ">";

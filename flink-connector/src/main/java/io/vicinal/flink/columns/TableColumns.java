@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.flink.table.api.DataTypes;
+import org.apache.flink.table.api.Schema;
 import org.apache.flink.table.api.ValidationException;
+import org.apache.flink.table.types.DataType;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +43,16 @@ public record TableColumns(List<Column> columns, int key, Map<String, VectorOpti
     for (Map.Entry<String, VectorOptions> vector : vectors.entrySet()) {
       requireVector(columns, vector.getKey());
     }
+  }
+
+  /** A table of all fields of a collection but the sparse: the id, vectors, attributes. */
+  public static Schema describe(CollectionSchema schema) {
+    Schema.Builder table = Schema.newBuilder();
+    DataType id = schema.idType() == IdType.INT64 ? DataTypes.BIGINT() : DataTypes.STRING();
+    table.column(CollectionSchema.ID, id.notNull()).primaryKey(CollectionSchema.ID);
+    schema.vectorFields().forEach(each -> table.column(each.name(), "ARRAY<FLOAT>"));
+    schema.attributes().forEach(each -> table.column(each.name(), ColumnTypes.sql(each.type())));
+    return table.build();
   }
 
   /** The name of the primary key. */

@@ -13,6 +13,7 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.client.RemoteCollection;
@@ -42,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tables are read through SQL, from a node in the same process. */
+/** Tables and the catalog are read through SQL, from a node in the same process. */
 final class TableScanTest {
   @RegisterExtension static final MiniClusterExtension CLUSTER = SmallCluster.create();
 
@@ -230,5 +231,55 @@ final class TableScanTest {
     createTable("docs", "docs", "k BIGINT, i INT NOT NULL", "");
     assertThatThrownBy(() -> select("SELECT * FROM docs"))
         .hasStackTraceContaining("record 2 has no value for the column 'i' INT NOT NULL");
+  }
+
+  private void useCatalog() {
+    sql.executeSql("CREATE CATALOG vec WITH ('type' = 'vicinal', 'uri' = '" + node.uri() + "')");
+    sql.executeSql("USE CATALOG vec");
+  }
+
+  @Test
+  void aCatalogHasEveryCollectionAsItIsAndAsItWas() {
+    useCatalog();
+    Instant made =
+        new SnapshotAddress("docs", "two").choose(node.collection("docs").snapshots()).createdAt();
+    String asOf = "docs FOR SYSTEM_TIME AS OF TIMESTAMP '%s'";
+    String then = asOf.formatted(made.toString().replace('T', ' ').replace("Z", ""));
+
+    assertThat(sql.listTables()).contains("docs");
+    assertThat(sql.from("docs").getResolvedSchema().getColumnNames())
+        .isEqualTo(SCHEMA.fieldNames());
+    // Flink takes two scans of a table for one unless their hints differ.
+    String now = "docs /*+ OPTIONS('scan.mode' = 'snapshot') */";
+    assertThat(select("SELECT id FROM " + now + " UNION ALL SELECT -id FROM " + then))
+        .extracting(row -> row.<Long>getFieldAs(0))
+        .containsExactlyInAnyOrder(1L, 2L, 3L, -1L, -2L);
+    assertThatThrownBy(() -> scanOf("SELECT id FROM " + asOf.formatted("2001-01-01 00:00:00")))
+        .hasStackTraceContaining("no snapshot '2001-01-01T00:00:00Z' of collection 'docs'");
+  }
+
+  @Test
+  void aCatalogCreatesAndDropsCollections() {
+    useCatalog();
+    String create = "CREATE TABLE made (%s) WITH ('vector.v.dimension' = '2', 'shards' = '3' %s)";
+    String columns = "id STRING PRIMARY KEY NOT ENFORCED, v ARRAY<FLOAT>, i INT";
+    assertThatThrownBy(() -> sql.executeSql(create.formatted("s STRING, " + columns, "")))
+        .hasStackTraceContaining("then vectors, then attributes: [id, v, s, i]");
+    assertThatThrownBy(() -> sql.executeSql(create.formatted(columns, ", 'scan.mode' = 'x'")))
+        .hasStackTraceContaining("option 'scan.mode'; expected 'shards'");
+
+    sql.executeSql(create.formatted(columns, ""));
+    CollectionSchema schema =
+        new CollectionSchema(
+            IdType.STRING,
+            List.of(VectorField.of("v", 2, Metric.COSINE)),
+            List.of(new Attribute("i", ScalarType.INT32)));
+    assertThat(node.collection("made").spec()).isEqualTo(new CollectionSpec("made", schema, 3));
+    assertThatThrownBy(() -> sql.executeSql(create.formatted(columns, "")))
+        .hasStackTraceContaining("already exists");
+
+    sql.executeSql("DROP TABLE made");
+    sql.executeSql("DROP TABLE IF EXISTS made");
+    assertThat(node.exists("made")).isFalse();
   }
 }
