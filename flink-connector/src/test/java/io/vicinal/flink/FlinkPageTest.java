@@ -47,14 +47,23 @@ final class FlinkPageTest {
           Map.entry("sink.transaction.timeout", "setTransactionTimeout"),
           Map.entry("sink.transaction.max-bytes", "setTransactionBytes"));
 
+  private static final Map<String, String> SOURCE_SETTERS =
+      Map.of(
+          "scan.mode", "setChangelog",
+          "scan.snapshot", "setSnapshot",
+          "scan.startup.mode", "setChangelog",
+          "scan.poll-interval", "setPollInterval",
+          "scan.position-retention", "setPositionRetention",
+          "scan.retry-timeout", "setRetryTimeout",
+          "scan.request-timeout", "setRequestTimeout");
+
   private static List<ConfigOption<?>> options() {
     return Stream.concat(FACTORY.requiredOptions().stream(), FACTORY.optionalOptions().stream())
-        .filter(option -> !option.key().startsWith("scan.")) // on a page of their own
         .toList();
   }
 
   private static String row(ConfigOption<?> option) {
-    String setter = SETTERS.get(option.key());
+    String setter = SETTERS.getOrDefault(option.key(), SOURCE_SETTERS.get(option.key()));
     return "| `%s` | %s | %s | %s |"
         .formatted(
             option.key(),
@@ -69,7 +78,7 @@ final class FlinkPageTest {
     }
     Object value = option.hasDefaultValue() ? option.defaultValue() : null;
     if (value instanceof Duration duration) {
-      return duration.toSeconds() + " s";
+      return duration.toDays() > 1 ? duration.toDays() + " d" : duration.toSeconds() + " s";
     }
     return value == null ? "none" : value.toString().toLowerCase(Locale.ROOT);
   }
@@ -78,13 +87,17 @@ final class FlinkPageTest {
   void everyOptionIsDescribedAsTheCodeHasIt() throws IOException {
     List<String> expected = new ArrayList<>();
     options().forEach(option -> expected.add(row(option)));
-    List<String> found =
-        Files.readAllLines(PAGE).stream()
-            .dropWhile(line -> !line.startsWith("| SQL option"))
-            .skip(2)
-            .takeWhile(line -> line.startsWith("|"))
-            .toList();
+    List<String> found = new ArrayList<>(optionRows(PAGE));
+    found.addAll(optionRows(PAGE.resolveSibling("flink-sources.md")));
     assertThat(found).containsExactlyInAnyOrderElementsOf(expected);
+  }
+
+  private static List<String> optionRows(Path page) throws IOException {
+    return Files.readAllLines(page).stream()
+        .dropWhile(line -> !line.startsWith("| SQL option"))
+        .skip(2)
+        .takeWhile(line -> line.startsWith("|"))
+        .toList();
   }
 
   @Test

@@ -61,8 +61,17 @@ final class SplitFetch implements AutoCloseable {
       }
       return changes;
     } catch (VicinalException e) {
-      close();
+      closeAfter(e);
       throw e.code() == ErrorCode.UNKNOWN_SNAPSHOT ? Positions.gone(options.target(), e) : e;
+    }
+  }
+
+  /** The first error decides whether the split is tried again. */
+  private void closeAfter(VicinalException error) {
+    try {
+      close();
+    } catch (VicinalException second) {
+      error.addSuppressed(second);
     }
   }
 

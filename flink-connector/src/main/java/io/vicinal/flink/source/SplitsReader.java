@@ -2,7 +2,6 @@ package io.vicinal.flink.source;
 
 import io.vicinal.api.ChangeType;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.client.RemoteCollection;
 import io.vicinal.flink.source.SplitFetch.Change;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -13,7 +12,6 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.flink.api.connector.source.ReaderOutput;
 import org.apache.flink.api.connector.source.SourceEvent;
@@ -41,7 +39,7 @@ final class SplitsReader<OUT> implements SourceReader<OUT, VicinalSplit> {
   private Iterator<Change> fetched = Collections.emptyIterator();
   private boolean noMoreSplits;
 
-  /** Of the node's answer, while there is a question: what this thread has to do with it. */
+  /** While the node is asked: what this thread is to do when it has answered. */
   private @Nullable CompletableFuture<Runnable> answer;
 
   private CompletableFuture<@Nullable Void> wakeUp = new CompletableFuture<>();
@@ -56,7 +54,7 @@ final class SplitsReader<OUT> implements SourceReader<OUT, VicinalSplit> {
 
   @Override
   public void start() {
-    ask(collection -> () -> converter.open(collection.schema()));
+    answer = node.call(collection -> () -> converter.open(collection.schema()));
   }
 
   @Override
@@ -94,15 +92,12 @@ final class SplitsReader<OUT> implements SourceReader<OUT, VicinalSplit> {
       finishRange();
       return;
     }
-    ask(
-        collection -> {
-          List<Change> changes = fetch.next(collection);
-          return changes.isEmpty() ? this::finishRange : () -> fetched = changes.iterator();
-        });
-  }
-
-  private void ask(Function<RemoteCollection, Runnable> question) {
-    answer = node.call(question);
+    answer =
+        node.call(
+            collection -> {
+              List<Change> changes = fetch.next(collection);
+              return changes.isEmpty() ? this::finishRange : () -> fetched = changes.iterator();
+            });
   }
 
   private void finishRange() {
