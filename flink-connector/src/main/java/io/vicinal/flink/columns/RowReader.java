@@ -11,6 +11,7 @@ import java.io.Serializable;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.temporal.ChronoField;
 import java.util.List;
 import org.apache.flink.table.data.GenericArrayData;
 import org.apache.flink.table.data.GenericRowData;
@@ -100,7 +101,8 @@ public record RowReader(TableColumns table, List<Column> columns) implements Ser
   /** Flink takes for granted that a value has no more digits than its column. */
   private static TimestampData timestamp(Instant moment, int digits) {
     int nanos = (int) Math.pow(10, LocalZonedTimestampType.MAX_PRECISION - digits);
-    return TimestampData.fromInstant(moment.minusNanos(moment.getNano() % nanos));
+    return TimestampData.fromInstant(
+        moment.minusNanos(moment.get(ChronoField.NANO_OF_SECOND) % nanos));
   }
 
   private static GenericArrayData array(List<?> values, LogicalType element) {

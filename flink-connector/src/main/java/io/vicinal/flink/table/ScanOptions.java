@@ -22,14 +22,14 @@ final class ScanOptions {
           .stringType()
           .noDefaultValue()
           .withDescription(
-              "The snapshot, by name, moment or sequence number; unless set, one made for the job.");
+              "The snapshot, by name, moment or sequence number; unless set, the job makes one.");
 
   static final ConfigOption<StartupMode> STARTUP_MODE =
       ConfigOptions.key("scan.startup.mode")
           .enumType(StartupMode.class)
           .defaultValue(StartupMode.INITIAL)
           .withDescription(
-              "How a changelog without state begins: with all records (initial), or none (latest).");
+              "How a changelog without state begins: with all records (initial) or none (latest).");
 
   static final ConfigOption<Duration> POLL_INTERVAL =
       ConfigOptions.key("scan.poll-interval")

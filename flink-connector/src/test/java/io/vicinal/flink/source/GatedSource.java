@@ -58,7 +58,7 @@ record GatedSource(VicinalSource<String> source)
 
   @Override
   public SourceReader<String, VicinalSplit> createReader(SourceReaderContext context) {
-    return new Reader(source.createReader(context));
+    return new Reader((SplitsReader<String>) source.createReader(context));
   }
 
   @Override
@@ -83,10 +83,9 @@ record GatedSource(VicinalSource<String> source)
     return source.getEnumeratorCheckpointSerializer();
   }
 
-  private record Reader(SourceReader<String, VicinalSplit> reader)
-      implements SourceReader<String, VicinalSplit> {
+  private record Reader(SplitsReader<String> reader) implements SourceReader<String, VicinalSplit> {
     @Override
-    public InputStatus pollNext(ReaderOutput<String> output) throws Exception {
+    public InputStatus pollNext(ReaderOutput<String> output) {
       synchronized (GATE) {
         if (failing) {
           failing = false;
@@ -132,7 +131,7 @@ record GatedSource(VicinalSource<String> source)
     }
 
     @Override
-    public void close() throws Exception {
+    public void close() {
       reader.close();
     }
   }

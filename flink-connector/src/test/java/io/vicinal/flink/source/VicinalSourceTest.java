@@ -72,7 +72,7 @@ final class VicinalSourceTest {
           List.of(new Attribute("version", ScalarType.INT32)));
 
   private static TestNode node;
-  @TempDir Path directory;
+  private Path directory;
   private MiniCluster cluster;
 
   @BeforeAll
@@ -86,7 +86,8 @@ final class VicinalSourceTest {
   }
 
   @BeforeEach
-  void fill(@InjectMiniCluster MiniCluster running) {
+  void fill(@InjectMiniCluster MiniCluster running, @TempDir Path savepoints) {
+    directory = savepoints;
     cluster = running;
     RowLog.ROWS.clear();
     if (node.exists(DOCS)) {
@@ -309,6 +310,7 @@ final class VicinalSourceTest {
     return job.triggerSavepoint(directory.toUri().toString(), SavepointFormatType.CANONICAL).get();
   }
 
+  /** Fails a reader, and lets all rows pass after the restart. */
   private static void failOver() {
     int starts = RowLog.STARTS.get();
     GatedSource.failOnce();

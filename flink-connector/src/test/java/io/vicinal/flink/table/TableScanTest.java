@@ -193,6 +193,7 @@ final class TableScanTest {
   }
 
   @Test
+  @SuppressWarnings("try") // Flink's iterator may throw any exception when it is closed
   void aFilterOnAChangelogRetractsWhatCeasesToPass() throws Exception {
     RemoteCollection live = node.create(CollectionSpec.of("live", SCHEMA));
     live.write(List.of(upsert(1, Map.of("i", 7)), upsert(2, Map.of("i", 1))));
