@@ -76,8 +76,8 @@ public record TableColumns(List<Column> columns, int key, Map<String, VectorOpti
     }
     if (vectorFields.isEmpty()) {
       throw new ValidationException(
-          "a new collection needs 'vector.<column>.dimension' for an ARRAY<FLOAT> column; the columns"
-              + " are "
+          "a new collection needs 'vector.<column>.dimension' for an ARRAY<FLOAT> column; the"
+              + " columns are "
               + columns);
     }
     return new CollectionSchema(idType(columns.get(key)), vectorFields, attributes);
