@@ -60,7 +60,7 @@ public record RetryPolicy(
   }
 
   /** Whether an error is worth another attempt, if there are any left. */
-  boolean isRetryable(VicinalException error) {
+  public boolean isRetryable(VicinalException error) {
     return error.category() == ErrorCategory.UNAVAILABLE
         || (error.category() == ErrorCategory.UNKNOWN_OUTCOME
             && unknownOutcome == UnknownOutcome.RETRY);
@@ -72,7 +72,7 @@ public record RetryPolicy(
    * @param attempt its number, from 1
    * @param random in [0, 1)
    */
-  Duration pauseAfter(int attempt, double random) {
+  public Duration pauseAfter(int attempt, double random) {
     long doubled = firstPause.toNanos() << Math.min(attempt - 1, 20);
     long longest = Math.min(doubled, longestPause.toNanos());
     return Duration.ofNanos((long) (longest * (1 - random / 2)));

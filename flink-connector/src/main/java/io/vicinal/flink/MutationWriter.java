@@ -2,9 +2,9 @@ package io.vicinal.flink;
 
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
+import io.vicinal.client.MutationSize;
 import io.vicinal.flink.connection.Batching;
 import io.vicinal.flink.connection.DirectConverter;
-import io.vicinal.flink.connection.MutationSize;
 import io.vicinal.flink.connection.Retries;
 import io.vicinal.flink.transaction.StagedBatch;
 import java.io.IOException;

@@ -16,7 +16,7 @@ import io.vicinal.api.SparseField;
 import io.vicinal.api.SparseVector;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.flink.connection.MutationSize;
+import io.vicinal.client.MutationSize;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;

@@ -8,7 +8,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorField;
 import io.vicinal.arrow.ColumnValues;
-import io.vicinal.flink.connection.MutationSize;
+import io.vicinal.client.MutationSize;
 import java.util.function.Function;
 import org.apache.arrow.vector.BigIntVector;
 import org.apache.arrow.vector.BitVector;

@@ -1,4 +1,4 @@
-package io.vicinal.flink.connection;
+package io.vicinal.client;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
