@@ -29,6 +29,7 @@
     <module>client</module>
     <module>server</module>
     <module>flink-connector</module>
+    <module>kafka-connector</module>
     <module>embedding</module>
     <module>spark-datasource</module>
     <module>benchmarks</module>
@@ -186,6 +187,11 @@
         <artifactId>vicinal-test-kit</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.vicinal</groupId>
+        <artifactId>vicinal-examples-broker</artifactId>
+        <version>${project.version}</version>
+      </dependency>
 
       <!-- third party -->
       <dependency>
@@ -338,6 +344,16 @@
       <dependency>
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka-server-common</artifactId>
+        <version>${kafka.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>connect-api</artifactId>
+        <version>${kafka.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>connect-runtime</artifactId>
         <version>${kafka.version}</version>
       </dependency>
       <dependency>
@@ -579,6 +595,11 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.1</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-assembly-plugin</artifactId>
+          <version>3.7.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

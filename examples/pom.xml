@@ -29,11 +29,6 @@
         <artifactId>vicinal-examples-wordnet</artifactId>
         <version>${project.version}</version>
       </dependency>
-      <dependency>
-        <groupId>io.vicinal</groupId>
-        <artifactId>vicinal-examples-broker</artifactId>
-        <version>${project.version}</version>
-      </dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -52,6 +52,7 @@ class ForbiddenCallsTest {
           "java.lang.Runtime.halt(int)",
           Map.of(
               "io.vicinal.server.cli.ServerCommand", "a signal would leave another status",
+              "io.vicinal.kafka.cli.IngestCommand", "a signal would leave another status",
               "io.vicinal.examples.quickstart.Leash", "its process does not end when asked to"),
           "java.util.concurrent.ThreadLocalRandom.current()",
           Map.of(

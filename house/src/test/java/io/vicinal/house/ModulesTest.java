@@ -41,6 +41,7 @@ class ModulesTest {
           Map.entry(
               "flink-connector",
               Set.of("api", "arrow", "formats", "core", "protocol", "client", "embedding")),
+          Map.entry("kafka-connector", Set.of("api", "protocol", "client", "formats")),
           Map.entry(
               "spark-datasource",
               Set.of("api", "arrow", "core", "simd", "protocol", "client", "embedding")));

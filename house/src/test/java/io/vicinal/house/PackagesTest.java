@@ -30,9 +30,11 @@ class PackagesTest {
           Map.entry("org.apache.ratis", Set.of("cluster")),
           Map.entry("org.apache.flink", Set.of("flink-connector", "examples", "benchmarks")),
           Map.entry("org.apache.spark", Set.of("spark-datasource", "examples", "benchmarks")),
-          Map.entry("org.apache.kafka", Set.of("flink-connector", "examples", "benchmarks")),
+          Map.entry(
+              "org.apache.kafka",
+              Set.of("flink-connector", "kafka-connector", "examples", "benchmarks")),
           Map.entry("io.javalin", Set.of("server")),
-          Map.entry("picocli", Set.of("server", "examples", "benchmarks")),
+          Map.entry("picocli", Set.of("server", "kafka-connector", "examples", "benchmarks")),
           Map.entry("ai.onnxruntime", Set.of("embedding")),
           Map.entry("org.junit", Set.of("test-kit")),
           Map.entry("org.assertj", Set.of("test-kit")),

@@ -80,6 +80,7 @@ public final class Vicinal implements Runnable {
         new ServerCommand(),
         new ConfigCommand(),
         new CollectionsCommand(),
+        new IngestCommand(),
         new SnapshotCommand(),
         new BackupCommand(),
         new KeysCommand(),

@@ -1,0 +1,20 @@
+package io.vicinal.kafka;
+
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * A message, and where it lies in Kafka.
+ *
+ * @param timestamp the message's, in milliseconds since 1970; negative if it has none
+ * @param message as its {@link Feed} has it
+ */
+public record Arrival<M>(TopicPartition partition, long offset, long timestamp, M message) {
+  /** As errors name it: {@code topic docs, partition 2, offset 17}. */
+  public String place() {
+    return place(partition) + ", offset " + offset;
+  }
+
+  static String place(TopicPartition partition) {
+    return "topic " + partition.topic() + ", partition " + partition.partition();
+  }
+}

@@ -1,0 +1,104 @@
+package io.vicinal.kafka;
+
+import io.vicinal.api.Mutation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.Future;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * What becomes of a range of offsets of one partition, in their order. Once it is sealed it does
+ * not change: a commit that is repeated must say what the first one may have said.
+ */
+final class Batch {
+  /** A bad message on its way to where those are kept. */
+  record DeadLetter(String place, Future<?> durable) {}
+
+  private final List<Mutation> changes = new ArrayList<>();
+  private final List<DeadLetter> deadLetters = new ArrayList<>();
+  private final long from;
+  private long next;
+  private long bytes;
+  private long begun;
+  private OptionalLong firstSkipped = OptionalLong.empty();
+  private OptionalLong oldestTimestamp = OptionalLong.empty();
+  private boolean sealed;
+
+  Batch(long from) {
+    this.from = from;
+    this.next = from;
+  }
+
+  void add(Arrival<?> arrival, Mutation change, long size, long now) {
+    cover(arrival, now);
+    changes.add(change);
+    bytes += size;
+    if (arrival.timestamp() >= 0 && arrival.timestamp() < oldestTimestamp.orElse(Long.MAX_VALUE)) {
+      oldestTimestamp = OptionalLong.of(arrival.timestamp());
+    }
+  }
+
+  void addDeadLetter(Arrival<?> arrival, Future<?> durable, long now) {
+    cover(arrival, now);
+    deadLetters.add(new DeadLetter(arrival.place(), durable));
+  }
+
+  private void cover(Arrival<?> arrival, long now) {
+    skipTo(arrival.offset(), now);
+    next++;
+  }
+
+  /** Passes offsets at which no message came: compacted, aborted, filtered, or lost. */
+  void skipTo(long offset, long now) {
+    if (isEmpty()) {
+      begun = now;
+    }
+    if (offset > next && firstSkipped.isEmpty()) {
+      firstSkipped = OptionalLong.of(next);
+    }
+    next = offset;
+  }
+
+  void seal() {
+    sealed = true;
+  }
+
+  boolean isSealed() {
+    return sealed;
+  }
+
+  boolean isEmpty() {
+    return next == from;
+  }
+
+  boolean isFull(BatchLimits limits) {
+    return changes.size() + deadLetters.size() >= limits.rows() || bytes >= limits.bytes();
+  }
+
+  boolean isAsOldAs(Duration age, long now) {
+    return !isEmpty() && Duration.ofNanos(now - begun).compareTo(age) >= 0;
+  }
+
+  /** The offset behind its last one. */
+  long next() {
+    return next;
+  }
+
+  OptionalLong firstSkipped() {
+    return firstSkipped;
+  }
+
+  List<Mutation> changes() {
+    return changes;
+  }
+
+  List<DeadLetter> deadLetters() {
+    return deadLetters;
+  }
+
+  Committed summary(TopicPartition partition) {
+    return new Committed(partition, changes.size(), deadLetters.size(), oldestTimestamp);
+  }
+}

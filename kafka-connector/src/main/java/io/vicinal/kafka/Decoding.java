@@ -1,0 +1,58 @@
+package io.vicinal.kafka;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCategory;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.VicinalException;
+import io.vicinal.client.MutationSize;
+import java.util.function.Function;
+
+/** Turns messages into changes of a collection with one schema, and weighs them. */
+final class Decoding<M> {
+  /** A change, and the bytes that it takes in a batch. */
+  record Decoded(Mutation change, long bytes) {}
+
+  private final CollectionSchema schema;
+  private final Function<Arrival<M>, Mutation> decoder;
+  private final int maxBytes;
+
+  /** Columns of dense vectors have their full width also in the row of a delete. */
+  private final long leastBytes;
+
+  Decoding(CollectionSchema schema, Function<Arrival<M>, Mutation> decoder, int maxBytes) {
+    this.schema = schema;
+    this.decoder = decoder;
+    this.maxBytes = maxBytes;
+    this.leastBytes =
+        Float.BYTES * schema.vectorFields().stream().mapToLong(VectorField::dimension).sum();
+  }
+
+  CollectionSchema schema() {
+    return schema;
+  }
+
+  /**
+   * The change of a message.
+   *
+   * @throws VicinalException that names the message's place
+   */
+  Decoded decode(Arrival<M> arrival) {
+    Mutation change = decoder.apply(arrival);
+    long bytes = MutationSize.of(change);
+    if (bytes > maxBytes) {
+      throw new VicinalException(
+          ErrorCode.TOO_LARGE,
+          "%s: a record of %d bytes; expected at most the %d of a batch"
+              .formatted(arrival.place(), bytes, maxBytes));
+    }
+    return new Decoded(change, Math.max(bytes, leastBytes));
+  }
+
+  /** Whether an error of {@link #decode} is the fault of its message. */
+  static boolean blamesMessage(VicinalException error) {
+    return error.category() == ErrorCategory.USER
+        && error.code() != ErrorCode.INVALID_CONFIGURATION;
+  }
+}

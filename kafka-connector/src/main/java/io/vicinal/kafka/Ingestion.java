@@ -1,0 +1,257 @@
+package io.vicinal.kafka;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the partitions that a consumer owns into a collection, each message once and in its order.
+ * For the consumer's thread, which polls, {@linkplain #add adds} what came, and calls {@link
+ * #work}, again and again.
+ *
+ * <p>A partition is paused until its writer is claimed, and then read from the offset that the
+ * collection has. No call waits for what is away: it returns after the first failure, partitions
+ * are paused as their messages pile up, and a later call tries again. So the consumer goes on
+ * polling, and stays in its group.
+ *
+ * <p>After an exception it is of no use but to be closed. What it had not committed is read again
+ * by the next owner.
+ *
+ * @param <M> a message
+ */
+public final class Ingestion<M> implements AutoCloseable {
+  /** How long a poll should wait at most, so that batches and attempts are not late. */
+  public static final Duration POLL_TIMEOUT = Duration.ofMillis(50);
+
+  /**
+   * Who is fenced may be a zombie, or have been fenced by one. A few heartbeats later the zombie
+   * has been told that the partition is not its own, and the other claims it again.
+   */
+  static final Duration AFTER_FENCING = Duration.ofSeconds(15);
+
+  private static final Logger LOG = LoggerFactory.getLogger(Ingestion.class);
+
+  private final IngestOptions options;
+  private final Brokers brokers;
+  private final Feed<M> feed;
+  private final LongSupplier nanoTime;
+  private final Destination destination;
+  private final Outage outage;
+  private final Map<TopicPartition, Lane<M>> lanes = new LinkedHashMap<>();
+
+  /** The other partitions that the consumer owns, and from when on each may be claimed. */
+  private final Map<TopicPartition, Long> unclaimed = new LinkedHashMap<>();
+
+  private @Nullable Decoding<M> decoding;
+
+  /**
+   * An ingestion without partitions, which is not yet connected.
+   *
+   * @param brokers of the feed's topics; they stay the caller's
+   * @param nanoTime a monotonic clock
+   */
+  public Ingestion(IngestOptions options, Brokers brokers, Feed<M> feed, LongSupplier nanoTime) {
+    this.options = options;
+    this.brokers = brokers;
+    this.feed = feed;
+    this.nanoTime = nanoTime;
+    this.destination = new Destination(options.node(), options.collection());
+    this.outage = new Outage(options.retryTimeout());
+  }
+
+  /**
+   * Finds out now what the first messages would: whether node and collection are there, and suit
+   * the feed. Tries once.
+   *
+   * @throws VicinalException why not
+   */
+  public void check() {
+    Decoding<M> unused = presentDecoding();
+  }
+
+  /** The consumer has got partitions. Calls no node, so that a rebalance does not wait for one. */
+  public void assign(Collection<TopicPartition> partitions) {
+    revoke(partitions);
+    partitions.forEach(partition -> unclaimed.put(partition, nanoTime.getAsLong()));
+    feed.pause(partitions);
+  }
+
+  /** The consumer has lost partitions; what is not committed of them is dropped. */
+  public void revoke(Collection<TopicPartition> partitions) {
+    partitions.forEach(lanes::remove);
+    partitions.forEach(unclaimed::remove);
+  }
+
+  /**
+   * Takes the next message of a partition. One that is not claimed is dropped: it comes again.
+   *
+   * @throws VicinalException {@link ErrorCode#CONDITION_FAILED} if its offset has come before
+   */
+  public void add(Arrival<M> arrival) {
+    Lane<M> lane = lanes.get(arrival.partition());
+    if (lane != null) {
+      lane.add(arrival);
+    }
+  }
+
+  /**
+   * Notes that no more messages of a partition will come below an offset, as behind the marker of a
+   * producer's transaction.
+   *
+   * @throws VicinalException as {@link #add} does
+   */
+  public void reached(TopicPartition partition, long offset) {
+    Lane<M> lane = lanes.get(partition);
+    if (lane != null) {
+      lane.reached(offset);
+    }
+  }
+
+  /**
+   * Claims partitions, decodes messages, and commits the batches that are due.
+   *
+   * @throws VicinalException of a bad message that is not set aside; {@link
+   *     ErrorCode#CONDITION_FAILED} if a topic does not continue what the collection has; any that
+   *     no other attempt would mend, and the last one when the retry timeout is over
+   */
+  public void work() {
+    attempt(
+        () -> {
+          claim();
+          write(options.batch().interval());
+        });
+    List<TopicPartition> blocked = new ArrayList<>(unclaimed.keySet());
+    List<TopicPartition> free = new ArrayList<>();
+    lanes.forEach((partition, lane) -> (lane.isBlocked() ? blocked : free).add(partition));
+    feed.pause(blocked);
+    feed.resume(free);
+  }
+
+  /**
+   * Commits all that has come, unless something is away.
+   *
+   * @throws VicinalException as {@link #work} does
+   */
+  public void flush() {
+    attempt(() -> write(Duration.ZERO));
+  }
+
+  /** For each claimed partition, the offset of the first message that the collection lacks. */
+  public Map<TopicPartition, Long> storedOffsets() {
+    Map<TopicPartition, Long> offsets = new HashMap<>();
+    lanes.forEach((partition, lane) -> offsets.put(partition, lane.stored()));
+    return offsets;
+  }
+
+  /**
+   * Whether the collection is known to have all messages below these offsets, whichever member of
+   * the group wrote them. It is not before a partition is claimed, which finds topics that do not
+   * fit.
+   *
+   * @throws VicinalException as {@link #work} does
+   */
+  public boolean hasStored(Map<TopicPartition, Long> ends) {
+    if (lanes.isEmpty() || !unclaimed.isEmpty()) {
+      return false;
+    }
+    Map<TopicPartition, Long> lacking = new HashMap<>(ends);
+    lanes.forEach(
+        (partition, lane) ->
+            lacking.computeIfPresent(partition, (same, end) -> lane.stored() < end ? end : null));
+    if (!lacking.isEmpty() && Collections.disjoint(lacking.keySet(), lanes.keySet())) {
+      attempt(() -> lacking.entrySet().removeIf(end -> ask(end.getKey()) >= end.getValue()));
+    }
+    return lacking.isEmpty();
+  }
+
+  private long ask(TopicPartition partition) {
+    String writer = WriterIds.ofPartition(options.group(), partition);
+    return destination.collection().lastCommitted(writer);
+  }
+
+  /** Runs a step, unless it is too early to try again. */
+  private void attempt(Runnable step) {
+    if (!outage.allowsAttempt(nanoTime.getAsLong())) {
+      return;
+    }
+    try {
+      step.run();
+      outage.over();
+    } catch (VicinalException e) {
+      outage.failed(e, nanoTime.getAsLong());
+      destination.disconnect();
+    }
+  }
+
+  private void claim() {
+    for (Map.Entry<TopicPartition, Long> each : Map.copyOf(unclaimed).entrySet()) {
+      if (nanoTime.getAsLong() - each.getValue() >= 0) {
+        unlessFenced(each.getKey(), () -> claim(each.getKey()));
+      }
+    }
+  }
+
+  private void claim(TopicPartition partition) {
+    PartitionWriter writer =
+        PartitionWriter.claim(destination.collection(), brokers, options.group(), partition);
+    feed.seek(partition, writer.stored());
+    lanes.put(partition, new Lane<>(partition, writer, destination, feed, options.batch()));
+    unclaimed.remove(partition);
+    LOG.info("{}: reading from offset {}", Arrival.place(partition), writer.stored());
+  }
+
+  private void write(Duration age) {
+    if (lanes.values().stream().anyMatch(Lane::hasWaiting)) {
+      // Asked after the messages came: one may fill an attribute that was added just before it.
+      Decoding<M> present = presentDecoding();
+      eachLane(lane -> lane.decode(present, nanoTime.getAsLong()));
+    }
+    eachLane(lane -> lane.commitIfDue(age, nanoTime.getAsLong()));
+  }
+
+  private void eachLane(Consumer<Lane<M>> step) {
+    new LinkedHashMap<>(lanes)
+        .forEach((partition, lane) -> unlessFenced(partition, () -> step.accept(lane)));
+  }
+
+  private void unlessFenced(TopicPartition partition, Runnable step) {
+    try {
+      step.run();
+    } catch (VicinalException e) {
+      if (e.code() != ErrorCode.WRITER_REPLACED) {
+        throw e;
+      }
+      LOG.warn("{} was claimed by another: {}", Arrival.place(partition), e.getMessage());
+      lanes.remove(partition);
+      unclaimed.put(partition, nanoTime.getAsLong() + AFTER_FENCING.toNanos());
+    }
+  }
+
+  private Decoding<M> presentDecoding() {
+    CollectionSchema schema = destination.presentSchema();
+    if (decoding == null || !decoding.schema().equals(schema)) {
+      decoding = new Decoding<>(schema, feed.decoder(schema), options.batch().bytes());
+    }
+    return decoding;
+  }
+
+  /** Ends the connection, and commits nothing. Idempotent. */
+  @Override
+  public void close() {
+    destination.disconnect();
+  }
+}

@@ -1,0 +1,122 @@
+package io.vicinal.kafka;
+
+import io.vicinal.api.VicinalException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.Future;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The way of a claimed partition's messages: they wait, are decoded into a batch, and are
+ * committed. A failure leaves each where it is, for the next attempt.
+ */
+final class Lane<M> {
+  private final TopicPartition partition;
+  private final PartitionWriter writer;
+  private final Destination destination;
+  private final Feed<M> feed;
+  private final BatchLimits limits;
+  private final Queue<Arrival<M>> waiting = new ArrayDeque<>();
+  private Batch batch;
+
+  /** All messages below this offset have come. */
+  private long received;
+
+  Lane(
+      TopicPartition partition,
+      PartitionWriter writer,
+      Destination destination,
+      Feed<M> feed,
+      BatchLimits limits) {
+    this.partition = partition;
+    this.writer = writer;
+    this.destination = destination;
+    this.feed = feed;
+    this.limits = limits;
+    this.batch = new Batch(writer.stored());
+    this.received = writer.stored();
+  }
+
+  void add(Arrival<M> arrival) {
+    reached(arrival.offset());
+    received++;
+    waiting.add(arrival);
+  }
+
+  /** A consumer goes back by itself when the log that it was reading has been cut. */
+  void reached(long offset) {
+    if (offset < received) {
+      throw PartitionWriter.gap(
+          partition, "the partition went back from offset %d to %d".formatted(received, offset));
+    }
+    received = offset;
+  }
+
+  long stored() {
+    return writer.stored();
+  }
+
+  boolean hasWaiting() {
+    return !waiting.isEmpty();
+  }
+
+  /** Whether more messages would only pile up. */
+  boolean isBlocked() {
+    return hasWaiting() || batch.isSealed();
+  }
+
+  /** Decodes all that waits, and commits the batches that fill up. */
+  void decode(Decoding<M> decoding, long now) {
+    while (hasWaiting()) {
+      if (batch.isSealed() || batch.isFull(limits)) {
+        commit();
+      }
+      take(waiting.element(), decoding, now);
+      waiting.remove();
+    }
+  }
+
+  /** Commits the batch if it is full or of that age. Nothing must wait. */
+  void commitIfDue(Duration age, long now) {
+    if (batch.isSealed()) {
+      commit();
+    }
+    batch.skipTo(received, now);
+    if (batch.isFull(limits) || batch.isAsOldAs(age, now)) {
+      commit();
+    }
+  }
+
+  private void take(Arrival<M> arrival, Decoding<M> decoding, long now) {
+    try {
+      Decoding.Decoded decoded = decoding.decode(arrival);
+      batch.add(arrival, decoded.change(), decoded.bytes(), now);
+    } catch (VicinalException e) {
+      if (!Decoding.blamesMessage(e)) {
+        throw e;
+      }
+      Future<?> durable = setAside(arrival, e);
+      batch.addDeadLetter(arrival, durable, now);
+    }
+  }
+
+  /** If the message stops the partition, it stops right there: all before it are stored. */
+  private Future<?> setAside(Arrival<M> arrival, VicinalException reason) {
+    try {
+      return feed.setAside(arrival, reason);
+    } catch (RuntimeException refusal) {
+      if (!batch.isEmpty()) {
+        commit();
+      }
+      throw refusal;
+    }
+  }
+
+  private void commit() {
+    batch.seal();
+    writer.commit(destination.collection(), batch);
+    feed.committed(batch.summary(partition));
+    batch = new Batch(batch.next());
+  }
+}

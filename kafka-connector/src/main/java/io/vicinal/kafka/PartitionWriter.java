@@ -1,0 +1,221 @@
+package io.vicinal.kafka;
+
+import io.vicinal.api.CommitMode;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.StagedPart;
+import io.vicinal.api.Staging;
+import io.vicinal.api.TransactionId;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.WriterClaim;
+import io.vicinal.client.RemoteCollection;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The right to move the stored offset of a partition, and the checks that it moves over no gap.
+ *
+ * <p>The collection takes any number that is larger than the last, so continuity is for this class
+ * to see to. A commit goes in this order:
+ *
+ * <ol>
+ *   <li>The topic is still the one that was claimed, and has not lost what the batch skips. Both
+ *       are asked after the messages were read, so the answers hold for the time of reading.
+ *   <li>The changes are staged, even if there are none, and the dead letters become durable.
+ *   <li>The collection still has the offset that the batch starts at.
+ *   <li>The part is committed. A restore before 3 has shown there; one after it took the part.
+ * </ol>
+ */
+final class PartitionWriter {
+  /** How long a part that a crash leaves behind takes up room. */
+  private static final Duration KEEP = Duration.ofMinutes(5);
+
+  private final Brokers brokers;
+  private final TopicPartition partition;
+  private final Uuid topicId;
+  private final WriterClaim claim;
+  private long stored;
+
+  /** Of the batch whose commit failed, so that attempts do not pile up parts. */
+  private @Nullable StagedPart staged;
+
+  private PartitionWriter(
+      Brokers brokers, TopicPartition partition, Uuid topicId, WriterClaim claim, long stored) {
+    this.brokers = brokers;
+    this.partition = partition;
+    this.topicId = topicId;
+    this.claim = claim;
+    this.stored = stored;
+  }
+
+  /**
+   * Fences the former owner of a partition, and finds out where it has come to.
+   *
+   * @throws VicinalException {@link ErrorCode#CONDITION_FAILED} if the topic cannot go on there
+   */
+  static PartitionWriter claim(
+      RemoteCollection collection, Brokers brokers, String group, TopicPartition partition) {
+    Uuid topicId = brokers.id(partition.topic());
+    recognize(collection, group, partition, topicId);
+    WriterClaim claim = collection.staging().claim(WriterIds.ofPartition(group, partition));
+    long stored = collection.lastCommitted(claim.writer());
+    PartitionWriter writer = new PartitionWriter(brokers, partition, topicId, claim, stored);
+    if (stored == 0) {
+      writer.begin(collection, group);
+    } else {
+      writer.requireKept(stored);
+      writer.requireReached(stored);
+    }
+    return writer;
+  }
+
+  /** Offsets say nothing of a topic that was made anew, so the collection keeps its id, too. */
+  private static void recognize(
+      RemoteCollection collection, String group, TopicPartition partition, Uuid topicId) {
+    String writer = WriterIds.ofTopic(group, partition.topic());
+    long fingerprint = (topicId.getLeastSignificantBits() >>> 1) | 1;
+    long known = collection.lastCommitted(writer);
+    if (known == 0) {
+      collection.commit(new TransactionId(writer, fingerprint), List.of());
+    } else if (known != fingerprint) {
+      throw madeAnew(partition);
+    }
+  }
+
+  /** Starts with what the topic has, unless the group has seen more than the collection knows. */
+  private void begin(RemoteCollection collection, String group) {
+    long beginning = brokers.beginning(partition);
+    if (beginning == 0) {
+      return;
+    }
+    if (brokers.hasOffset(group, partition)) {
+      throw gap(
+          partition,
+          "the group has read it before, the collection has none of its offsets, and retention has"
+              + " deleted those below "
+              + beginning);
+    }
+    collection.staging().commit(claim, beginning, List.of(), CommitMode.APPEND);
+    stored = beginning;
+  }
+
+  /** The offset of the first message that the collection lacks. */
+  long stored() {
+    return stored;
+  }
+
+  /**
+   * Commits a batch that starts at the stored offset. After a failure that another attempt may
+   * mend, the next call must be of the same batch.
+   *
+   * @throws VicinalException {@link ErrorCode#WRITER_REPLACED} if the partition has another owner;
+   *     {@link ErrorCode#CONDITION_FAILED} if the commit would leave a gap
+   */
+  void commit(RemoteCollection collection, Batch batch) {
+    if (!brokers.id(partition.topic()).equals(topicId)) {
+      throw madeAnew(partition);
+    }
+    batch.firstSkipped().ifPresent(this::requireKept);
+    if (staged == null) {
+      staged = stage(collection.staging(), batch);
+    }
+    batch.deadLetters().forEach(PartitionWriter::awaitDurable);
+    requireNotRestored(collection);
+    commit(collection.staging(), batch.next(), List.of(staged));
+    staged = null;
+    stored = batch.next();
+  }
+
+  private StagedPart stage(Staging staging, Batch batch) {
+    try {
+      return staging.stage(batch.changes(), KEEP);
+    } catch (VicinalException e) {
+      String offsets = ", offsets %d to %d: ".formatted(stored, batch.next() - 1);
+      throw new VicinalException(e.code(), Arrival.place(partition) + offsets + e.getMessage(), e);
+    }
+  }
+
+  private void commit(Staging staging, long offset, List<StagedPart> parts) {
+    try {
+      staging.commit(claim, offset, parts, CommitMode.APPEND);
+    } catch (VicinalException e) {
+      if (e.code() == ErrorCode.CONDITION_FAILED) {
+        staged = null;
+        throw new VicinalException(ErrorCode.UNAVAILABLE, "a staged batch is gone", e);
+      }
+      if (e.code() == ErrorCode.WRITER_REPLACED) {
+        staging.discard(parts);
+      }
+      throw e;
+    }
+  }
+
+  /** Its producer has tried again for as long as it may, so a failure is final. */
+  private static void awaitDurable(Batch.DeadLetter letter) {
+    try {
+      letter.durable().get();
+    } catch (ExecutionException e) {
+      throw new VicinalException(
+          ErrorCode.INVALID_RECORD,
+          letter.place() + ": a bad message cannot be set aside: " + e.getCause(),
+          e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new VicinalException(ErrorCode.UNAVAILABLE, letter.place() + ": interrupted", e);
+    }
+  }
+
+  /** A larger offset is that of an attempt that counted, or of another owner: the commit tells. */
+  private void requireNotRestored(RemoteCollection collection) {
+    long present = collection.lastCommitted(claim.writer());
+    if (present < stored) {
+      throw new VicinalException(
+          ErrorCode.CONDITION_FAILED,
+          ("%s: the collection went back from offset %d to %d; expected none that is restored or"
+                  + " replaced while it is fed. Start again to read from there")
+              .formatted(Arrival.place(partition), stored, present));
+    }
+  }
+
+  private void requireKept(long offset) {
+    long beginning = brokers.beginning(partition);
+    if (offset < beginning) {
+      throw gap(
+          partition,
+          "the collection goes on at offset %d, and retention has deleted those below %d"
+              .formatted(offset, beginning));
+    }
+  }
+
+  private void requireReached(long offset) {
+    long end =
+        brokers
+            .ends(List.of(partition), IsolationLevel.READ_UNCOMMITTED)
+            .getOrDefault(partition, 0L);
+    if (offset > end) {
+      throw gap(
+          partition,
+          "the collection goes on at offset %d, and the partition ends at %d"
+              .formatted(offset, end));
+    }
+  }
+
+  private static VicinalException madeAnew(TopicPartition partition) {
+    return gap(partition, "the collection has the offsets of a former topic of this name");
+  }
+
+  /** The error of a topic that does not continue what the collection has. */
+  static VicinalException gap(TopicPartition partition, String found) {
+    return new VicinalException(
+        ErrorCode.CONDITION_FAILED,
+        Arrival.place(partition)
+            + ": "
+            + found
+            + "; expected a topic that continues what the collection has. A group of another name"
+            + " reads whatever the topic has now");
+  }
+}

@@ -1,0 +1,75 @@
+package io.vicinal.kafka.cli;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.VicinalException;
+import io.vicinal.formats.Message;
+import io.vicinal.formats.MessageDecoder;
+import io.vicinal.formats.MessageFormat;
+import io.vicinal.kafka.Arrival;
+import io.vicinal.kafka.Committed;
+import io.vicinal.kafka.Feed;
+import java.util.Collection;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A consumer of bytes as the feed of an ingestion.
+ *
+ * @param deadLetters null if a bad message is to stop the command
+ */
+record ConsumerFeed(
+    Consumer<byte[], byte[]> consumer,
+    MessageFormat format,
+    @Nullable DeadLetterTopic deadLetters,
+    IngestMetrics metrics)
+    implements Feed<ConsumerRecord<byte[], byte[]>> {
+
+  @Override
+  public Function<Arrival<ConsumerRecord<byte[], byte[]>>, Mutation> decoder(
+      CollectionSchema schema) {
+    MessageDecoder decoder = format.decoder(schema);
+    return arrival -> decoder.decode(message(arrival.message()));
+  }
+
+  private static Message message(ConsumerRecord<byte[], byte[]> record) {
+    return new Message(
+        record.topic(), record.partition(), record.offset(), record.key(), record.value());
+  }
+
+  @Override
+  public Future<?> setAside(
+      Arrival<ConsumerRecord<byte[], byte[]>> arrival, VicinalException reason) {
+    if (deadLetters == null) {
+      throw new VicinalException(
+          reason.code(),
+          reason.getMessage() + " (--dead-letter-topic sets such messages aside)",
+          reason);
+    }
+    return deadLetters.send(message(arrival.message()), arrival.message().headers(), reason);
+  }
+
+  @Override
+  public void seek(TopicPartition partition, long offset) {
+    consumer.seek(partition, offset);
+  }
+
+  @Override
+  public void pause(Collection<TopicPartition> partitions) {
+    consumer.pause(partitions);
+  }
+
+  @Override
+  public void resume(Collection<TopicPartition> partitions) {
+    consumer.resume(partitions);
+  }
+
+  @Override
+  public void committed(Committed transaction) {
+    metrics.committed(transaction);
+  }
+}

@@ -1,0 +1,93 @@
+package io.vicinal.kafka.cli;
+
+import io.prometheus.metrics.core.metrics.Counter;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.core.metrics.Histogram;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.vicinal.api.VicinalException;
+import io.vicinal.kafka.Brokers;
+import io.vicinal.kafka.Committed;
+import java.time.Clock;
+import java.util.Map;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What the command has done, and how far it is behind. Thread safe. */
+final class IngestMetrics {
+  private static final Logger LOG = LoggerFactory.getLogger(IngestMetrics.class);
+  private static final String[] LABELS = {"topic", "partition"};
+
+  private final PrometheusRegistry registry = new PrometheusRegistry();
+  private final Brokers brokers;
+  private final Clock clock;
+  private final Counter records = counter("records", "Messages whose changes are committed.");
+  private final Counter deadLetters = counter("dead_letters", "Messages that were set aside.");
+  private final Histogram freshness =
+      Histogram.builder()
+          .name("vicinal_ingest_freshness_seconds")
+          .help("Age of the oldest message of each transaction when it became searchable.")
+          .classicOnly()
+          .classicUpperBounds(0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300, 3600)
+          .register(registry);
+  private volatile Map<TopicPartition, Long> stored = Map.of();
+
+  IngestMetrics(Brokers brokers, Clock clock) {
+    this.brokers = brokers;
+    this.clock = clock;
+    GaugeWithCallback.builder()
+        .name("vicinal_ingest_lag")
+        .help("Offsets that can be read, and that the collection lacks.")
+        .labelNames(LABELS)
+        .callback(this::lag)
+        .register(registry);
+  }
+
+  void committed(Committed transaction) {
+    String[] labels = labels(transaction.partition());
+    records.labelValues(labels).inc(transaction.changes());
+    deadLetters.labelValues(labels).inc(transaction.deadLetters());
+    transaction
+        .oldestTimestamp()
+        .ifPresent(oldest -> freshness.observe(Math.max(0, clock.millis() - oldest) / 1e3));
+  }
+
+  /** The offsets of the partitions that the command has now. */
+  void stored(Map<TopicPartition, Long> offsets) {
+    stored = Map.copyOf(offsets);
+  }
+
+  MetricSnapshots scrape() {
+    return registry.scrape();
+  }
+
+  /** Asks the brokers: a consumer does not learn the end of a partition that is paused. */
+  private void lag(GaugeWithCallback.Callback samples) {
+    Map<TopicPartition, Long> offsets = stored;
+    try {
+      Map<TopicPartition, Long> ends =
+          brokers.ends(offsets.keySet(), IsolationLevel.READ_COMMITTED);
+      offsets.forEach(
+          (partition, offset) -> {
+            long lag = Math.max(0, ends.getOrDefault(partition, offset) - offset);
+            samples.call((double) lag, labels(partition));
+          });
+    } catch (VicinalException e) {
+      LOG.warn("metrics without the lag: {}", e.getMessage());
+    }
+  }
+
+  private Counter counter(String name, String help) {
+    return Counter.builder()
+        .name("vicinal_ingest_" + name + "_total")
+        .help(help)
+        .labelNames(LABELS)
+        .register(registry);
+  }
+
+  private static String[] labels(TopicPartition partition) {
+    return new String[] {partition.topic(), Integer.toString(partition.partition())};
+  }
+}

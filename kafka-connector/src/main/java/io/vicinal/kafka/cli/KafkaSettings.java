@@ -1,0 +1,50 @@
+package io.vicinal.kafka.cli;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.producer.ProducerConfig;
+
+/** The properties of the command's clients of Kafka; each of them takes those that it knows. */
+final class KafkaSettings {
+  /** As large as a producer's buffer: it is for the topic to say which letter is too large. */
+  private static final int MAX_REQUEST_BYTES = 32 << 20;
+
+  private static final Map<String, String> FIXED =
+      Map.of(
+          ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed",
+          ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, "false",
+          // A partition needs a position before it is claimed. The ingestion notices any reset.
+          ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest",
+          // A topic that was deleted is an error, not an empty one.
+          ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, "false",
+          ProducerConfig.ACKS_CONFIG, "all");
+
+  private final Map<String, String> all = new HashMap<>(FIXED);
+
+  /** Refuses properties of the user that would break what the command promises. */
+  KafkaSettings(Map<String, String> given, String group) {
+    all.put(ConsumerConfig.GROUP_ID_CONFIG, group);
+    for (Map.Entry<String, String> property : given.entrySet()) {
+      String fixed = all.putIfAbsent(property.getKey(), property.getValue());
+      if (fixed != null && !fixed.equals(property.getValue())) {
+        throw new VicinalException(
+            ErrorCode.INVALID_CONFIGURATION,
+            "Kafka's property %s is '%s'; expected '%s', or no such property"
+                .formatted(property.getKey(), property.getValue(), fixed));
+      }
+    }
+  }
+
+  Map<String, Object> client() {
+    return new HashMap<>(all);
+  }
+
+  Map<String, Object> producer() {
+    Map<String, Object> properties = new HashMap<>(all);
+    properties.putIfAbsent(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, MAX_REQUEST_BYTES);
+    return properties;
+  }
+}

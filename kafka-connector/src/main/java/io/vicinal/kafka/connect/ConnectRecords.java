@@ -1,0 +1,110 @@
+package io.vicinal.kafka.connect;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.VicinalException;
+import io.vicinal.formats.Message;
+import io.vicinal.formats.MessageDecoder;
+import io.vicinal.formats.NamedTypes;
+import io.vicinal.kafka.Arrival;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.connect.data.Field;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.sink.SinkRecord;
+import org.jspecify.annotations.Nullable;
+
+/** Records of Kafka Connect as changes, whether its converters have read them or left the bytes. */
+final class ConnectRecords {
+  private ConnectRecords() {}
+
+  /** At the place that it was read from: a transformation may have given it another topic. */
+  static Arrival<SinkRecord> arrival(SinkRecord record) {
+    return new Arrival<>(
+        new TopicPartition(record.originalTopic(), record.originalKafkaPartition()),
+        record.originalKafkaOffset(),
+        record.timestamp() == null ? -1 : record.timestamp(),
+        record);
+  }
+
+  /**
+   * The change of a record.
+   *
+   * @throws VicinalException that names its place
+   */
+  static Mutation change(Arrival<SinkRecord> arrival, MessageDecoder decoder) {
+    SinkRecord record = arrival.message();
+    Object telling = record.value() == null ? record.key() : record.value();
+    if (telling instanceof byte[]) {
+      return decoder.decode(message(arrival));
+    }
+    try {
+      return decoder.change(
+          plain(record.keySchema(), record.key()), plain(record.valueSchema(), record.value()));
+    } catch (VicinalException e) {
+      throw new VicinalException(e.code(), arrival.place() + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static Message message(Arrival<SinkRecord> arrival) {
+    Object key = arrival.message().key();
+    if (key != null && !(key instanceof byte[])) {
+      throw new VicinalException(
+          ErrorCode.INVALID_CONFIGURATION,
+          "%s: a value of bytes with a key of %s; expected ByteArrayConverter for both"
+              .formatted(arrival.place(), key.getClass().getSimpleName()));
+    }
+    TopicPartition partition = arrival.partition();
+    return new Message(
+        partition.topic(),
+        partition.partition(),
+        arrival.offset(),
+        (byte[]) key,
+        (byte[]) arrival.message().value());
+  }
+
+  /** Structs as maps, and values of a logical type as what they mean. */
+  private static @Nullable Object plain(@Nullable Schema schema, @Nullable Object value) {
+    Schema type = value instanceof Struct struct ? struct.schema() : schema;
+    if (value == null || type == null) {
+      return value;
+    }
+    Object plain = value;
+    if (value instanceof Struct struct) {
+      plain = fields(struct);
+    } else if (value instanceof List<?> list) {
+      plain = elements(type.valueSchema(), list);
+    } else if (value instanceof Map<?, ?> map) {
+      plain = entries(type.valueSchema(), map);
+    }
+    return type.name() == null ? plain : NamedTypes.plain(type.name(), plain);
+  }
+
+  private static Map<String, @Nullable Object> fields(Struct struct) {
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    for (Field field : struct.schema().fields()) {
+      // Struct.get would turn a null into the default of its column.
+      fields.put(field.name(), plain(field.schema(), struct.getWithoutDefault(field.name())));
+    }
+    return fields;
+  }
+
+  private static List<?> elements(Schema schema, List<?> list) {
+    if (schema.type().isPrimitive() && schema.name() == null) {
+      return list;
+    }
+    List<@Nullable Object> elements = new ArrayList<>(list.size());
+    list.forEach(element -> elements.add(plain(schema, element)));
+    return elements;
+  }
+
+  private static Map<?, ?> entries(Schema schema, Map<?, ?> map) {
+    Map<Object, @Nullable Object> entries = new LinkedHashMap<>();
+    map.forEach((key, value) -> entries.put(key, plain(schema, value)));
+    return entries;
+  }
+}

@@ -1,0 +1,164 @@
+package io.vicinal.kafka.connect;
+
+import static org.apache.kafka.common.config.ConfigDef.NO_DEFAULT_VALUE;
+
+import io.vicinal.api.VicinalException;
+import io.vicinal.client.ConnectionOptions;
+import io.vicinal.formats.MessageFormat;
+import io.vicinal.kafka.BatchLimits;
+import io.vicinal.kafka.IngestOptions;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigDef.Importance;
+import org.apache.kafka.common.config.ConfigDef.Range;
+import org.apache.kafka.common.config.ConfigDef.ValidString;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.types.Password;
+
+/**
+ * What the properties of a connector say.
+ *
+ * @param kafka the properties of a client of the brokers that the worker reads from
+ */
+record SinkSettings(IngestOptions ingestion, MessageFormat format, Map<String, Object> kafka) {
+  private static final String PREFIX = "vicinal.";
+  private static final String URI = PREFIX + "uri";
+  private static final String COLLECTION = PREFIX + "collection";
+  private static final String API_KEY = PREFIX + "api.key";
+  private static final String KAFKA = PREFIX + "kafka.";
+  private static final String BOOTSTRAP_SERVERS = KAFKA + "bootstrap.servers";
+  private static final String FORMAT = PREFIX + "format";
+  private static final String BATCH_ROWS = PREFIX + "batch.rows";
+  private static final String BATCH_BYTES = PREFIX + "batch.bytes";
+  private static final String BATCH_INTERVAL = PREFIX + "batch.interval.ms";
+  private static final String RETRY_TIMEOUT = PREFIX + "retry.timeout.ms";
+
+  // The worker's own.
+  private static final String NAME = "name";
+  private static final String GROUP = "consumer.override.group.id";
+  private static final String ISOLATION_LEVEL = "consumer.override.isolation.level";
+
+  static ConfigDef definition() {
+    return limits(
+        new ConfigDef()
+            .define(URI, ConfigDef.Type.STRING, Importance.HIGH, "The node's Flight address.")
+            .define(
+                COLLECTION,
+                ConfigDef.Type.STRING,
+                Importance.HIGH,
+                "What to write; it has to exist.")
+            .define(
+                API_KEY,
+                ConfigDef.Type.PASSWORD,
+                null,
+                Importance.HIGH,
+                "The key to show to the node.")
+            .define(
+                BOOTSTRAP_SERVERS,
+                ConfigDef.Type.STRING,
+                Importance.HIGH,
+                "The worker's brokers, which tell whether a topic has lost messages. Other"
+                    + " properties of that client have the same prefix.")
+            .define(
+                ISOLATION_LEVEL,
+                ConfigDef.Type.STRING,
+                NO_DEFAULT_VALUE,
+                ValidString.in("read_committed"),
+                Importance.HIGH,
+                "Without it the worker hands over the messages of aborted transactions.")
+            .define(
+                FORMAT,
+                ConfigDef.Type.STRING,
+                "json",
+                Importance.HIGH,
+                "The format of messages. Its options have this name and a dot as their prefix."));
+  }
+
+  private static ConfigDef limits(ConfigDef definition) {
+    return definition
+        .define(
+            BATCH_ROWS,
+            ConfigDef.Type.INT,
+            BatchLimits.DEFAULT.rows(),
+            Range.between(1, BatchLimits.MAX_ROWS),
+            Importance.LOW,
+            "A partition is committed at so many messages.")
+        .define(
+            BATCH_BYTES,
+            ConfigDef.Type.INT,
+            BatchLimits.DEFAULT.bytes(),
+            Range.between(1, BatchLimits.MAX_BYTES),
+            Importance.LOW,
+            "A partition is committed at so many bytes; a larger record is a bad message.")
+        .define(
+            BATCH_INTERVAL,
+            ConfigDef.Type.LONG,
+            BatchLimits.DEFAULT.interval().toMillis(),
+            Range.atLeast(0),
+            Importance.LOW,
+            "A partition is committed when a message has waited so long.")
+        .define(
+            RETRY_TIMEOUT,
+            ConfigDef.Type.LONG,
+            IngestOptions.DEFAULT_RETRY_TIMEOUT.toMillis(),
+            Range.atLeast(0),
+            Importance.LOW,
+            "For how long a commit is tried again before the task fails.");
+  }
+
+  /**
+   * Reads properties.
+   *
+   * @throws ConfigException for one that is missing, unknown, or has a value that it cannot have
+   */
+  static SinkSettings of(Map<String, String> properties) {
+    ConfigDef definition = definition();
+    properties.keySet().forEach(name -> requireKnown(name, definition));
+    AbstractConfig config = new AbstractConfig(definition, properties, false);
+    try {
+      return new SinkSettings(
+          ingestion(config, group(properties)), format(config), config.originalsWithPrefix(KAFKA));
+    } catch (VicinalException e) {
+      throw new ConfigException(e.getMessage());
+    }
+  }
+
+  private static void requireKnown(String name, ConfigDef definition) {
+    boolean open = name.startsWith(KAFKA) || name.startsWith(FORMAT + ".");
+    if (name.startsWith(PREFIX) && !open && !definition.names().contains(name)) {
+      throw new ConfigException(
+          "property " + name + " is unknown; expected one of " + definition.names());
+    }
+  }
+
+  /** As the worker names it. */
+  private static String group(Map<String, String> properties) {
+    return properties.getOrDefault(GROUP, "connect-" + properties.get(NAME));
+  }
+
+  private static IngestOptions ingestion(AbstractConfig config, String group) {
+    ConnectionOptions node = ConnectionOptions.of(config.getString(URI));
+    Password key = config.getPassword(API_KEY);
+    return new IngestOptions(
+        key == null || key.value().isBlank() ? node : node.withApiKey(key.value()),
+        config.getString(COLLECTION),
+        group,
+        new BatchLimits(
+            config.getInt(BATCH_ROWS),
+            config.getInt(BATCH_BYTES),
+            Duration.ofMillis(config.getLong(BATCH_INTERVAL))),
+        Duration.ofMillis(config.getLong(RETRY_TIMEOUT)));
+  }
+
+  private static MessageFormat format(AbstractConfig config) {
+    Map<String, String> options = new HashMap<>();
+    config
+        .originalsWithPrefix(FORMAT + ".")
+        .forEach((name, value) -> options.put(name, String.valueOf(value)));
+    options.put("format", config.getString(FORMAT));
+    return MessageFormat.of(options);
+  }
+}

@@ -1,0 +1,63 @@
+package io.vicinal.kafka.connect;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.connect.connector.Task;
+import org.apache.kafka.connect.sink.SinkConnector;
+
+/**
+ * Writes topics into a collection, each message exactly once. The collection keeps the offsets, in
+ * the same transactions as the records; those of the connector's group only mirror them.
+ */
+public final class VicinalSinkConnector extends SinkConnector {
+  private Map<String, String> properties = Map.of();
+
+  /** For the worker. */
+  public VicinalSinkConnector() {}
+
+  @Override
+  public String version() {
+    return release();
+  }
+
+  static String release() {
+    String version = VicinalSinkConnector.class.getPackage().getImplementationVersion();
+    return Objects.requireNonNullElse(version, "unpackaged");
+  }
+
+  @Override
+  public ConfigDef config() {
+    return SinkSettings.definition();
+  }
+
+  @Override
+  public void start(Map<String, String> given) {
+    SinkSettings unused = SinkSettings.of(given);
+    properties = new HashMap<>(given);
+  }
+
+  @Override
+  public Class<? extends Task> taskClass() {
+    return VicinalSinkTask.class;
+  }
+
+  @Override
+  public List<Map<String, String>> taskConfigs(int maxTasks) {
+    return Collections.nCopies(maxTasks, properties);
+  }
+
+  /** Refuses: the change would seem to work, and the tasks would go on where they were. */
+  @Override
+  public boolean alterOffsets(Map<String, String> config, Map<TopicPartition, Long> offsets) {
+    throw new UnsupportedOperationException(
+        "the collection keeps this connector's offsets; one of another name reads from the start");
+  }
+
+  @Override
+  public void stop() {}
+}

@@ -1,0 +1,115 @@
+package io.vicinal.kafka.connect;
+
+import io.vicinal.kafka.Brokers;
+import io.vicinal.kafka.Ingestion;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.connect.sink.SinkRecord;
+import org.apache.kafka.connect.sink.SinkTask;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A task of {@link VicinalSinkConnector}, for the thread that the worker gives it.
+ *
+ * <p>All writing happens in {@link #put}, which the worker calls after each poll, even an empty
+ * one. There is no timer whose failure could go unseen, and nothing is thrown from {@link
+ * #preCommit}, where the worker would only log it.
+ */
+public final class VicinalSinkTask extends SinkTask {
+  private record Started(Brokers brokers, WorkerFeed feed, Ingestion<SinkRecord> ingestion) {}
+
+  private final LongSupplier nanoTime;
+
+  /** How far the worker has read, which is beyond the last record if it has dropped some. */
+  private final Map<TopicPartition, Long> positions = new HashMap<>();
+
+  private @Nullable Started started;
+
+  /** For the worker. */
+  public VicinalSinkTask() {
+    this(System::nanoTime);
+  }
+
+  VicinalSinkTask(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+  }
+
+  @Override
+  public String version() {
+    return VicinalSinkConnector.release();
+  }
+
+  @Override
+  public void start(Map<String, String> properties) {
+    SinkSettings settings = SinkSettings.of(properties);
+    Brokers brokers = Brokers.open(settings.kafka());
+    WorkerFeed feed = new WorkerFeed(context, settings.format());
+    started =
+        new Started(brokers, feed, new Ingestion<>(settings.ingestion(), brokers, feed, nanoTime));
+    shortenNextPoll();
+  }
+
+  @Override
+  public void open(Collection<TopicPartition> partitions) {
+    started().ingestion().assign(partitions);
+  }
+
+  @Override
+  public void put(Collection<SinkRecord> records) {
+    Ingestion<SinkRecord> ingestion = started().ingestion();
+    started().feed().polled();
+    positions.forEach(ingestion::reached);
+    positions.clear();
+    records.forEach(record -> ingestion.add(ConnectRecords.arrival(record)));
+    ingestion.work();
+    shortenNextPoll();
+  }
+
+  /**
+   * The offsets that the collection has. None while a partition is not claimed: the worker would
+   * commit its own position for that, and the group would seem to have read it.
+   */
+  @Override
+  public Map<TopicPartition, OffsetAndMetadata> preCommit(
+      Map<TopicPartition, OffsetAndMetadata> current) {
+    shortenNextPoll();
+    Map<TopicPartition, Long> stored = started().ingestion().storedOffsets();
+    Map<TopicPartition, OffsetAndMetadata> mirrored = new HashMap<>();
+    current.forEach(
+        (partition, position) -> {
+          Long offset = stored.get(partition);
+          if (offset != null && !started().feed().isSeeking(partition)) {
+            positions.put(partition, position.offset());
+            mirrored.put(partition, new OffsetAndMetadata(offset));
+          }
+        });
+    return mirrored.size() == current.size() ? mirrored : Map.of();
+  }
+
+  @Override
+  public void close(Collection<TopicPartition> partitions) {
+    started().ingestion().revoke(partitions);
+  }
+
+  @Override
+  public void stop() {
+    if (started != null) {
+      started.ingestion().close();
+      started.brokers().close();
+    }
+  }
+
+  /** Otherwise a poll without messages lasts until the worker's next commit, a minute. */
+  private void shortenNextPoll() {
+    context.timeout(Ingestion.POLL_TIMEOUT.toMillis());
+  }
+
+  private Started started() {
+    return Objects.requireNonNull(started, "the task was not started");
+  }
+}

@@ -1,0 +1,158 @@
+package io.vicinal.kafka;
+
+import static org.awaitility.Awaitility.await;
+
+import io.vicinal.api.Attribute;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.IdType;
+import io.vicinal.api.Metric;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.ScalarType;
+import io.vicinal.api.ScanRequest;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.client.RemoteCollection;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.awaitility.core.ConditionFactory;
+import org.jspecify.annotations.Nullable;
+
+/** A topic and a collection of one name, for one test. */
+public record Books(Platform platform, String name) {
+  private static final CollectionSchema SCHEMA =
+      new CollectionSchema(
+          IdType.STRING,
+          List.of(VectorField.of("embedding", 2, Metric.EUCLIDEAN)),
+          List.of(
+              new Attribute("title", ScalarType.STRING),
+              new Attribute("pages", ScalarType.INT32),
+              new Attribute("printed", ScalarType.TIMESTAMP)));
+
+  /** Waits for long, since the machine may be busy, and looks often. */
+  public static ConditionFactory eventually() {
+    return await().atMost(Duration.ofSeconds(100)).pollInterval(Duration.ofMillis(20));
+  }
+
+  /** The value of a message. */
+  public static String json(String title) {
+    return "{\"embedding\": [1, 2], \"title\": \"" + title + "\"}";
+  }
+
+  void createTopic(int partitions) {
+    done(platform.admin().createTopics(List.of(new NewTopic(name, partitions, (short) 1))).all());
+    // The broker hears of it a moment after the controller has answered.
+    var last = Map.of(partition(partitions - 1), OffsetSpec.latest());
+    eventually()
+        .ignoreExceptions()
+        .until(() -> !done(platform.admin().listOffsets(last).all()).isEmpty());
+  }
+
+  void createCollection() {
+    platform.database().createCollection(CollectionSpec.of(name, SCHEMA));
+  }
+
+  void deleteTopic() {
+    done(platform.admin().deleteTopics(List.of(name)).all());
+    eventually().until(() -> !done(platform.admin().listTopics().names()).contains(name));
+  }
+
+  /** Does to the first partition what retention does. */
+  void expireBelow(long offset) {
+    var wanted = Map.of(partition(0), RecordsToDelete.beforeOffset(offset));
+    done(platform.admin().deleteRecords(wanted).all());
+  }
+
+  public TopicPartition partition(int number) {
+    return new TopicPartition(name, number);
+  }
+
+  /** Appends a message, and returns when the broker has it. */
+  public void publish(int partition, String key, @Nullable String value) {
+    done(platform.producer().send(new ProducerRecord<>(name, partition, key, value)));
+  }
+
+  /** The first messages of the first partition, when they are there. */
+  public List<ConsumerRecord<String, String>> messages(int count) {
+    List<ConsumerRecord<String, String>> messages = new ArrayList<>();
+    try (Consumer<String, String> consumer =
+        new KafkaConsumer<>(
+            platform.client(), new StringDeserializer(), new StringDeserializer())) {
+      consumer.assign(List.of(partition(0)));
+      consumer.seek(partition(0), 0);
+      eventually()
+          .until(
+              () -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(messages::add);
+                return messages.size() >= count;
+              });
+    }
+    return messages;
+  }
+
+  public RemoteCollection collection() {
+    return platform.database().collection(name);
+  }
+
+  /** Every record, by its id. */
+  public Map<String, VectorRecord> records() {
+    Map<String, VectorRecord> records = new TreeMap<>();
+    try (var cursor = collection().scan(ScanRequest.ALL)) {
+      cursor.forEachRemaining(book -> records.put(((RecordId.Text) book.id()).value(), book));
+    }
+    return records;
+  }
+
+  /** The title of every record, by its id. */
+  public Map<String, String> titles() {
+    Map<String, String> titles = new TreeMap<>();
+    records().forEach((id, book) -> titles.put(id, String.valueOf(book.attributes().get("title"))));
+    return titles;
+  }
+
+  /** The writer that has a group's offset. */
+  public String writer(String group, int partition) {
+    return WriterIds.ofPartition(group, partition(partition));
+  }
+
+  /** The offset that the collection has for a group. */
+  public long stored(String group, int partition) {
+    return collection().lastCommitted(writer(group, partition));
+  }
+
+  /** The offset that Kafka has for a group; -1 if none. */
+  public long mirrored(String group, int partition) {
+    var offsets = platform.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata();
+    OffsetAndMetadata offset = done(offsets).get(partition(partition));
+    return offset == null ? -1 : offset.offset();
+  }
+
+  /** Gives a group an offset in the first partition. */
+  void mirror(String group, long offset) {
+    var offsets = Map.of(partition(0), new OffsetAndMetadata(offset));
+    done(platform.admin().alterConsumerGroupOffsets(group, offsets).all());
+  }
+
+  private static <T> T done(Future<T> answer) {
+    try {
+      return answer.get();
+    } catch (ExecutionException | InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}

@@ -1,0 +1,290 @@
+package io.vicinal.kafka;
+
+import static io.vicinal.kafka.ScriptedConsumer.GROUP;
+import static io.vicinal.kafka.ScriptedConsumer.RETRY_TIMEOUT;
+import static io.vicinal.kafka.ScriptedConsumer.book;
+import static io.vicinal.kafka.ScriptedConsumer.failing;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vicinal.api.CommitMode;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Existing;
+import io.vicinal.api.Staging;
+import io.vicinal.api.WriterClaim;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+@ExtendWith(Platform.Shared.class)
+class IngestionTest {
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
+  private static final BatchLimits LIMITS = new BatchLimits(3, 1000, INTERVAL);
+  private static final int PUBLISHED = 5;
+
+  private final Platform platform;
+  private final Books books;
+  private final List<ScriptedConsumer> consumers = new ArrayList<>();
+
+  IngestionTest(Platform platform) {
+    this.platform = platform;
+    this.books = platform.books(1);
+    fillTopic();
+  }
+
+  @AfterEach
+  void cleanUp() {
+    consumers.forEach(ScriptedConsumer::close);
+    platform.dropCollections();
+  }
+
+  @Test
+  void commitsAtSoManyRowsBytesOrAfterTheInterval() {
+    ScriptedConsumer consumer = owner();
+    String longTitle = "t".repeat(600);
+
+    consumer.reads(book("a", "1")).reads(book("b", "1")).reads(book("c", "1"));
+    consumer.reads(book("d", longTitle)).reads(book("e", longTitle)).reads(book("f", "1")).works();
+    consumer.worksAfter(INTERVAL.minusNanos(1));
+    assertThat(consumer.transactions).containsExactly(3, 2);
+    assertThat(books.stored(GROUP, 0)).isEqualTo(5);
+
+    consumer.worksAfter(Duration.ofNanos(1));
+    consumer.worksAfter(INTERVAL);
+    assertThat(consumer.transactions).containsExactly(3, 2, 1);
+    assertThat(books.titles()).containsOnlyKeys("a", "b", "c", "d", "e", "f");
+  }
+
+  @Test
+  void setsAsideARecordThatIsLargerThanABatch() {
+    ScriptedConsumer consumer = owner();
+
+    consumer.reads(book("a", "t".repeat(1000))).flushes();
+
+    assertThat(consumer.reasons)
+        .containsExactly(
+            place() + ", offset 0: a record of 1010 bytes; expected at most the 1000 of a batch");
+    assertThat(books.titles()).isEmpty();
+    assertThat(books.stored(GROUP, 0)).isEqualTo(1);
+  }
+
+  @Test
+  void refusesTheCommitOfAZombie() {
+    ScriptedConsumer zombie = owner();
+    zombie.reads(book("a", "first")).flushes();
+    zombie.reads(book("a", "second")).reads(book("b", "first")).reads(book("c", "first"));
+    ScriptedConsumer owner = owner();
+    assertThat(owner.position).isEqualTo(1);
+    owner.reads(book("a", "second")).flushes();
+
+    zombie.works();
+
+    assertThat(zombie.paused).isTrue();
+    assertThat(zombie.ingestion.storedOffsets()).isEmpty();
+    assertThat(books.titles()).isEqualTo(Map.of("a", "second"));
+    assertThat(books.stored(GROUP, 0)).isEqualTo(2);
+  }
+
+  @Test
+  void claimsAgainWhatAZombieTookIfTheGroupLeavesItThePartition() {
+    ScriptedConsumer owner = owner();
+    owner().reads(book("a", "first")).flushes();
+    owner.reads(book("a", "first")).reads(book("b", "first")).flushes();
+
+    owner.worksAfter(Ingestion.AFTER_FENCING.minusNanos(1));
+    assertThat(owner.paused).isTrue();
+    owner.worksAfter(Duration.ofNanos(1));
+
+    assertThat(owner.paused).isFalse();
+    assertThat(owner.position).isEqualTo(1);
+    owner.reads(book("b", "first")).flushes();
+    assertThat(books.titles()).containsOnlyKeys("a", "b");
+  }
+
+  /** Dead letters are waited for between the two, so one that fails ends the consumer there. */
+  @Test
+  void readsAgainAfterACrashBetweenStageAndCommit() {
+    ScriptedConsumer crashing = owner();
+    crashing.reads(book("a", "first")).flushes();
+    crashing.deadLetter = CompletableFuture.failedFuture(new IOException("the power is gone"));
+    crashing.reads(book("b", "staged")).reads(failing(ErrorCode.INVALID_RECORD));
+    assertThatThrownBy(crashing::flushes)
+        .hasMessageStartingWith(place() + ", offset 2: a bad message cannot be set aside");
+
+    ScriptedConsumer next = owner();
+
+    assertThat(next.position).isEqualTo(1);
+    assertThat(books.titles()).containsOnlyKeys("a");
+    next.reads(book("b", "committed")).flushes();
+    assertThat(books.titles()).isEqualTo(Map.of("a", "first", "b", "committed"));
+  }
+
+  @Test
+  void appliesOnceWhatAnAttemptWithoutAnswerHadCommitted() {
+    ScriptedConsumer consumer = owner();
+    Staging staging = books.collection().staging();
+    var part = staging.stage(List.of(book("a", "attempt").get()), Duration.ofMinutes(1));
+    staging.commit(new WriterClaim(books.writer(GROUP, 0), 1), 1, List.of(part), CommitMode.APPEND);
+
+    consumer.reads(book("a", "repetition")).flushes();
+    consumer.reads(book("b", "first")).flushes();
+
+    assertThat(books.titles()).isEqualTo(Map.of("a", "attempt", "b", "first"));
+  }
+
+  @Test
+  void pausesWhileTheNodeIsAwayAndGivesUpAfterTheRetryTimeout() {
+    ScriptedConsumer impatient = new ScriptedConsumer(books, LIMITS);
+    consumers.add(impatient);
+    ScriptedConsumer consumer = owner();
+    consumer.reads(book("a", "first")).works();
+
+    platform.withoutNode(
+        () -> {
+          for (int minute = 0; minute < RETRY_TIMEOUT.toMinutes(); minute++) {
+            consumer.worksAfter(Duration.ofMinutes(1));
+            assertThat(consumer.paused).isTrue();
+          }
+          consumer.reads(book("a", "second"));
+          impatient.works();
+          assertThatThrownBy(() -> impatient.worksAfter(RETRY_TIMEOUT))
+              .hasMessageContaining("within the retry timeout, PT10M: nothing answers at");
+        });
+    consumer.worksAfter(LONGEST_PAUSE);
+    consumer.worksAfter(INTERVAL);
+
+    assertThat(consumer.paused).isFalse();
+    assertThat(consumer.transactions).as("a batch that was tried is closed").containsExactly(1, 1);
+    assertThat(books.titles()).isEqualTo(Map.of("a", "second"));
+  }
+
+  @Test
+  void keepsAMessageWhoseRegistryIsAwayBeforeThoseBehindIt() {
+    ScriptedConsumer consumer = owner();
+    AtomicBoolean away = new AtomicBoolean(true);
+    consumer.reads(() -> (away.get() ? failing(ErrorCode.UNAVAILABLE) : book("a", "first")).get());
+    consumer.reads(book("a", "second")).works();
+    assertThat(consumer.paused).isTrue();
+
+    away.set(false);
+    consumer.worksAfter(LONGEST_PAUSE);
+    consumer.flushes();
+
+    assertThat(consumer.reasons).isEmpty();
+    assertThat(consumer.transactions).containsExactly(2);
+    assertThat(books.titles()).isEqualTo(Map.of("a", "second"));
+  }
+
+  @Test
+  void passesOffsetsWithoutAMessageUnlessRetentionTookThem() {
+    ScriptedConsumer consumer = owner();
+    consumer.position = 1;
+    consumer.reads(book("a", "behind a marker")).flushes();
+    assertThat(books.stored(GROUP, 0)).isEqualTo(2);
+
+    books.expireBelow(4);
+    consumer.position = 4;
+    consumer.reads(book("b", "behind a gap"));
+
+    String gap = place() + ": the collection goes on at offset 2, and retention has deleted those";
+    assertThatThrownBy(consumer::flushes).hasMessageStartingWith(gap);
+    assertThatThrownBy(this::owner).hasMessageStartingWith(gap);
+    assertThat(books.titles()).containsOnlyKeys("a");
+  }
+
+  @Test
+  void beginsWithWhatRetentionLeftUnlessTheGroupHasSeenMore() {
+    books.expireBelow(2);
+    assertThat(owner().position).isEqualTo(2);
+    books.mirror(GROUP, 2);
+    assertThat(owner().position).isEqualTo(2);
+
+    platform.dropCollections();
+    books.createCollection();
+
+    assertThatThrownBy(this::owner).hasMessageContaining("the collection has none of its offsets");
+  }
+
+  @Test
+  void refusesATopicThatWasMadeAnewThoughItHasTheOffset() {
+    ScriptedConsumer consumer = owner();
+    consumer.reads(book("a", "first")).flushes();
+
+    books.deleteTopic();
+    books.createTopic(1);
+    fillTopic();
+
+    consumer.reads(book("b", "of another topic"));
+    assertThatThrownBy(consumer::flushes).hasMessageContaining("a former topic of this name");
+    assertThatThrownBy(this::owner).hasMessageContaining("a former topic of this name");
+  }
+
+  @Test
+  void refusesAnOffsetThatThePartitionDoesNotReach() {
+    ScriptedConsumer consumer = owner();
+    consumer.position = PUBLISHED;
+    consumer.reads(book("a", "cut off later")).flushes();
+
+    consumer.position = 0;
+    assertThatThrownBy(() -> consumer.reads(book("b", "first")))
+        .hasMessageStartingWith(place() + ": the partition went back from offset 6 to 0");
+    assertThatThrownBy(this::owner).hasMessageContaining("offset 6, and the partition ends at 5");
+  }
+
+  @Test
+  void stopsAtARestoreAndGoesOnFromThereAfterARestart() {
+    ScriptedConsumer consumer = owner();
+    consumer.reads(book("a", "first")).flushes();
+    books.collection().createSnapshot("early", Optional.empty());
+    consumer.reads(book("b", "first")).flushes();
+
+    platform.database().restoreCollection(books.name() + "@early", books.name(), Existing.REPLACED);
+
+    consumer.reads(book("c", "first"));
+    assertThatThrownBy(consumer::flushes)
+        .hasMessageStartingWith(place() + ": the collection went back from offset 2 to 1");
+    assertThat(owner().position).isEqualTo(1);
+    assertThat(books.titles()).containsOnlyKeys("a");
+  }
+
+  @Test
+  void waitsForWhatOtherMembersHaveToStore() {
+    ScriptedConsumer consumer = owner();
+    var ends = Map.of(books.partition(0), 1L, books.partition(1), 7L);
+    consumer.reads(book("a", "first")).flushes();
+    assertThat(consumer.ingestion.hasStored(ends)).isFalse();
+
+    Staging staging = books.collection().staging();
+    staging.commit(staging.claim(books.writer(GROUP, 1)), 7, List.of(), CommitMode.APPEND);
+
+    assertThat(consumer.ingestion.hasStored(ends)).isTrue();
+  }
+
+  /** A consumer that has claimed the partition. */
+  private ScriptedConsumer owner() {
+    ScriptedConsumer consumer = new ScriptedConsumer(books, LIMITS);
+    consumers.add(consumer);
+    consumer.works();
+    return consumer;
+  }
+
+  /** Only the offsets of these messages count. */
+  private void fillTopic() {
+    for (int i = 0; i < PUBLISHED; i++) {
+      books.publish(0, "key", "value");
+    }
+  }
+
+  private String place() {
+    return "topic " + books.name() + ", partition 0";
+  }
+}

@@ -1,0 +1,163 @@
+package io.vicinal.kafka;
+
+import io.vicinal.client.RemoteDatabase;
+import io.vicinal.examples.broker.KafkaBroker;
+import io.vicinal.server.Node;
+import io.vicinal.server.config.LogFormat;
+import io.vicinal.server.config.LogLevel;
+import io.vicinal.server.config.NodeConfiguration;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.support.TypeBasedParameterResolver;
+
+/** A broker and a node in this process, one of each for all its tests. */
+public final class Platform implements AutoCloseable {
+  /** Gives the platform to tests that ask for it. */
+  public static final class Shared extends TypeBasedParameterResolver<Platform> {
+    public Shared() {}
+
+    @Override
+    public Platform resolveParameter(ParameterContext parameter, ExtensionContext context) {
+      return context
+          .getRoot()
+          .getStore(ExtensionContext.Namespace.GLOBAL)
+          .getOrComputeIfAbsent(Platform.class, key -> start(), Platform.class);
+    }
+  }
+
+  private final Path directory;
+  private final KafkaBroker broker;
+  private final Admin admin;
+  private final Producer<String, String> producer;
+  private final AtomicInteger names = new AtomicInteger();
+  private final String uri;
+  private Node node;
+  private RemoteDatabase database;
+
+  private Platform(Path directory) {
+    this.directory = directory;
+    this.broker = KafkaBroker.start(directory.resolve("broker"), KafkaBroker.ANY_PORT);
+    this.admin = Admin.create(client());
+    this.producer = producer(Map.of("linger.ms", 0));
+    this.node = serve(directory, 0);
+    this.uri = node.flightUri();
+    this.database = RemoteDatabase.connect(uri);
+  }
+
+  private static Platform start() {
+    try {
+      return new Platform(Files.createTempDirectory("vicinal-kafka"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** A new topic, and a new collection of the same name. */
+  public Books books(int partitions) {
+    Books books = topic(partitions);
+    books.createCollection();
+    return books;
+  }
+
+  /** A new topic alone. */
+  public Books topic(int partitions) {
+    Books books = new Books(this, "books" + names.incrementAndGet());
+    books.createTopic(partitions);
+    return books;
+  }
+
+  /** Those of former tests would make each restart of the node slower. */
+  public void dropCollections() {
+    database.collectionNames().forEach(database::dropCollection);
+  }
+
+  public String bootstrapServers() {
+    return broker.bootstrapServers();
+  }
+
+  public String uri() {
+    return uri;
+  }
+
+  /** The properties of a client of the broker. */
+  public Map<String, Object> client() {
+    return new HashMap<>(Map.of("bootstrap.servers", bootstrapServers(), "retry.backoff.ms", 20));
+  }
+
+  /** A new producer, with more properties. */
+  public Producer<String, String> producer(Map<String, Object> more) {
+    Map<String, Object> properties = client();
+    properties.putAll(more);
+    return new KafkaProducer<>(properties, new StringSerializer(), new StringSerializer());
+  }
+
+  Producer<String, String> producer() {
+    return producer;
+  }
+
+  Admin admin() {
+    return admin;
+  }
+
+  RemoteDatabase database() {
+    return database;
+  }
+
+  /** Stops the node, and starts it again where it was. */
+  public void withoutNode(Runnable meanwhile) {
+    database.close();
+    node.close();
+    try {
+      meanwhile.run();
+    } finally {
+      node = serve(directory, URI.create(uri).getPort());
+      database = RemoteDatabase.connect(uri);
+    }
+  }
+
+  private static Node serve(Path directory, int port) {
+    return Node.start(
+        new NodeConfiguration(
+            directory.resolve("node"),
+            NodeConfiguration.Keys.NONE,
+            NodeConfiguration.Access.BY_KEYS,
+            NodeConfiguration.Tls.NONE,
+            NodeConfiguration.Backups.NONE,
+            new NodeConfiguration.Engine(Long.MAX_VALUE, 1 << 20, 1 << 20, 0),
+            new NodeConfiguration.Rest("127.0.0.1", 0, 1 << 20, 1000),
+            new NodeConfiguration.Flight("127.0.0.1", port),
+            NodeConfiguration.Cluster.NONE,
+            NodeConfiguration.Federation.NONE,
+            new NodeConfiguration.Log(LogFormat.TEXT, LogLevel.INFO),
+            new NodeConfiguration.Shutdown(Duration.ZERO, Duration.ofSeconds(10))));
+  }
+
+  @Override
+  public void close() throws IOException {
+    database.close();
+    node.close();
+    producer.close();
+    admin.close();
+    broker.close();
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
+  }
+}

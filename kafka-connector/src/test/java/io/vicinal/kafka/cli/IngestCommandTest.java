@@ -1,0 +1,215 @@
+package io.vicinal.kafka.cli;
+
+import static io.vicinal.kafka.Books.eventually;
+import static io.vicinal.kafka.Books.json;
+import static io.vicinal.kafka.cli.RunningCommand.group;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.vicinal.kafka.Books;
+import io.vicinal.kafka.Platform;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import picocli.CommandLine.Model.OptionSpec;
+
+@ExtendWith(Platform.Shared.class)
+class IngestCommandTest {
+  private static final String WRONG_DIMENSION = "{\"embedding\": [1, 2, 3]}";
+
+  private final Platform platform;
+
+  IngestCommandTest(Platform platform) {
+    this.platform = platform;
+  }
+
+  @AfterEach
+  void cleanUp() {
+    platform.dropCollections();
+  }
+
+  @Test
+  void loadsUntilTheEndAndDeletesAtTombstones() {
+    Books books = platform.books(3);
+    books.publish(0, "a", json("first"));
+    books.publish(0, "a", json("second"));
+    books.publish(1, "b", json("first"));
+    assertThat(RunningCommand.on(books, "--until-end").status()).isZero();
+    assertThat(books.titles()).isEqualTo(Map.of("a", "second", "b", "first"));
+
+    books.publish(1, "b", null);
+    assertThat(RunningCommand.on(books, "--until-end").status()).isZero();
+
+    assertThat(books.titles()).isEqualTo(Map.of("a", "second"));
+    assertThat(books.mirrored(group(books), 0)).isEqualTo(2);
+    assertThat(books.mirrored(group(books), 1)).isEqualTo(2);
+  }
+
+  @Test
+  void leavesOutAbortedMessagesAndPassesTheMarkers()
+      throws ExecutionException, InterruptedException {
+    Books books = platform.books(1);
+    try (Producer<String, String> producer = platform.producer(Map.of("transactional.id", "t"))) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>(books.name(), "a", json("aborted"))).get();
+      producer.abortTransaction();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>(books.name(), "b", json("committed"))).get();
+      producer.commitTransaction();
+    }
+
+    try (RunningCommand command = RunningCommand.on(books)) {
+      eventually().until(() -> books.stored(group(books), 0) == 4);
+      assertThat(command.err()).isEmpty();
+    }
+    assertThat(books.titles()).containsOnlyKeys("b");
+  }
+
+  @Test
+  void stopsAtAPoisonPillAndNamesTopicPartitionAndOffset() {
+    Books books = platform.books(2);
+    books.publish(1, "a", json("before"));
+    books.publish(1, "b", WRONG_DIMENSION);
+    books.publish(1, "c", json("behind"));
+
+    RunningCommand command = RunningCommand.on(books);
+
+    assertThat(command.status()).isEqualTo(1);
+    assertThat(command.err())
+        .startsWith("vicinal: topic " + books.name() + ", partition 1, offset 1: ")
+        .contains("--dead-letter-topic")
+        .hasLineCount(1);
+    assertThat(books.titles()).containsOnlyKeys("a");
+    assertThat(books.stored(group(books), 1)).isEqualTo(1);
+  }
+
+  @Test
+  void setsBadMessagesAsideAndCountsThem() throws IOException {
+    Books books = platform.books(1);
+    Books bad = platform.topic(1);
+    books.publish(0, "a", "no JSON");
+    books.publish(0, "b", json("good"));
+    books.publish(0, "c", WRONG_DIMENSION);
+
+    try (RunningCommand command =
+        RunningCommand.on(books, "--dead-letter-topic=" + bad.name(), "--metrics-port=0")) {
+      eventually().until(() -> books.mirrored(group(books), 0) == 3);
+      assertThat(command.metric("records_total")).containsExactly(1.0);
+      assertThat(command.metric("dead_letters_total")).containsExactly(2.0);
+      assertThat(command.metric("freshness_seconds_count")).containsExactly(1.0);
+      assertThat(command.metric("lag")).containsExactly(0.0);
+    }
+
+    assertThat(books.titles()).containsOnlyKeys("b");
+    assertThat(bad.messages(2))
+        .extracting(
+            ConsumerRecord::key,
+            ConsumerRecord::value,
+            letter -> header(letter, "vicinal.offset"),
+            letter -> header(letter, "vicinal.error.code"))
+        .containsExactly(
+            tuple("a", "no JSON", "0", "INVALID_RECORD"),
+            tuple("c", WRONG_DIMENSION, "2", "INVALID_VECTOR"));
+  }
+
+  @Test
+  void appliesEachMessageOnceThroughRebalances() throws IOException {
+    Books books = platform.books(2);
+    Map<String, String> truth = new TreeMap<>();
+    try (RunningCommand first = RunningCommand.on(books, "--metrics-port=0")) {
+      eventually().until(() -> first.metric("lag").size() == 2);
+      int rounds = 0;
+      long ofSecond;
+      try (RunningCommand second = RunningCommand.on(books, "--metrics-port=0")) {
+        do {
+          publishRound(books, rounds++, truth);
+        } while (second.total("records_total") == 0);
+        awaitMirrored(books, rounds);
+        ofSecond = second.total("records_total");
+      }
+      publishRound(books, rounds++, truth);
+
+      awaitMirrored(books, rounds);
+      assertThat(first.total("records_total") + ofSecond).isEqualTo(2L * rounds);
+    }
+    assertThat(books.titles()).isEqualTo(truth);
+  }
+
+  private static void publishRound(Books books, int round, Map<String, String> truth) {
+    for (int partition = 0; partition < 2; partition++) {
+      String key = partition + "-" + round % 5;
+      books.publish(partition, key, json("round " + round));
+      truth.put(key, "round " + round);
+    }
+  }
+
+  /** The metrics have counted by then. */
+  private static void awaitMirrored(Books books, long offset) {
+    eventually().until(() -> books.mirrored(group(books), 0) == offset);
+    eventually().until(() -> books.mirrored(group(books), 1) == offset);
+  }
+
+  @Test
+  void keepsItsPartitionWhileTheNodeIsAway() throws IOException {
+    Books books = platform.books(1);
+    try (RunningCommand command = RunningCommand.on(books, "--metrics-port=0")) {
+      eventually().until(() -> command.metric("lag").size() == 1);
+
+      platform.withoutNode(
+          () -> {
+            books.publish(0, "a", json("first"));
+            books.publish(0, "a", json("second"));
+            eventually().until(() -> command.total("lag") == 2);
+          });
+
+      eventually().until(() -> command.total("records_total") == 2);
+      assertThat(command.err()).isEmpty();
+    }
+    assertThat(books.titles()).isEqualTo(Map.of("a", "second"));
+    assertThat(books.collection().staging().claim(books.writer(group(books), 0)).epoch())
+        .as("the claim after the command's only one")
+        .isEqualTo(2);
+  }
+
+  @Test
+  void refusesAtOnceWhatCannotWork() {
+    Books books = platform.books(1);
+
+    assertRefused(books, "--topic=nosuch", 7, "topic nosuch is not known");
+    assertRefused(books, "--dead-letter-topic=" + books.name(), 3, "a topic that is not read");
+    assertRefused(books, "--kafka-property=acks=1", 3, "acks is '1'; expected 'all'");
+    assertRefused(books, "--format-option=rename.name=titel", 3, "is 'titel'; expected one of");
+    assertRefused(books, "--batch-rows=0", 3, "batches of 0 rows; expected 1 to 32000");
+    assertRefused(books, "--batch-rows=many", 2, "See vicinal ingest kafka --help");
+  }
+
+  @Test
+  void hasEveryOptionInItsPage() throws IOException {
+    String page = Files.readString(Path.of("..", "docs", "kafka.md"));
+
+    assertThat(new IngestCommand().commandLine().getCommandSpec().options())
+        .extracting(OptionSpec::longestName)
+        .allSatisfy(option -> assertThat(page).contains(option));
+  }
+
+  private static void assertRefused(Books books, String argument, int status, String message) {
+    RunningCommand command = RunningCommand.on(books, argument);
+    assertThat(command.status()).as(command.err()).isEqualTo(status);
+    assertThat(command.err()).contains(message);
+  }
+
+  private static String header(ConsumerRecord<?, ?> letter, String name) {
+    return new String(letter.headers().lastHeader(name).value(), UTF_8);
+  }
+}

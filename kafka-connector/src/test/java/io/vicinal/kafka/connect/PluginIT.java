@@ -1,0 +1,134 @@
+package io.vicinal.kafka.connect;
+
+import static io.vicinal.kafka.Books.eventually;
+import static io.vicinal.kafka.Books.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vicinal.kafka.Books;
+import io.vicinal.kafka.Platform;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The packaged plugin in a standalone worker, which is a process that has nothing else of ours. */
+@ExtendWith(Platform.Shared.class)
+class PluginIT {
+  private static final Path PLUGINS = Path.of("target", "vicinal-kafka-plugin").toAbsolutePath();
+
+  /** Jars of the tests that no worker has. */
+  private static final String NOT_A_WORKERS =
+      "(vicinal|arrow|flight|grpc|netty|proto|guava|avro|hadoop|prometheus|picocli).*";
+
+  private final Platform platform;
+  private final Path folder;
+
+  PluginIT(Platform platform, @TempDir Path folder) {
+    this.platform = platform;
+    this.folder = folder;
+  }
+
+  @Test
+  void writesATopicThroughATransformation() throws IOException, InterruptedException {
+    Books books = platform.books(2);
+    Books bad = platform.topic(1);
+    books.publish(0, "a", json("first"));
+    books.publish(0, "b", "{\"embedding\": [1]}");
+    books.publish(0, "a", json("second"));
+    books.publish(1, "c", json("first"));
+    books.publish(1, "c", null);
+
+    Process worker = start(workerProperties(), connectorProperties(books, bad));
+    try {
+      eventually().until(() -> hasFailed(worker) || isMirrored(books));
+      assertThat(isMirrored(books)).as(log()).isTrue();
+    } finally {
+      worker.destroyForcibly().waitFor();
+    }
+
+    assertThat(books.titles()).isEqualTo(Map.of("a", "second"));
+    assertThat(books.stored(FakeWorker.GROUP, 0)).isEqualTo(3);
+    assertThat(bad.messages(1)).extracting(ConsumerRecord::key).containsExactly("b");
+  }
+
+  private static boolean isMirrored(Books books) {
+    return books.mirrored(FakeWorker.GROUP, 0) == 3 && books.mirrored(FakeWorker.GROUP, 1) == 2;
+  }
+
+  private boolean hasFailed(Process worker) throws IOException {
+    return !worker.isAlive() || log().contains("unrecoverable exception");
+  }
+
+  private Path workerProperties() throws IOException {
+    return write(
+        "worker.properties",
+        Map.of(
+            "bootstrap.servers", platform.bootstrapServers(),
+            "listeners", "http://127.0.0.1:0",
+            "plugin.path", PLUGINS.toString(),
+            "plugin.discovery", "service_load",
+            "offset.storage.file.filename", folder.resolve("offsets").toString(),
+            "offset.flush.interval.ms", "100",
+            "key.converter", "org.apache.kafka.connect.storage.StringConverter",
+            "value.converter", "org.apache.kafka.connect.json.JsonConverter",
+            "value.converter.schemas.enable", "false"));
+  }
+
+  private Path connectorProperties(Books books, Books bad) throws IOException {
+    Map<String, String> properties = FakeWorker.properties(books);
+    properties.putAll(
+        Map.of(
+            "connector.class", VicinalSinkConnector.class.getName(),
+            "topics", books.name(),
+            "errors.tolerance", "all",
+            "errors.deadletterqueue.topic.name", bad.name(),
+            "transforms", "route",
+            "transforms.route.type", "org.apache.kafka.connect.transforms.RegexRouter",
+            "transforms.route.regex", ".+",
+            "transforms.route.replacement", "elsewhere"));
+    return write("sink.properties", properties);
+  }
+
+  private Path write(String name, Map<String, String> properties) throws IOException {
+    return Files.write(
+        folder.resolve(name), properties.entrySet().stream().map(Object::toString).toList());
+  }
+
+  private Process start(Path worker, Path connector) throws IOException {
+    List<String> command =
+        List.of(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "--add-opens=java.base/java.nio=ALL-UNNAMED",
+            "-Xmx256m",
+            "-XX:TieredStopAtLevel=1",
+            "-Dlogback.configurationFile=src/test/resources/logback-test.xml",
+            "-cp",
+            workerClassPath(),
+            "org.apache.kafka.connect.cli.ConnectStandalone",
+            worker.toString(),
+            connector.toString());
+    return new ProcessBuilder(command)
+        .redirectErrorStream(true)
+        .redirectOutput(folder.resolve("log").toFile())
+        .start();
+  }
+
+  private static String workerClassPath() {
+    return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+        .filter(entry -> entry.endsWith(".jar"))
+        .filter(entry -> !new File(entry).getName().matches(NOT_A_WORKERS))
+        .collect(Collectors.joining(File.pathSeparator));
+  }
+
+  private String log() throws IOException {
+    return Files.readString(folder.resolve("log"));
+  }
+}

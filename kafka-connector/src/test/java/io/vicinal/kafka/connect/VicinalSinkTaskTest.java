@@ -1,0 +1,237 @@
+package io.vicinal.kafka.connect;
+
+import static io.vicinal.kafka.Books.json;
+import static io.vicinal.kafka.connect.FakeWorker.GROUP;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vicinal.api.VectorRecord;
+import io.vicinal.kafka.Books;
+import io.vicinal.kafka.Platform;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.SchemaBuilder;
+import org.apache.kafka.connect.data.Struct;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The first of these are defects that sinks of other vector databases have. */
+@ExtendWith(Platform.Shared.class)
+class VicinalSinkTaskTest {
+  private static final Schema KEY =
+      SchemaBuilder.struct().field("isbn", Schema.STRING_SCHEMA).build();
+  private static final Schema MICROS =
+      SchemaBuilder.int64().optional().name("io.debezium.time.MicroTimestamp").build();
+  private static final Schema ROW =
+      SchemaBuilder.struct()
+          .optional()
+          .field("embedding", SchemaBuilder.array(Schema.FLOAT32_SCHEMA).build())
+          .field("title", Schema.OPTIONAL_STRING_SCHEMA)
+          .field("pages", SchemaBuilder.int32().optional().defaultValue(0).build())
+          .field("printed", MICROS)
+          .build();
+  private static final Schema ENVELOPE =
+      SchemaBuilder.struct()
+          .field("before", ROW)
+          .field("after", ROW)
+          .field("op", Schema.STRING_SCHEMA)
+          .build();
+
+  private final Books books;
+  private final List<FakeWorker> workers = new ArrayList<>();
+
+  VicinalSinkTaskTest(Platform platform) {
+    this.books = platform.books(1);
+  }
+
+  @AfterEach
+  void cleanUp() {
+    workers.forEach(FakeWorker::close);
+    books.platform().dropCollections();
+  }
+
+  @Test
+  void keepsTheOrderOfWritesOfOneKeyWithinOnePoll() {
+    FakeWorker worker = worker("json");
+    for (int i = 0; i < 100; i++) {
+      worker.reads("rewritten", row("title " + i));
+    }
+    worker.reads("deleted", row("first")).reads("deleted", null);
+    worker.reads("revived", row("first")).reads("revived", null).reads("revived", row("again"));
+
+    worker.puts();
+
+    assertThat(books.titles()).isEqualTo(Map.of("rewritten", "title 99", "revived", "again"));
+  }
+
+  @Test
+  void doesNotDeleteOnAnUpdate() {
+    FakeWorker worker = worker("debezium-json");
+    worker.reads(key("a"), event("c", null, row("old")));
+    worker.reads(key("a"), event("u", row("old"), row("new")));
+    worker.reads(key("b"), event("r", null, row("old")));
+    worker.reads(key("b"), event("d", row("old"), null)).reads(key("b"), null);
+
+    worker.puts();
+
+    assertThat(worker.reported).isEmpty();
+    assertThat(books.titles()).isEqualTo(Map.of("a", "new"));
+  }
+
+  @Test
+  void losesNoRowsWhenATimedFlushFails() {
+    FakeWorker worker = worker("json");
+    worker.reads("a", row("first")).putsAfter(Duration.ZERO);
+
+    books.platform().withoutNode(worker::puts);
+    assertThat(worker.isPaused()).isTrue();
+    assertThat(worker.commits()).isZero();
+    worker.putsAfter(Duration.ofSeconds(1));
+
+    assertThat(worker.isPaused()).isFalse();
+    assertThat(worker.commits()).isEqualTo(1);
+    assertThat(books.titles()).containsOnlyKeys("a");
+  }
+
+  @Test
+  void doesNotTurnNullsIntoZeros() {
+    Instant printed = Instant.parse("1970-01-01T00:00:01.000002Z");
+    FakeWorker worker = worker("json");
+
+    worker.reads("nulls", row(null));
+    worker.reads("zeros", row("").put("pages", 0).put("printed", 1_000_002L)).puts();
+
+    assertThat(books.records().values())
+        .extracting(VectorRecord::attributes)
+        .containsExactly(Map.of(), Map.of("title", "", "pages", 0, "printed", printed));
+  }
+
+  @Test
+  void makesUpNoIdsWhenRecordsComeAgain() {
+    Map<String, Object> book = Map.of("id", "a", "embedding", List.of(1.0, 2.0), "title", "first");
+    FakeWorker former = worker("json");
+    former.reads(null, book).putsAfter(Duration.ZERO);
+
+    worker("json").reads(null, book).puts();
+    former.puts();
+
+    assertThat(books.titles()).isEqualTo(Map.of("a", "first"));
+  }
+
+  @Test
+  void reportsARecordWithoutAnIdAndNoOtherOfItsPoll() {
+    FakeWorker worker = worker("json");
+
+    worker.reads("a", row("first")).reads(null, row("no id")).reads("b", row("first")).puts();
+
+    assertThat(worker.reported).containsOnlyKeys(1L);
+    assertThat(worker.reported.get(1L)).startsWith(place(1)).contains("expected the record's id");
+    assertThat(books.titles()).containsOnlyKeys("a", "b");
+    assertThat(worker.commits()).isEqualTo(3);
+  }
+
+  @Test
+  void failsAtARecordWithoutAnIdIfThereIsNoReporter() {
+    FakeWorker worker = worker("json");
+    worker.hasReporter = false;
+
+    worker.reads("a", row("first")).reads(null, row("no id"));
+
+    assertThatThrownBy(worker::puts).hasMessageStartingWith(place(1));
+    assertThat(books.stored(GROUP, 0)).isEqualTo(1);
+  }
+
+  @Test
+  void readsBytesInTheFormatAndBlamesNoRecordForItsConverters() {
+    FakeWorker worker = worker("json");
+    worker.reads(bytes("a"), bytes(json("first"))).reads(bytes("b"), bytes(json("first")));
+    worker.reads(bytes("a"), null).puts();
+    assertThat(books.titles()).containsOnlyKeys("b");
+
+    worker.reads("c", bytes(json("first")));
+
+    assertThatThrownBy(worker::puts).hasMessageEndingWith("expected ByteArrayConverter for both");
+    assertThat(worker.reported).isEmpty();
+  }
+
+  @Test
+  void passesRecordsThatTheWorkerDropped() {
+    FakeWorker worker = worker("json");
+    worker.filters();
+    assertThat(worker.commits()).isZero();
+
+    worker.puts();
+
+    assertThat(worker.commits()).isEqualTo(1);
+  }
+
+  /** As after a restore of the collection. */
+  @Test
+  void doesNotFollowAGroupThatIsAheadOfTheCollection() {
+    FakeWorker worker = new FakeWorker(books, "json", 50);
+    workers.add(worker);
+    assertThat(worker.commits()).isEqualTo(-1);
+    worker.putsAfter(Duration.ZERO);
+    assertThat(worker.commits()).isEqualTo(-1);
+
+    worker.reads("a", row("first")).puts();
+
+    assertThat(books.stored(GROUP, 0)).isEqualTo(1);
+  }
+
+  @Test
+  void refusesPropertiesThatAreWrongAndDocumentsTheOthers() throws IOException {
+    assertRefused("vicinal.colection", "books", "vicinal.colection is unknown");
+    assertRefused("vicinal.format.id-feld", "isbn", "'id-feld' is unknown");
+    assertRefused("consumer.override.isolation.level", "read_uncommitted", "read_committed");
+    assertThat(Files.readString(Path.of("..", "docs", "kafka.md")))
+        .contains(new VicinalSinkConnector().config().names());
+  }
+
+  private void assertRefused(String name, String value, String message) {
+    Map<String, String> properties = FakeWorker.properties(books);
+    properties.put(name, value);
+    assertThatThrownBy(() -> new VicinalSinkConnector().start(properties))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining(message);
+  }
+
+  /** A worker whose task has claimed the partition. */
+  private FakeWorker worker(String format) {
+    FakeWorker worker = new FakeWorker(books, format, 0);
+    workers.add(worker);
+    worker.puts();
+    return worker;
+  }
+
+  private String place(long offset) {
+    return "topic " + books.name() + ", partition 0, offset " + offset + ": ";
+  }
+
+  private static Struct key(String isbn) {
+    return new Struct(KEY).put("isbn", isbn);
+  }
+
+  private static Struct row(@Nullable String title) {
+    return new Struct(ROW).put("embedding", List.of(1f, 2f)).put("title", title);
+  }
+
+  private static Struct event(String op, @Nullable Struct before, @Nullable Struct after) {
+    return new Struct(ENVELOPE).put("op", op).put("before", before).put("after", after);
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(UTF_8);
+  }
+}
