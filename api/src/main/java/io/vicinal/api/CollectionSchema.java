@@ -77,6 +77,35 @@ public record CollectionSchema(
         idType, vectorFields, sparseFields, attributes, Optional.of(attribute));
   }
 
+  /**
+   * The same schema with more attributes behind its own. One that it has already stays as it is.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if another field has one's name
+   */
+  public CollectionSchema withAttributes(List<Attribute> added) {
+    for (Attribute attribute : added) {
+      AttributeType present = findAttribute(attribute.name()).orElse(attribute).type();
+      if (!present.equals(attribute.type())) {
+        throw new VicinalException(
+            ErrorCode.INVALID_ARGUMENT,
+            "attribute '%s' of type %s; expected another name, or %s, which it has"
+                .formatted(attribute.name(), attribute.type(), present));
+      }
+    }
+    List<Attribute> all = Stream.concat(attributes.stream(), added.stream()).distinct().toList();
+    return new CollectionSchema(idType, vectorFields, sparseFields, all, versionField);
+  }
+
+  /** Whether this is an earlier schema, or what has become of it by {@link #withAttributes}. */
+  public boolean continues(CollectionSchema earlier) {
+    int kept = Math.min(attributes.size(), earlier.attributes.size());
+    return idType == earlier.idType
+        && vectorFields.equals(earlier.vectorFields)
+        && sparseFields.equals(earlier.sparseFields)
+        && versionField.equals(earlier.versionField)
+        && attributes.subList(0, kept).equals(earlier.attributes);
+  }
+
   /** The vector field of that name, if there is one. */
   public Optional<VectorField> findVectorField(String name) {
     // Every search asks for it, more than once.

@@ -1,5 +1,7 @@
 package io.vicinal.api;
 
+import java.util.List;
+
 /**
  * What a collection is created from.
  *
@@ -33,6 +35,11 @@ public record CollectionSpec(String name, CollectionSchema schema, int shards) {
    */
   public void checkNew() {
     schema.vectorFields().forEach(field -> field.hnsw().checkNew());
+  }
+
+  /** The same with more attributes; see {@link CollectionSchema#withAttributes}. */
+  public CollectionSpec withAttributes(List<Attribute> added) {
+    return new CollectionSpec(name, schema.withAttributes(added), shards);
   }
 
   /** The same under another name. */

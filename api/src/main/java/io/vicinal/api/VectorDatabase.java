@@ -40,6 +40,22 @@ public interface VectorDatabase extends AutoCloseable {
   List<String> collectionNames();
 
   /**
+   * Gives a collection more attributes, all or none, durably. Its records and those of its
+   * snapshots have no value in them. One that it has already stays as it is, so the call can be
+   * repeated.
+   *
+   * <p>It takes as long as opening the collection does. A node holds writes meanwhile, and handles
+   * from before go on working with the attributes that they know. In a database inside the process
+   * these refuse every call with {@link ErrorCode#UNAVAILABLE} from then on.
+   *
+   * @return the collection with all its attributes
+   * @throws VicinalException {@link ErrorCode#UNKNOWN_COLLECTION}; {@link
+   *     ErrorCode#INVALID_ARGUMENT} if another field has one's name; {@link ErrorCode#UNAVAILABLE}
+   *     while shards are moved or split, or parts stay staged
+   */
+  VectorCollection addAttributes(String name, List<Attribute> attributes);
+
+  /**
    * Removes a collection and its records for ever, also one that could not be opened.
    *
    * @throws VicinalException {@link ErrorCode#UNKNOWN_COLLECTION}

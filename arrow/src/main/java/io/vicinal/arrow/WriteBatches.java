@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.BigIntVector;
@@ -144,9 +145,7 @@ public final class WriteBatches {
    *     {@link ErrorCode#INVALID_VECTOR}, naming the column
    */
   public VectorSchemaRoot conform(VectorSchemaRoot source, BufferAllocator allocator) {
-    checkNames(source.getSchema());
-    boolean plain = plainNames().containsAll(names(source.getSchema()));
-    Schema target = plain ? schema : conditional;
+    Schema target = layoutFor(source.getSchema());
     int rows = source.getRowCount();
     List<FieldVector> columns = new ArrayList<>();
     try {
@@ -162,6 +161,38 @@ public final class WriteBatches {
       columns.forEach(FieldVector::close);
       throw e;
     }
+  }
+
+  /**
+   * Lends a batch that was made before the collection got more attributes to a call, with nulls for
+   * these. Nothing is copied, and the batch stays as it is.
+   *
+   * @throws VicinalException as {@link #conform} does for the names of columns
+   */
+  public <T> T completed(VectorSchemaRoot earlier, Function<VectorSchemaRoot, T> call) {
+    Schema target = layoutFor(earlier.getSchema());
+    BufferAllocator allocator = earlier.getVector(CollectionSchema.ID).getAllocator();
+    int rows = earlier.getRowCount();
+    List<Field> fields = new ArrayList<>();
+    List<FieldVector> columns = new ArrayList<>();
+    try {
+      for (Field expected : target.getFields()) {
+        FieldVector column = earlier.getVector(expected.getName());
+        fields.add(column == null ? expected : earlier.getSchema().findField(expected.getName()));
+        columns.add(column == null ? absent(expected, rows, allocator) : column);
+      }
+      return call.apply(new VectorSchemaRoot(fields, columns, rows));
+    } finally {
+      columns.stream()
+          .filter(column -> earlier.getVector(column.getName()) == null)
+          .forEach(FieldVector::close);
+    }
+  }
+
+  /** The one of {@link #schemas} that has all these columns. */
+  private Schema layoutFor(Schema found) {
+    checkNames(found);
+    return plainNames().containsAll(names(found)) ? schema : conditional;
   }
 
   /**
@@ -283,15 +314,12 @@ public final class WriteBatches {
   }
 
   private static FieldVector absent(Field expected, int rows, BufferAllocator allocator) {
-    FieldVector column = expected.createVector(allocator);
-    column.setInitialCapacity(rows);
-    column.allocateNew();
+    FieldVector column = NullColumns.of(expected, rows, allocator);
     if (column instanceof TinyIntVector operations) {
       for (int row = 0; row < rows; row++) {
         operations.setSafe(row, UPSERT);
       }
     }
-    column.setValueCount(rows);
     return column;
   }
 

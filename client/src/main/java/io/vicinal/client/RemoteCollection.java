@@ -1,5 +1,6 @@
 package io.vicinal.client;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.Condition;
@@ -30,6 +31,7 @@ import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.client.RetryPolicy.UnknownOutcome;
 import io.vicinal.protocol.Actions;
 import io.vicinal.protocol.AggregateDocument;
+import io.vicinal.protocol.AttributeAddition;
 import io.vicinal.protocol.CollectionDefinition;
 import io.vicinal.protocol.CollectionDescription;
 import io.vicinal.protocol.CollectionReference;
@@ -42,6 +44,7 @@ import io.vicinal.protocol.FusedCall;
 import io.vicinal.protocol.FusedDocument;
 import io.vicinal.protocol.Json;
 import io.vicinal.protocol.NearestColumns;
+import io.vicinal.protocol.NewAttributes;
 import io.vicinal.protocol.NewSnapshot;
 import io.vicinal.protocol.ReadDocument;
 import io.vicinal.protocol.ScanDocument;
@@ -300,6 +303,18 @@ public final class RemoteCollection implements VectorCollection {
     byte[] answer =
         connection.attempt(Effect.NONE, () -> connection.longAction(Actions.COMPACT, body));
     return Json.read(answer, CompactionDocument.class, "answer").merges();
+  }
+
+  /** As {@link RemoteDatabase#addAttributes}; this handle keeps its schema. */
+  public RemoteCollection addAttributes(List<Attribute> attributes) {
+    return addAttributes(connection, name, attributes);
+  }
+
+  static RemoteCollection addAttributes(Connection to, String name, List<Attribute> attributes) {
+    byte[] body =
+        Json.write(new AttributeAddition(name, NewAttributes.of(attributes).attributes()));
+    byte[] answer = to.attempt(Effect.WRITE, () -> to.longAction(Actions.ADD_ATTRIBUTES, body));
+    return of(to, name, Json.read(answer, CollectionDescription.class, "answer"));
   }
 
   /** Transactions in two phases, and bulk commits of segments. */

@@ -1,5 +1,6 @@
 package io.vicinal.client;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
@@ -121,6 +122,11 @@ public final class RemoteDatabase implements VectorDatabase {
         connection.attempt(
             Effect.NONE, () -> connection.action(Actions.LIST_COLLECTIONS, new byte[0]));
     return Json.read(answer, CollectionList.class, "answer").collections();
+  }
+
+  @Override
+  public RemoteCollection addAttributes(String name, List<Attribute> attributes) {
+    return RemoteCollection.addAttributes(connection, name, attributes);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.vicinal.cluster;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
@@ -116,6 +117,10 @@ public final class ClusterChanges {
     splits.split(collection, shards);
   }
 
+  void addAttributes(String collection, List<Attribute> attributes) {
+    splits.addAttributes(collection, attributes);
+  }
+
   /** How many shards the collections are to have that are being split, by their names. */
   public Map<String, Integer> pendingSplits() {
     Map<String, Integer> pending = new TreeMap<>();
@@ -123,6 +128,7 @@ public final class ClusterChanges {
       entry
           .splits()
           .pending()
+          .filter(target -> target.shards() != entry.spec().shards())
           .ifPresent(target -> pending.put(entry.spec().name(), target.shards()));
     }
     return pending;

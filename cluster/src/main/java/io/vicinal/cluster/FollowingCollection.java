@@ -21,6 +21,7 @@ import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.WriteResult;
+import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.split.Succession;
 import io.vicinal.core.engine.BatchScan;
 import java.time.Duration;
@@ -107,12 +108,22 @@ final class FollowingCollection extends ShardedCollection {
 
   @Override
   public WriteResult writeBatch(VectorSchemaRoot batch) {
-    return call(layout -> layout.writeBatch(batch));
+    return call(layout -> fitted(batch, layout, layout::writeBatch));
   }
 
   @Override
   public WriteResult commitBatch(TransactionId transaction, VectorSchemaRoot batch) {
-    return call(layout -> layout.commitBatch(transaction, batch));
+    return call(layout -> fitted(batch, layout, all -> layout.commitBatch(transaction, all)));
+  }
+
+  /** A batch of this handle may be from before the layout's last attributes. */
+  private WriteResult fitted(
+      VectorSchemaRoot batch,
+      ShardedCollection layout,
+      Function<VectorSchemaRoot, WriteResult> write) {
+    return layout.schema().equals(first.schema())
+        ? write.apply(batch)
+        : WriteBatches.of(layout.schema()).completed(batch, write);
   }
 
   @Override

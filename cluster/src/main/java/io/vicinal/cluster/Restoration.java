@@ -165,7 +165,7 @@ final class Restoration {
             .mapToObj(shard -> preparedFiles.shard(files, shard))
             .toList());
     peers.requireAllKnow(
-        RestoredFormats.versionOf(preparedFiles.directory(files)),
+        RestoredFormats.versionOf(preparedFiles.directory(files), backup.spec().schema()),
         "backup '" + backup.address() + "'");
   }
 

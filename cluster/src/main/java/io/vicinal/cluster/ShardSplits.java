@@ -1,7 +1,10 @@
 package io.vicinal.cluster;
 
+import io.vicinal.api.Attribute;
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.entry.FreezeEntries;
 import io.vicinal.cluster.entry.MetadataResult;
@@ -13,6 +16,7 @@ import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.ShardLayout;
 import io.vicinal.core.engine.FutureValue;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -24,10 +28,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Splits the shards of collections. The node that is asked enters the split in the catalog and
- * makes a {@link SplitAttempt}, and cancels the split if that fails. Nothing depends on that node:
- * the leader of the metadata does the same for every pending split, and the leader of a shard thaws
- * it when its split is pending no more. Thread safe.
+ * Splits the shards of collections, and adds attributes by a split into as many shards as there
+ * are. The node that is asked enters the split in the catalog and makes a {@link SplitAttempt}, and
+ * cancels the split if that fails. Nothing depends on that node: the leader of the metadata does
+ * the same for every pending split, and the leader of a shard thaws it when its split is pending no
+ * more. Thread safe.
  */
 final class ShardSplits implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(ShardSplits.class);
@@ -73,15 +78,40 @@ final class ShardSplits implements AutoCloseable {
       return;
     }
     requireMultiple(entry.spec(), shards);
-    Optional<ShardLayout> begun = entry.splits().pending().filter(each -> each.shards() == shards);
+    split(entry, shards, List.of());
+  }
+
+  /** See {@link ShardedDatabase#addAttributes}. */
+  void addAttributes(String name, List<Attribute> attributes) {
+    SnapshotAddress.requireCollection(name);
+    CatalogEntry entry = changes.latest(name);
+    CollectionSchema schema = entry.spec().schema();
+    List<Attribute> all = schema.withAttributes(attributes).attributes();
+    List<Attribute> added = all.subList(schema.attributes().size(), all.size());
+    if (!added.isEmpty()) {
+      split(entry, entry.spec().shards(), added);
+    }
+  }
+
+  /** Begins a split, unless the same is pending, and returns when its shards are served. */
+  private void split(CatalogEntry entry, int shards, List<Attribute> added) {
+    String name = entry.spec().name();
+    Optional<ShardLayout> begun =
+        entry
+            .splits()
+            .pending()
+            .filter(each -> each.shards() == shards && entry.splits().added().equals(added));
     ShardLayout target = begun.orElseGet(() -> new ShardLayout(UUID.randomUUID(), shards));
     underWay.add(target.uuid());
     try {
       if (begun.isEmpty()
-          && metadata.split(SplitStep.begin(entry.id(), target)) != MetadataResult.DONE) {
+          && metadata.split(SplitStep.begin(entry.id(), target).adding(added))
+              != MetadataResult.DONE) {
         throw new VicinalException(
             ErrorCode.UNAVAILABLE,
-            "shards of collection '" + name + "' are being moved or split; try again after that");
+            "shards of collection '"
+                + name
+                + "' are being moved or split, or get attributes; try again later");
       }
       complete(entry, target);
     } finally {
@@ -135,10 +165,12 @@ final class ShardSplits implements AutoCloseable {
         .isEmpty()) {
       ErrorCode code =
           CollectionChanges.isUnknown(failure) ? ErrorCode.UNAVAILABLE : failure.code();
+      String missed =
+          target.shards() == entry.spec().shards() ? "got no attributes" : "was not split";
       throw new VicinalException(
-          code, "collection '" + name + "' was not split: " + failure.getMessage(), failure);
+          code, "collection '" + name + "' " + missed + ": " + failure.getMessage(), failure);
     }
-    logger.info("collection '{}' has {} shards now", name, target.shards());
+    logger.info("collection '{}' has {} new shards now", name, target.shards());
   }
 
   /** It has no effect if the split has finished after all. */

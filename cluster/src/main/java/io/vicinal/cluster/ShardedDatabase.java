@@ -1,5 +1,6 @@
 package io.vicinal.cluster;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
@@ -287,6 +288,12 @@ public final class ShardedDatabase implements VectorDatabase {
     return SnapshotAddress.parse(name)
         .map(address -> new FollowingCollection(changes.find(address.collection())).at(address))
         .orElseGet(() -> new FollowingCollection(changes.find(name)));
+  }
+
+  @Override
+  public ShardedCollection addAttributes(String name, List<Attribute> attributes) {
+    clusterChanges.addAttributes(name, attributes);
+    return collection(name);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.vicinal.cluster;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.ErrorCode;
@@ -84,11 +85,11 @@ public final class ShardedStaging implements Staging {
 
   @Override
   public StagedPart stage(List<Mutation> mutations, Duration keepFor) {
-    mutations.forEach(mutation -> mutation.check(spec.schema()));
+    CollectionSchema schema = newest().spec.schema();
+    mutations.forEach(mutation -> mutation.check(schema));
     return withMemory(
         allocator -> {
-          try (VectorSchemaRoot batch =
-              WriteBatches.of(spec.schema()).encode(mutations, allocator)) {
+          try (VectorSchemaRoot batch = WriteBatches.of(schema).encode(mutations, allocator)) {
             return stageBatch(batch, keepFor);
           }
         });
@@ -96,7 +97,13 @@ public final class ShardedStaging implements Staging {
 
   /** As {@link #stage}, of a batch as {@link ShardedCollection#writeBatch} takes it. */
   public StagedPart stageBatch(VectorSchemaRoot batch, Duration keepFor) {
-    return follow(layout -> layout.stageHere(batch, keepFor));
+    // It may be from before the layout's last attributes.
+    return follow(
+        layout ->
+            layout.spec.schema().equals(spec.schema())
+                ? layout.stageHere(batch, keepFor)
+                : WriteBatches.of(layout.spec.schema())
+                    .completed(batch, all -> layout.stageHere(all, keepFor)));
   }
 
   private StagedPart stageHere(VectorSchemaRoot batch, Duration keepFor) {

@@ -7,6 +7,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.IdType;
+import io.vicinal.api.ListType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
@@ -43,6 +44,10 @@ final class Points {
           List.of(VectorField.of("v", 2, Metric.EUCLIDEAN)),
           List.of(new Attribute("n", ScalarType.INT64)));
 
+  /** What a collection of them may get later. */
+  static final List<Attribute> TAGS =
+      List.of(new Attribute("tags", new ListType(ScalarType.STRING)));
+
   private Points() {}
 
   static CollectionSpec spec(int shards) {
@@ -56,6 +61,11 @@ final class Points {
   static VectorRecord point(long id, long n) {
     return new VectorRecord(
         RecordId.of(id), Map.of("v", DenseVector.of((float) id, 0)), Map.of("n", n));
+  }
+
+  /** A point with a value in {@link #TAGS}. */
+  static VectorRecord tagged(long id) {
+    return point(id).withAttributes(Map.of("tags", List.of("new")));
   }
 
   /** The points from {@code from} up to but without {@code to}. */
@@ -108,7 +118,7 @@ final class Points {
   /** The changes in a range, read in so many parts. */
   static List<RecordChange> changes(ShardedDatabase node, ChangeRange range, int parts) {
     ShardedCollection collection = node.collection("points");
-    RecordBatches records = RecordBatches.of(SCHEMA, Projection.ALL);
+    RecordBatches records = RecordBatches.of(collection.schema(), Projection.ALL);
     List<RecordChange> changes = new ArrayList<>();
     for (int part = 0; part < parts; part++) {
       ChangeSelection selection = ChangeSelection.ALL.inPart(part, parts);

@@ -1,5 +1,6 @@
 package io.vicinal.cluster;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.Existing;
 import io.vicinal.api.VectorCollection;
@@ -60,6 +61,11 @@ class RemoteShardsContractIT extends DatabaseReadContract {
     @Override
     public List<String> collectionNames() {
       return shared.collectionNames();
+    }
+
+    @Override
+    public VectorCollection addAttributes(String name, List<Attribute> attributes) {
+      return shared.addAttributes(name, attributes);
     }
 
     @Override

@@ -59,6 +59,7 @@ class RollingUpgradeIT {
           ErrorCode.INVALID_ARGUMENT,
           () -> restoreNewerBackup(database),
           "backup 'points@newer' needs");
+      assertAttributesWait(database);
 
       cluster.stop("c");
       old = "";
@@ -74,6 +75,25 @@ class RollingUpgradeIT {
           .isEqualTo("points");
       assertThat(cut(points).records()).isEqualTo(10);
       assertThat(Points.all(cluster.node("c").collection("points@mixed"))).hasSize(10);
+    }
+  }
+
+  /** Neither the entry nor segments that lack attributes may reach the old node. */
+  private static void assertAttributesWait(ShardedDatabase target) {
+    String why = "needs format version 14";
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT, () -> target.addAttributes("points", Points.TAGS), why);
+    try (ShardedDatabase source =
+            SimulatedDatabase.open(SimulatedDatabase.OPTIONS, SimulatedReplicatedLogs.create());
+        BackupStore store =
+            BackupStore.open(FaultyDirectory.create(), Compression.NONE, Encryption.NONE)) {
+      source.createCollection(Points.spec(1)).upsert(Points.points(0, 3));
+      source.addAttributes("points", Points.TAGS).createSnapshot("wider", Optional.empty());
+      source.backUp("points@wider", store);
+      assertRefused(
+          ErrorCode.INVALID_ARGUMENT,
+          () -> target.restoreBackup(store, "points@wider", "copy", Existing.KEPT),
+          why);
     }
   }
 

@@ -13,6 +13,7 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.log.SimulatedReplicatedLogs;
 import io.vicinal.cluster.split.Freeze;
 import io.vicinal.core.backup.BackupStore;
@@ -20,6 +21,7 @@ import io.vicinal.core.backup.Compression;
 import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.core.encryption.Encryption;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,6 +29,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.arrow.memory.RootAllocator;
+import org.apache.arrow.vector.VectorSchemaRoot;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -156,6 +161,48 @@ class ShardSplitIT {
     cluster.awaitCaughtUp("y-1");
 
     ShardSplitTest.assertHas(cluster.node("y-1").collection("left"), Points.points(0, 120));
+  }
+
+  @Test
+  void everyNodeTakesBatchesWhileAttributesAreAddedAndOneThatWasAwayGetsThem() {
+    cluster.node("x-1").createCollection(Points.spec(2)).upsert(Points.points(0, 50));
+    cluster.stop("y-1");
+    List<ShardedCollection> handles =
+        Stream.of("x-1", "x-2", "z-1")
+            .map(node -> cluster.node(node).collection("points"))
+            .toList();
+    AtomicBoolean done = new AtomicBoolean();
+    CompletableFuture<Integer> writes =
+        repeat("batch", done, round -> writeBatch(handles.get(round % 3), 50 + 5L * round));
+
+    try {
+      cluster.node("x-2").addAttributes("points", Points.TAGS);
+    } finally {
+      done.set(true);
+      cluster.start("y-1");
+    }
+
+    long end = 50 + 5L * writes.join();
+    handles.get(2).awaitLatest();
+    handles.get(2).upsert(List.of(Points.tagged(end)));
+    List<VectorRecord> written = new ArrayList<>(Points.points(0, end));
+    written.add(Points.tagged(end));
+    cluster.awaitCaughtUp("y-1");
+    for (String node : NODES) {
+      ShardedCollection points = cluster.node(node).collection("points");
+      points.awaitLatest();
+      ShardSplitTest.assertHas(points, written);
+    }
+  }
+
+  /** Of five points, in the columns that the collection began with. */
+  private static void writeBatch(ShardedCollection points, long from) {
+    List<Mutation> five =
+        Points.points(from, from + 5).stream().<Mutation>map(Mutation.Upsert::new).toList();
+    try (RootAllocator allocator = new RootAllocator();
+        VectorSchemaRoot batch = WriteBatches.of(Points.SCHEMA).encode(five, allocator)) {
+      assertThat(points.writeBatch(batch).upserted()).isEqualTo(5);
+    }
   }
 
   @Test

@@ -13,6 +13,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.arrow.memory.RootAllocator;
 import org.junit.jupiter.api.Test;
 
@@ -23,27 +25,48 @@ class SplitCrashTest {
 
   @Test
   void losesNeitherRecordsNorSnapshotsWhereverThePowerFails() {
+    Set<String> stages =
+        sweep(
+            database -> database.clusterChanges().split("points", 2),
+            database ->
+                database.collection("points").shards()
+                    + " "
+                    + database.clusterChanges().pendingSplits());
+    assertThat(stages).containsOnly("1 {}", "1 {points=2}", "2 {}");
+  }
+
+  @Test
+  void losesNothingToAddedAttributesWhereverThePowerFails() {
+    Set<String> stages =
+        sweep(
+            database ->
+                assertThat(database.addAttributes("points", Points.TAGS).schema().attributes())
+                    .containsAll(Points.TAGS),
+            database -> database.collection("points").schema().fieldNames().toString());
+    assertThat(stages).containsOnly("[id, v, n]", "[id, v, n, tags]");
+  }
+
+  /** Returns the stages that a change was found in after the crashes. */
+  private Set<String> sweep(
+      Consumer<ShardedDatabase> change, Function<ShardedDatabase, String> stage) {
     Snapshot snapshot = load();
     Set<String> stages = new HashSet<>();
     boolean crashed = true;
     for (int operations = 1; crashed; operations++) {
       FaultyDirectory disk = loaded.afterPowerFailure(Unsynced.DROPPED, 0).crashAfter(operations);
       SimulatedReplicatedLogs logs = loadedLogs.restarted();
-      crashed = crashesInASplit(disk, logs);
+      crashed = crashesIn(change, disk, logs);
       for (Unsynced unsynced : List.of(Unsynced.DROPPED, Unsynced.KEPT, Unsynced.TORN)) {
         try (ShardedDatabase database =
             open(disk.afterPowerFailure(unsynced, operations), logs.restarted())) {
-          stages.add(
-              database.collection("points").shards()
-                  + " "
-                  + database.clusterChanges().pendingSplits());
-          assertThatCode(() -> check(database, snapshot))
+          stages.add(stage.apply(database));
+          assertThatCode(() -> check(database, snapshot, change))
               .as("crash after %d, %s", operations, unsynced)
               .doesNotThrowAnyException();
         }
       }
     }
-    assertThat(stages).containsOnly("1 {}", "1 {points=2}", "2 {}");
+    return stages;
   }
 
   private Snapshot load() {
@@ -57,20 +80,22 @@ class SplitCrashTest {
     }
   }
 
-  private static boolean crashesInASplit(FaultyDirectory disk, SimulatedReplicatedLogs logs) {
+  private static boolean crashesIn(
+      Consumer<ShardedDatabase> change, FaultyDirectory disk, SimulatedReplicatedLogs logs) {
     try (ShardedDatabase database = open(disk, logs)) {
-      disk.whilePowered(() -> database.clusterChanges().split("points", 2));
+      disk.whilePowered(() -> change.accept(database));
     } catch (PowerFailure e) {
       return true;
     }
     return disk.hasFailed();
   }
 
-  private static void check(ShardedDatabase database, Snapshot snapshot) {
+  private static void check(
+      ShardedDatabase database, Snapshot snapshot, Consumer<ShardedDatabase> change) {
     ShardedCollection points = database.collection("points");
     ShardSplitTest.assertHas(points, Points.points(1, 9));
 
-    database.clusterChanges().split("points", 2);
+    change.accept(database);
     points.upsert(Points.points(9, 12));
 
     ShardSplitTest.assertHas(points, Points.points(1, 12));

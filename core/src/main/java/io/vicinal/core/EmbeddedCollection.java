@@ -263,6 +263,19 @@ public final class EmbeddedCollection implements VectorCollection {
     return engine;
   }
 
+  /**
+   * As {@link #close}, with every write in segments; returns the last record of the log in them.
+   */
+  long closeSealed(Ending how) {
+    try {
+      writes.close(how);
+      engine.checkpoint();
+      return engine.durableSequence();
+    } finally {
+      engine.close(how);
+    }
+  }
+
   /** Finishes the writes under way, refuses others and releases the files. */
   void close(Ending how) {
     try {

@@ -1,5 +1,9 @@
 package io.vicinal.core;
 
+import static io.vicinal.core.SortedMaps.with;
+import static io.vicinal.core.SortedMaps.without;
+
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.ErrorCode;
@@ -28,7 +32,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -276,30 +279,7 @@ public final class EmbeddedDatabase implements VectorDatabase {
   public Backup backUp(String snapshot, BackupStore backups) {
     SnapshotAddress address = SnapshotAddress.of(snapshot);
     EmbeddedCollection source = collection(address.collection());
-    Snapshot chosen = source.choose(address);
-    // No collection has such a name, now or later; after a crash the next opening deletes it.
-    String links = Catalog.DIRECTORY_PREFIX + "links-" + UUID.randomUUID();
-    try {
-      return backups.create(
-          source.spec(),
-          chosen,
-          () -> {
-            StorageDirectory home = directory.subdirectory(links);
-            StorageDirectory shard = home.subdirectory(BackupStore.FIRST_SHARD);
-            source.engine().copySnapshot(chosen, shard, List.of());
-            return home;
-          });
-    } finally {
-      release(links);
-    }
-  }
-
-  private void release(String links) {
-    try {
-      directory.deleteSubdirectory(links);
-    } catch (RuntimeException e) {
-      logger.warn("files of a snapshot that was copied stay until the next start", e);
-    }
+    return new SnapshotBackup(directory).create(source, source.choose(address), backups);
   }
 
   /**
@@ -333,6 +313,29 @@ public final class EmbeddedDatabase implements VectorDatabase {
   public List<String> collectionNames() {
     requireOpen();
     return names();
+  }
+
+  @Override
+  public synchronized EmbeddedCollection addAttributes(String name, List<Attribute> attributes) {
+    requireOpen();
+    SnapshotAddress.requireCollection(name);
+    OpenCollection open = find(name);
+    CatalogEntry wider = open.entry().withAttributes(attributes);
+    if (!wider.equals(open.entry())) {
+      try {
+        long durable = open.collection().closeSealed(Ending.WIDENED);
+        opening.requireNothingToReplay(wider, home(wider), durable);
+        catalog.replace(wider, catalog.position());
+      } catch (RuntimeException e) {
+        doubt(open, e);
+        if (!isUnknown(e)) {
+          openCollection(open.entry());
+        }
+        throw e;
+      }
+      openCollection(wider);
+    }
+    return find(name).collection();
   }
 
   @Override
@@ -438,6 +441,7 @@ public final class EmbeddedDatabase implements VectorDatabase {
       String part = "collection '" + name + "'";
       logger.error("{} could not be opened; the others are", part, e);
       unopened = with(unopened, name, new UnopenedCollection(entry, part, e));
+      collections = without(collections, name);
     }
   }
 
@@ -459,18 +463,6 @@ public final class EmbeddedDatabase implements VectorDatabase {
         .flatMap(each -> each.keySet().stream())
         .sorted()
         .toList();
-  }
-
-  private static <T> SortedMap<String, T> with(SortedMap<String, T> map, String name, T value) {
-    SortedMap<String, T> more = new TreeMap<>(map);
-    more.put(name, value);
-    return Collections.unmodifiableSortedMap(more);
-  }
-
-  private static <T> SortedMap<String, T> without(SortedMap<String, T> map, String name) {
-    SortedMap<String, T> fewer = new TreeMap<>(map);
-    fewer.remove(name);
-    return Collections.unmodifiableSortedMap(fewer);
   }
 
   private OpenCollection find(String name) {

@@ -13,6 +13,9 @@ public final class Actions {
   /** {@link CollectionReference} to {@link CollectionReference}. */
   public static final String DROP_COLLECTION = "drop-collection";
 
+  /** {@link AttributeAddition} to {@link CollectionDescription}. */
+  public static final String ADD_ATTRIBUTES = "add-attributes";
+
   /** No body; {@link CollectionList}. */
   public static final String LIST_COLLECTIONS = "list-collections";
 

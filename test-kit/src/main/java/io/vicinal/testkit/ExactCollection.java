@@ -386,6 +386,17 @@ public final class ExactCollection implements VectorCollection {
     return copy;
   }
 
+  /** The same with another schema, which is the last that is done with this one. */
+  synchronized ExactCollection successor(CollectionSpec wider) {
+    ExactCollection next = new ExactCollection(wider, openScans);
+    next.records.putAll(records);
+    next.writers.putAll(writers);
+    next.snapshots.putAll(snapshots);
+    next.sequence = sequence;
+    close();
+    return next;
+  }
+
   private record ExactSnapshot(
       Snapshot description, Map<RecordId, VectorRecord> records, Map<String, Long> writers) {}
 

@@ -1,5 +1,6 @@
 package io.vicinal.testkit;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
@@ -61,6 +62,17 @@ public final class ExactDatabase implements VectorDatabase {
   public synchronized List<String> collectionNames() {
     requireOpen();
     return List.copyOf(collections.keySet());
+  }
+
+  @Override
+  public synchronized ExactCollection addAttributes(String name, List<Attribute> attributes) {
+    SnapshotAddress.requireCollection(name);
+    ExactCollection present = collection(name);
+    CollectionSpec wider = present.spec().withAttributes(attributes);
+    if (!wider.equals(present.spec())) {
+      collections.put(name, present.successor(wider));
+    }
+    return collection(name);
   }
 
   @Override

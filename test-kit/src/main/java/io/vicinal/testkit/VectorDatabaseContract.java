@@ -18,6 +18,7 @@ package io.vicinal.testkit;
  */
 public abstract class VectorDatabaseContract extends DatabaseReadContract
     implements CollectionContract,
+        AttributeContract,
         WriteContract,
         PatchContract,
         ConditionContract,

@@ -44,9 +44,10 @@ final class EntryDescriptor {
    * the nodes have, version 7 that of nodes that come and go, and of shards that move, version 8
    * that of transactions, version 9 that of those in two phases, version 10 that of federations,
    * version 11 that of zones and splits, version 12 that of aliases and consistent snapshots.
-   * Version 13 has no entry: see {@link EntryHeader#WITH_CATALOG_TRANSFER}.
+   * Version 13 has no entry: see {@link EntryHeader#WITH_CATALOG_TRANSFER}. Version 14 is that of
+   * splits that add attributes.
    */
-  static final FormatVersions VERSIONS = new FormatVersions(1, 13);
+  static final FormatVersions VERSIONS = new FormatVersions(1, 14);
 
   /** Of replaced collections, and of writes with patches or conditions. */
   static final int WITH_CONDITIONS = 3;

@@ -17,6 +17,9 @@ public record EntryHeader(int version, EntryType type) {
   /** No entry has this version: nodes that know it can do without trimmed metadata entries. */
   public static final int WITH_CATALOG_TRANSFER = 13;
 
+  /** Of splits that add attributes; nodes that know it read segments that lack some. */
+  public static final int WITH_ADDED_ATTRIBUTES = 14;
+
   /**
    * Reads the header of an entry. A first slice has the version of the entry that was cut.
    *

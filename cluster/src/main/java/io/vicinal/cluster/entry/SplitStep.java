@@ -1,11 +1,14 @@
 package io.vicinal.cluster.entry;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.VicinalException;
 import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.ShardLayout;
 import io.vicinal.core.catalog.ShardNodes;
+import io.vicinal.core.catalog.SpecJson;
 import io.vicinal.core.catalog.Splits;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.log.LogPosition;
@@ -22,9 +25,15 @@ import java.util.Optional;
  * @param target the layout that it is to have
  * @param entries when it finishes, the sum of the last positions in the logs of the old shards
  * @param origin when it finishes in a cluster, a node that has files of new shards
+ * @param added when it begins, the attributes that the collection is to get, and has not
  */
 public record SplitStep(
-    Phase phase, long collection, ShardLayout target, long entries, Optional<String> origin) {
+    Phase phase,
+    long collection,
+    ShardLayout target,
+    long entries,
+    Optional<String> origin,
+    List<Attribute> added) {
   private static final String PHASE = "phase";
   private static final String COLLECTION = "id";
   private static final String ENTRIES = "entries";
@@ -38,6 +47,22 @@ public record SplitStep(
     FINISH,
     /** Leaves the collection as it was. */
     CANCEL
+  }
+
+  /** Copies the list. */
+  public SplitStep {
+    added = List.copyOf(added);
+  }
+
+  /** A step that names no attributes. */
+  public SplitStep(
+      Phase phase, long collection, ShardLayout target, long entries, Optional<String> origin) {
+    this(phase, collection, target, entries, origin, List.of());
+  }
+
+  /** The same step of a split that adds attributes. */
+  public SplitStep adding(List<Attribute> attributes) {
+    return new SplitStep(phase, collection, target, entries, origin, attributes);
   }
 
   /** The step that begins a split. */
@@ -56,8 +81,12 @@ public record SplitStep(
     target.write(json);
     json.put(ENTRIES, entries);
     origin.ifPresent(node -> json.put(ORIGIN, node));
-    return new LogEntry(
-        EntryDescriptor.WITH_SPLITS, EntryType.SPLIT, List.of(JsonPart.encode(json)));
+    int version = EntryDescriptor.WITH_SPLITS;
+    if (!added.isEmpty()) {
+      SpecJson.writeAttributes(added, json);
+      version = EntryHeader.WITH_ADDED_ATTRIBUTES;
+    }
+    return new LogEntry(version, EntryType.SPLIT, List.of(JsonPart.encode(json)));
   }
 
   /** The step in an entry of type {@link EntryType#SPLIT}. */
@@ -74,7 +103,16 @@ public record SplitStep(
         json.number(COLLECTION),
         ShardLayout.read(json),
         json.number(ENTRIES),
-        json.findText(ORIGIN));
+        json.findText(ORIGIN),
+        added(json));
+  }
+
+  private static List<Attribute> added(StoredJson json) {
+    try {
+      return SpecJson.readAttributes(json.node());
+    } catch (IllegalArgumentException | VicinalException e) {
+      throw json.damaged("attributes", String.valueOf(e.getMessage()));
+    }
   }
 
   /** Changes a catalog, if the step is possible, in one step with the position of its entry. */
@@ -90,7 +128,8 @@ public record SplitStep(
     Splits splits = present.splits();
     switch (phase) {
       case BEGIN ->
-          catalog.replace(present.with(splits.withPending(Optional.of(target))), position);
+          catalog.replace(
+              present.with(splits.withPending(Optional.of(target)).adding(added)), position);
       case CANCEL -> catalog.replace(present.with(splits.withPending(Optional.empty())), position);
       case FINISH -> catalog.add(successor(present, catalog, position), position);
     }
@@ -106,7 +145,7 @@ public record SplitStep(
 
   /** Each new shard is on the nodes of the one that it comes from. */
   private CatalogEntry successor(CatalogEntry present, Catalog catalog, LogPosition position) {
-    CollectionSpec before = present.spec();
+    CollectionSpec before = present.spec().withAttributes(present.splits().added());
     CollectionSpec spec = new CollectionSpec(before.name(), before.schema(), target.shards());
     List<ShardNodes> nodes =
         Collections.nCopies(target.shards() / before.shards(), present.nodes()).stream()

@@ -1,8 +1,12 @@
 package io.vicinal.cluster.upgrade;
 
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.cluster.entry.EntryHeader;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.manifest.ChecksummedJson;
 import io.vicinal.core.manifest.ManifestStore;
+import io.vicinal.core.segment.SegmentSchema;
+import java.util.stream.Stream;
 
 /** Which nodes can read restored files, the only ones that no entry of this cluster has caused. */
 public final class RestoredFormats {
@@ -17,12 +21,19 @@ public final class RestoredFormats {
   /**
    * The version of entries that a node must know to read the shards in a directory. Thread safe.
    */
-  public static int versionOf(StorageDirectory collection) {
-    return collection.subdirectories().stream()
-            .map(collection::subdirectory)
-            .anyMatch(RestoredFormats::isNewer)
+  public static int versionOf(StorageDirectory collection, CollectionSchema schema) {
+    if (within(collection)
+        .flatMap(RestoredFormats::within)
+        .anyMatch(segment -> SegmentSchema.lacksAttributes(segment, schema))) {
+      return EntryHeader.WITH_ADDED_ATTRIBUTES;
+    }
+    return within(collection).anyMatch(RestoredFormats::isNewer)
         ? FIRST_AGREED
         : MembersFile.BASE_VERSION;
+  }
+
+  private static Stream<StorageDirectory> within(StorageDirectory directory) {
+    return directory.subdirectories().stream().map(directory::subdirectory);
   }
 
   private static boolean isNewer(StorageDirectory shard) {

@@ -69,6 +69,10 @@ final class SegmentVerification {
     SegmentRecords records = new SegmentRecords(spec);
     Rows rows = files.rows(allocator);
     try {
+      // A replica of an earlier release would stop at the entry that brings it.
+      require(
+          !SegmentSchema.lacksAttributes(files.directory(), spec.schema()),
+          SegmentFiles.ROWS + " lacks attributes; expected all of " + spec.schema().fieldNames());
       for (RowChunk chunk : rows.chunks()) {
         require(chunk.rowCount() > 0, "a batch of " + SegmentFiles.ROWS + " has no rows");
         ValueVectorUtility.validate(chunk.columns());

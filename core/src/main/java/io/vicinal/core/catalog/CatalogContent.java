@@ -62,7 +62,10 @@ record CatalogContent(
   /** The first version with aliases. */
   private static final int WITH_ALIASES = 10;
 
-  static final FormatVersions VERSIONS = new FormatVersions(1, WITH_ALIASES);
+  /** The first version with splits that add attributes. */
+  private static final int WITH_ADDED_ATTRIBUTES = 11;
+
+  static final FormatVersions VERSIONS = new FormatVersions(1, WITH_ADDED_ATTRIBUTES);
   private static final String ORIGIN = "origin";
   private static final String KEYS = "apiKeys";
   private static final String FEDERATIONS = "federations";
@@ -141,6 +144,9 @@ record CatalogContent(
 
   /** The oldest that all of it can be written in: what needs no newer release goes without. */
   private int version() {
+    if (entries.stream().anyMatch(entry -> !entry.splits().added().isEmpty())) {
+      return WITH_ADDED_ATTRIBUTES;
+    }
     if (!aliases.isEmpty()) {
       return WITH_ALIASES;
     }

@@ -1,5 +1,6 @@
 package io.vicinal.core.catalog;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSpec;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -63,6 +64,11 @@ public record CatalogEntry(
   /** Its present shards. */
   public ShardLayout layout() {
     return new ShardLayout(uuid, spec.shards());
+  }
+
+  /** The same collection with more attributes. */
+  public CatalogEntry withAttributes(List<Attribute> added) {
+    return new CatalogEntry(id, uuid, spec.withAttributes(added), origin, nodes, splits);
   }
 
   /** The same collection with other splits. */

@@ -74,8 +74,13 @@ public final class SpecJson {
       spec.schema().sparseFields().forEach(field -> sparse.addObject().put("name", field.name()));
     }
     spec.schema().versionField().ifPresent(name -> json.put("versionField", name));
+    writeAttributes(spec.schema().attributes(), json);
+  }
+
+  /** Adds attributes to a JSON object, as a specification has them. */
+  public static void writeAttributes(List<Attribute> all, ObjectNode json) {
     ArrayNode attributes = json.putArray("attributes");
-    for (Attribute attribute : spec.schema().attributes()) {
+    for (Attribute attribute : all) {
       ObjectNode node = attributes.addObject();
       node.put("name", attribute.name());
       if (attribute.type() instanceof ListType list) {
@@ -110,21 +115,30 @@ public final class SpecJson {
     for (JsonNode node : json.path("sparseFields")) {
       sparse.add(new SparseField(node.path("name").asText()));
     }
-    List<Attribute> attributes = new ArrayList<>();
-    for (JsonNode node : json.path("attributes")) {
-      attributes.add(new Attribute(node.path("name").asText(), readType(node)));
-    }
     return new CollectionSpec(
         json.path("name").asText(),
         new CollectionSchema(
             IdType.valueOf(json.path("idType").asText()),
             fields,
             sparse,
-            attributes,
+            readAttributes(json),
             json.has("versionField")
                 ? Optional.of(json.path("versionField").asText())
                 : Optional.empty()),
         json.path("shards").asInt());
+  }
+
+  /**
+   * The inverse of {@link #writeAttributes}; none where none were written.
+   *
+   * @throws IllegalArgumentException when a type in the JSON is not one of ours
+   */
+  public static List<Attribute> readAttributes(JsonNode json) {
+    List<Attribute> attributes = new ArrayList<>();
+    for (JsonNode node : json.path("attributes")) {
+      attributes.add(new Attribute(node.path("name").asText(), readType(node)));
+    }
+    return attributes;
   }
 
   private static boolean isOfVersion1(VectorField field) {

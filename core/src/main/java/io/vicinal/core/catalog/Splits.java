@@ -2,6 +2,7 @@ package io.vicinal.core.catalog;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vicinal.api.Attribute;
 import io.vicinal.core.io.StoredJson;
 import java.util.List;
 import java.util.Optional;
@@ -9,13 +10,19 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * The splits of a collection, past and under way.
+ * The splits of a collection, past and under way. A collection gets attributes by a split into as
+ * many shards as it has, so that all entries of a log have the same columns.
  *
  * @param former the layouts that it had before the present one, the oldest first
  * @param sequenceBase the sequence numbers that those used up; the present logs count on from it
  * @param pending the layout that it is about to have
+ * @param added the attributes that it gets with that layout
  */
-public record Splits(List<ShardLayout> former, long sequenceBase, Optional<ShardLayout> pending) {
+public record Splits(
+    List<ShardLayout> former,
+    long sequenceBase,
+    Optional<ShardLayout> pending,
+    List<Attribute> added) {
   /** Of a collection that has the shards it was created with. */
   public static final Splits NONE = new Splits(List.of(), 0, Optional.empty());
 
@@ -23,9 +30,15 @@ public record Splits(List<ShardLayout> former, long sequenceBase, Optional<Shard
   private static final String BASE = "sequenceBase";
   private static final String PENDING = "splitTo";
 
-  /** Copies the list. */
+  /** Copies the lists. */
   public Splits {
     former = List.copyOf(former);
+    added = List.copyOf(added);
+  }
+
+  /** Of a collection that is not about to get attributes. */
+  public Splits(List<ShardLayout> former, long sequenceBase, Optional<ShardLayout> pending) {
+    this(former, sequenceBase, pending, List.of());
   }
 
   /** Whether the split into the layout with that UUID is under way. */
@@ -36,6 +49,11 @@ public record Splits(List<ShardLayout> former, long sequenceBase, Optional<Shard
   /** The same with another split under way, or none. */
   public Splits withPending(Optional<ShardLayout> next) {
     return new Splits(former, sequenceBase, next);
+  }
+
+  /** The same where the pending split adds attributes. */
+  public Splits adding(List<Attribute> attributes) {
+    return new Splits(former, sequenceBase, pending, attributes);
   }
 
   /**
@@ -57,15 +75,20 @@ public record Splits(List<ShardLayout> former, long sequenceBase, Optional<Shard
       collection.put(BASE, sequenceBase);
     }
     pending.ifPresent(layout -> layout.write(collection.putObject(PENDING)));
+    if (!added.isEmpty()) {
+      SpecJson.writeAttributes(added, collection.withObjectProperty(PENDING));
+    }
   }
 
   static Splits read(StoredJson collection) {
     Optional<ShardLayout> pending = collection.findObject(PENDING).map(ShardLayout::read);
-    return collection.node().has(FORMER)
-        ? new Splits(
-            collection.list(FORMER).stream().map(ShardLayout::read).toList(),
-            collection.number(BASE),
-            pending)
-        : NONE.withPending(pending);
+    Splits splits =
+        collection.node().has(FORMER)
+            ? new Splits(
+                collection.list(FORMER).stream().map(ShardLayout::read).toList(),
+                collection.number(BASE),
+                pending)
+            : NONE.withPending(pending);
+    return splits.adding(SpecJson.readAttributes(collection.node().path(PENDING)));
   }
 }

@@ -151,7 +151,12 @@ public final class EmbeddedCheck {
                     files,
                     entry.uuid(),
                     durable,
-                    (sequence, type, payload) -> decode(files, sequence, payload, schemas)))
+                    (sequence, type, payload) -> {
+                      // Others are never replayed, and may be from before attributes were added.
+                      if (sequence > durable) {
+                        decode(files, sequence, payload, schemas);
+                      }
+                    }))
         .ifPresent(log -> report(files, log));
   }
 

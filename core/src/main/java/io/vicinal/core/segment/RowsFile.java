@@ -1,7 +1,9 @@
 package io.vicinal.core.segment;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.arrow.NullColumns;
 import io.vicinal.core.io.ChecksummedOutput;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.FileChecksum;
@@ -30,6 +32,7 @@ import org.apache.arrow.vector.ipc.message.ArrowBlock;
 import org.apache.arrow.vector.ipc.message.ArrowFooter;
 import org.apache.arrow.vector.ipc.message.ArrowRecordBatch;
 import org.apache.arrow.vector.ipc.message.MessageSerializer;
+import org.apache.arrow.vector.types.pojo.Field;
 import org.apache.arrow.vector.types.pojo.Schema;
 
 /**
@@ -83,25 +86,55 @@ final class RowsFile {
   }
 
   /**
-   * Maps the file; the caller is the first user of each chunk.
+   * Maps the file; the caller is the first user of each chunk. Attributes that the collection has
+   * got since the file was written are columns of nulls.
    *
    * @throws DamagedFileException when it is not an Arrow file with these columns
    */
-  static List<RowChunk> map(StorageDirectory directory, Schema schema, BufferAllocator allocator) {
+  static List<RowChunk> map(
+      StorageDirectory directory, CollectionSchema collection, BufferAllocator allocator) {
+    Schema schema = SegmentSchema.of(collection);
     List<RowChunk> chunks = new ArrayList<>();
     try (ReadableFile file = directory.open(FILE)) {
       ArrowFooter footer = footer(file);
-      if (!footer.getSchema().getFields().equals(schema.getFields())) {
+      List<Field> stored = footer.getSchema().getFields();
+      int lacking = schema.getFields().size() - stored.size();
+      if (lacking < 0
+          || lacking > collection.attributes().size()
+          || !stored.equals(schema.getFields().subList(0, stored.size()))) {
         throw new DamagedFileException(
             file.location(), 0, "the columns " + describe(schema), describe(footer.getSchema()));
       }
       for (ArrowBlock block : footer.getRecordBatches()) {
-        chunks.add(mapBatch(file, block, schema, allocator));
+        Schema first = new Schema(schema.getFields().subList(0, stored.size()));
+        chunks.add(completed(mapBatch(file, block, first, allocator), schema, allocator));
       }
       return chunks;
     } catch (RuntimeException | Error e) {
       chunks.forEach(RowChunk::release);
       throw e;
+    }
+  }
+
+  /** A chunk of all columns, which takes over the first of them. */
+  private static RowChunk completed(
+      VectorSchemaRoot first, Schema schema, BufferAllocator allocator) {
+    List<FieldVector> columns = new ArrayList<>(first.getFieldVectors());
+    try {
+      for (Field added : schema.getFields().subList(columns.size(), schema.getFields().size())) {
+        columns.add(NullColumns.of(added, first.getRowCount(), allocator));
+      }
+      return RowChunk.of(new VectorSchemaRoot(schema, columns, first.getRowCount()));
+    } catch (RuntimeException | Error e) {
+      columns.forEach(FieldVector::close);
+      throw e;
+    }
+  }
+
+  /** The number of columns in the file. */
+  static int columns(StorageDirectory directory) {
+    try (ReadableFile file = directory.open(FILE)) {
+      return footer(file).getSchema().getFields().size();
     }
   }
 
@@ -159,7 +192,7 @@ final class RowsFile {
     return new ArrowFooter(Footer.getRootAsFooter(bytes.rewind()));
   }
 
-  private static RowChunk mapBatch(
+  private static VectorSchemaRoot mapBatch(
       ReadableFile file, ArrowBlock block, Schema schema, BufferAllocator allocator) {
     long length = block.getMetadataLength() + block.getBodyLength();
     MappedRegion region = file.map(block.getOffset(), length);
@@ -184,7 +217,7 @@ final class RowsFile {
         new VectorLoader(root).load(batch);
       }
       loaded = true;
-      return RowChunk.of(root);
+      return root;
     } catch (IOException e) {
       throw new VicinalException(
           ErrorCode.DAMAGED_FILE, "a record batch of " + file.location() + " is unreadable", e);

@@ -117,7 +117,7 @@ public final class SegmentFiles {
    * @throws DamagedFileException when they are not as many as the descriptor says
    */
   public Rows rows(BufferAllocator allocator) {
-    List<RowChunk> chunks = RowsFile.map(directory, SegmentSchema.of(schema), allocator);
+    List<RowChunk> chunks = RowsFile.map(directory, schema, allocator);
     Rows rows = Rows.of(chunks);
     chunks.forEach(RowChunk::release);
     if (rows.count() != descriptor.rows()) {

@@ -2,6 +2,7 @@ package io.vicinal.core.segment;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.arrow.ArrowSchemas;
+import io.vicinal.core.io.StorageDirectory;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.arrow.vector.types.pojo.ArrowType;
@@ -23,5 +24,10 @@ public final class SegmentSchema {
         new Field(SEQUENCE, FieldType.notNullable(new ArrowType.Int(Long.SIZE, true)), null));
     columns.addAll(ArrowSchemas.records(schema).getFields());
     return new Schema(columns);
+  }
+
+  /** Whether the segment in a directory was written before its collection had all attributes. */
+  public static boolean lacksAttributes(StorageDirectory segment, CollectionSchema schema) {
+    return RowsFile.columns(segment) < of(schema).getFields().size();
   }
 }

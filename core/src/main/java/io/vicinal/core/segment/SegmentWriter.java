@@ -105,7 +105,7 @@ public final class SegmentWriter {
     Map<String, FileChecksum> files = new LinkedHashMap<>();
     files.put(
         RowsFile.FILE, RowsFile.write(directory, SegmentSchema.of(schema), chunks, allocator));
-    List<RowChunk> mapped = RowsFile.map(directory, SegmentSchema.of(schema), allocator);
+    List<RowChunk> mapped = RowsFile.map(directory, schema, allocator);
     Rows rows = Rows.of(mapped);
     mapped.forEach(RowChunk::release);
     try {

@@ -226,6 +226,22 @@ class CatalogFormatTest {
     assertThat(Catalog.open(directory).federations()).containsExactly(FEDERATION);
   }
 
+  /** An older reader would finish the split without the attributes. */
+  @Test
+  void writesAndReadsVersion11AsItWasReleased() {
+    Catalog catalog = Catalog.open(directory);
+    Splits adding =
+        Splits.NONE
+            .withPending(Optional.of(new ShardLayout(new UUID(3, 4), 1)))
+            .adding(List.of(new Attribute("cast", new ListType(ScalarType.STRING))));
+    CatalogEntry entry = catalog.prepare(OWNER, SPEC).with(adding);
+    catalog.add(entry, POSITION);
+
+    assertThat(directory.bytes("catalog.json"))
+        .isEqualTo(GoldenFile.read("catalog/v11/catalog.json"));
+    assertThat(Catalog.open(directory).entries()).containsExactly(entry);
+  }
+
   @Test
   void isOfVersion1AgainWithoutTheCollectionThatNeedsAnother() {
     Catalog catalog = Catalog.open(directory);

@@ -1,5 +1,6 @@
 package io.vicinal.server.access;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
@@ -82,6 +83,13 @@ public final class GuardedDatabase implements BatchDatabase {
       return inner.database().collectionNames().stream()
           .filter(name -> caller.may(Role.READ, name))
           .toList();
+    }
+
+    @Override
+    public VectorCollection addAttributes(String given, List<Attribute> attributes) {
+      String name = inner.resolve(given);
+      caller.require(Role.ADMIN, name, given);
+      return guarded(find(name, () -> inner.database().addAttributes(name, attributes)));
     }
 
     @Override

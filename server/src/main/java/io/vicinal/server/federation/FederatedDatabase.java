@@ -1,5 +1,6 @@
 package io.vicinal.server.federation;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
@@ -127,6 +128,11 @@ public final class FederatedDatabase implements BatchDatabase {
           .distinct()
           .sorted()
           .toList();
+    }
+
+    @Override
+    public VectorCollection addAttributes(String name, List<Attribute> attributes) {
+      return inner.database().addAttributes(name, attributes);
     }
 
     @Override

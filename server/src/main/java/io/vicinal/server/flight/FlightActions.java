@@ -1,5 +1,6 @@
 package io.vicinal.server.flight;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.ChangeCounts;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
@@ -8,6 +9,7 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriterClaim;
 import io.vicinal.protocol.Actions;
+import io.vicinal.protocol.AttributeAddition;
 import io.vicinal.protocol.ChangeRangeDocument;
 import io.vicinal.protocol.CollectionDefinition;
 import io.vicinal.protocol.CollectionDescription;
@@ -18,6 +20,7 @@ import io.vicinal.protocol.CommitDocument;
 import io.vicinal.protocol.CompactionDocument;
 import io.vicinal.protocol.FederationDocument;
 import io.vicinal.protocol.Json;
+import io.vicinal.protocol.NewAttributes;
 import io.vicinal.protocol.PartsReference;
 import io.vicinal.protocol.PutAcknowledgement;
 import io.vicinal.protocol.RestoreDocument;
@@ -38,6 +41,7 @@ final class FlightActions {
           new ActionType(Actions.CREATE_COLLECTION, "Creates an empty collection."),
           new ActionType(Actions.CREATE_FEDERATION, "Creates a view over other clusters."),
           new ActionType(Actions.DROP_COLLECTION, "Removes a collection and its records."),
+          new ActionType(Actions.ADD_ATTRIBUTES, "Gives a collection more attributes."),
           new ActionType(Actions.LIST_COLLECTIONS, "Names the collections."),
           new ActionType(Actions.DESCRIBE_COLLECTION, "Shows schema and counts of a collection."),
           new ActionType(Actions.COLLECTION_DEFINITION, "Shows a collection without its counts."),
@@ -84,6 +88,7 @@ final class FlightActions {
         database.dropCollection(reference.collection());
         yield reference;
       }
+      case Actions.ADD_ATTRIBUTES -> add(Json.read(body, AttributeAddition.class, "body"));
       case Actions.LIST_COLLECTIONS -> new CollectionList(database.collectionNames());
       case Actions.DESCRIBE_COLLECTION ->
           CollectionDescription.of(database.collection(reference(body).collection()));
@@ -133,6 +138,11 @@ final class FlightActions {
                   + "'; expected one of "
                   + TYPES.stream().map(ActionType::getType).toList());
     };
+  }
+
+  private CollectionDescription add(AttributeAddition wanted) {
+    List<Attribute> attributes = new NewAttributes(wanted.attributes()).toAttributes();
+    return CollectionDescription.of(database.addAttributes(wanted.collection(), attributes));
   }
 
   private TransactionDocument lastCommitted(WriterReference asked) {

@@ -1,5 +1,6 @@
 package io.vicinal.server.metrics;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.Existing;
 import io.vicinal.api.FederationMember;
@@ -59,6 +60,13 @@ public final class MeasuredDatabase implements BatchDatabase {
     @Override
     public List<String> collectionNames() {
       return inner.database().collectionNames();
+    }
+
+    @Override
+    public VectorCollection addAttributes(String name, List<Attribute> attributes) {
+      return metrics.measure(
+          Operation.ADD_ATTRIBUTES,
+          () -> new MeasuredCollection(inner.database().addAttributes(name, attributes), metrics));
     }
 
     @Override

@@ -18,6 +18,8 @@ public enum Operation {
   CREATE_SNAPSHOT,
   /** A collection of a snapshot. */
   RESTORE_COLLECTION,
+  /** More attributes for a collection. */
+  ADD_ATTRIBUTES,
   /** A new collection. */
   CREATE_COLLECTION,
   /** The end of one. */

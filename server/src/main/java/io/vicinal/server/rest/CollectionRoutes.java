@@ -1,5 +1,6 @@
 package io.vicinal.server.rest;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
@@ -8,6 +9,7 @@ import io.vicinal.protocol.CollectionDocument;
 import io.vicinal.protocol.CollectionList;
 import io.vicinal.protocol.CollectionReference;
 import io.vicinal.protocol.FederationDocument;
+import io.vicinal.protocol.NewAttributes;
 import io.vicinal.server.access.Caller;
 import java.util.List;
 import java.util.function.Function;
@@ -30,6 +32,7 @@ final class CollectionRoutes {
         Route.post("/v1/federations", this::federate),
         Route.get(COLLECTION, this::describe),
         Route.delete(COLLECTION, this::drop),
+        Route.post(COLLECTION + "/attributes", this::addAttributes),
         Route.post(COLLECTION + "/flush", this::flush));
   }
 
@@ -60,6 +63,13 @@ final class CollectionRoutes {
     exchange.allowParameters();
     database.apply(exchange.caller()).dropCollection(exchange.collectionName());
     exchange.answer(200, new CollectionReference(exchange.collectionName()));
+  }
+
+  private void addAttributes(Exchange exchange) {
+    exchange.allowParameters();
+    List<Attribute> added = exchange.body(NewAttributes.class).toAttributes();
+    VectorDatabase allowed = database.apply(exchange.caller());
+    exchange.answer(200, describe(allowed.addAttributes(exchange.collectionName(), added)));
   }
 
   private void flush(Exchange exchange) {

@@ -103,6 +103,8 @@ class AccessTest {
           "key 'reader' has role read for books; expected one with role write");
       assertRefused(ErrorCode.FORBIDDEN, () -> database.collection("films"), "'films'");
       assertRefused(ErrorCode.FORBIDDEN, () -> database.dropCollection("books"), "role admin");
+      assertRefused(
+          ErrorCode.FORBIDDEN, () -> database.addAttributes("books", List.of()), "role admin");
       assertRefused(ErrorCode.FORBIDDEN, books::flush, "role write");
       assertRefused(ErrorCode.FORBIDDEN, database.collection("books")::compact, "role write");
       assertThat(database.collection("books").shards()).hasSize(1);

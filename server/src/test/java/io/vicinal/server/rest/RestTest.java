@@ -54,6 +54,8 @@ class RestTest {
     assertThat(description.at("/collection/attributes/n").textValue()).isEqualTo("int64");
     assertThat(description.at("/statistics/records").intValue()).isZero();
     assertThat(node.get("/v1/collections").body()).contains("\"plans\"");
+    Answer wider = node.post("/v1/collections/plans/attributes", "{'attributes': {'at': 'date'}}");
+    assertThat(wider.json().at("/collection/attributes/at").textValue()).isEqualTo("date");
     assertThat(node.post("/v1/collections/plans/flush", "").body())
         .isEqualTo("{\"collection\":\"plans\"}");
     assertThat(node.ask("DELETE", "/v1/collections/plans", "").status()).isEqualTo(200);

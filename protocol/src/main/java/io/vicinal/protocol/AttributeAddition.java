@@ -1,0 +1,19 @@
+package io.vicinal.protocol;
+
+import io.vicinal.api.AttributeType;
+import java.util.Map;
+
+/**
+ * The action that adds attributes: {@code {"collection": "books", "attributes": {"year":
+ * "int32"}}}.
+ *
+ * @param collection its name
+ * @param attributes as in {@link NewAttributes}
+ */
+public record AttributeAddition(String collection, Map<String, AttributeType> attributes) {
+  /** Refuses a document that lacks either. */
+  public AttributeAddition {
+    collection = Required.present(collection, "collection");
+    attributes = Required.values(attributes, "attributes");
+  }
+}

@@ -1,0 +1,134 @@
+package io.vicinal.testkit;
+
+import static io.vicinal.testkit.DatabaseUnderTest.all;
+import static io.vicinal.testkit.DatabaseUnderTest.ids;
+import static io.vicinal.testkit.DatabaseUnderTest.point;
+import static io.vicinal.testkit.DatabaseUnderTest.records;
+import static io.vicinal.testkit.Refusal.assertRefused;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vicinal.api.Attribute;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Existing;
+import io.vicinal.api.ListType;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.Neighbor;
+import io.vicinal.api.Projection;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.ScalarType;
+import io.vicinal.api.ScanRequest;
+import io.vicinal.api.SearchRequest;
+import io.vicinal.api.Snapshot;
+import io.vicinal.api.TransactionId;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.filter.FilterParser;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** Collections that get more attributes. */
+interface AttributeContract extends DatabaseUnderTest {
+  Attribute YEAR = new Attribute("year", ScalarType.INT32);
+
+  @Test
+  default void recordsFromBeforeHaveNoValueInAddedAttributesOfAnyType() {
+    VectorCollection before = points();
+    before.upsert(List.of(point(1, 1, 0), point(2, 2, 0)));
+    before.flush();
+    before.upsert(List.of(point(3, 3, 0)));
+    List<Attribute> added = new ArrayList<>();
+    for (ScalarType type : ScalarType.values()) {
+      added.add(new Attribute("one_" + type, type));
+      added.add(new Attribute("many_" + type, new ListType(type)));
+    }
+
+    VectorCollection points = database().addAttributes("points", added);
+
+    SplittableRandom random = new SplittableRandom(1);
+    Map<String, Object> values = new HashMap<>();
+    added.forEach(each -> values.put(each.name(), ValueGenerator.any(each.type(), random)));
+    VectorRecord full = point(4, 4, 0).withAttributes(values);
+    points.upsert(List.of(full));
+    List<VectorRecord> expected = List.of(point(1, 1, 0), point(2, 2, 0), point(3, 3, 0), full);
+    assertThat(database().collection("points").schema()).isEqualTo(POINTS.withAttributes(added));
+    assertThat(records(points).values()).containsExactlyElementsOf(expected);
+    assertThat(points.get(ids(1, 2, 3, 4), Projection.ALL)).isEqualTo(expected);
+    for (Attribute attribute : added) {
+      SearchRequest without =
+          SearchRequest.nearest("v", DenseVector.of(0, 0), 9)
+              .where(FilterParser.parse(attribute.name() + " IS NULL AND id < 4"))
+              .returning(Projection.ALL);
+      assertThat(points.search(without).neighbors())
+          .extracting(Neighbor::record)
+          .isEqualTo(expected.subList(0, 3));
+    }
+  }
+
+  @Test
+  default void patchesAnAddedAttributeIntoARecordFromBefore() {
+    points().upsert(List.of(point(1, 1, 0), point(2, 2, 0)));
+    VectorCollection points = database().addAttributes("points", List.of(YEAR));
+
+    VectorRecord year = new VectorRecord(RecordId.of(2), Map.of(), Map.of("year", 1999));
+    points.write(List.of(new Mutation.Patch(year)));
+
+    assertThat(all(points.scan(ScanRequest.ALL.where(FilterParser.parse("year < 2000")))))
+        .containsExactly(
+            point(2, 2, 0).withAttributes(Map.of("number", 2L, "text", "point 2", "year", 1999)));
+  }
+
+  @Test
+  default void snapshotsWritersAndSequenceNumbersOutlastAddedAttributes() {
+    VectorCollection before = points();
+    before.commit(new TransactionId("loader", 7), List.of(new Mutation.Upsert(point(1, 1, 0))));
+    Snapshot monday = before.createSnapshot("monday", Optional.empty());
+    long last = before.delete(ids(1)).sequenceNumber();
+
+    database().addAttributes("points", List.of(YEAR));
+    VectorCollection points =
+        database().addAttributes("points", List.of(new Attribute("title", ScalarType.STRING)));
+
+    assertThat(points.upsert(List.of(point(2, 2, 0))).sequenceNumber()).isGreaterThan(last);
+    assertThat(points.lastCommitted("loader")).isEqualTo(7);
+    assertThat(points.snapshots()).containsExactly(monday);
+    points.verifySnapshot("monday");
+    assertThat(records(points).values()).containsExactly(point(2, 2, 0));
+    for (VectorCollection then :
+        List.of(
+            database().collection("points@monday"),
+            database().restoreCollection("points@monday", "copy", Existing.KEPT))) {
+      assertThat(then.schema()).isEqualTo(points.schema());
+      assertThat(records(then).values()).containsExactly(point(1, 1, 0));
+    }
+  }
+
+  @Test
+  default void addsAnAttributeOnceAndNoneOfARefusedCall() {
+    points().createSnapshot("s", Optional.empty());
+    VectorCollection points = database().addAttributes("points", List.of(YEAR));
+
+    assertThat(database().addAttributes("points", List.of(YEAR)).spec()).isEqualTo(points.spec());
+    Attribute fine = new Attribute("fine", ScalarType.DATE);
+    for (String taken : List.of("year", "v", "fine")) {
+      List<Attribute> clashing = List.of(fine, new Attribute(taken, ScalarType.STRING));
+      assertRefused(
+          ErrorCode.INVALID_ARGUMENT,
+          () -> database().addAttributes("points", clashing),
+          "'" + taken + "'");
+    }
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT,
+        () -> database().addAttributes("points@s", List.of(fine)),
+        "is a snapshot");
+    assertRefused(
+        ErrorCode.UNKNOWN_COLLECTION, () -> database().addAttributes("none", List.of(fine)));
+    assertThat(points.upsert(List.of(point(1, 0, 0))).upserted()).isEqualTo(1);
+    assertThat(database().collection("points").schema()).isEqualTo(points.schema());
+  }
+}
