@@ -236,7 +236,7 @@ final class Delivery implements AutoCloseable {
   }
 
   private void checkSchema(Channel opened) {
-    if (!opened.schema().equals(schema)) {
+    if (!opened.schema().continues(schema)) {
       opened.abort();
       opened.close();
       throw new VicinalException(

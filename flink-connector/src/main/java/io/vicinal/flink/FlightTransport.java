@@ -49,8 +49,9 @@ final class FlightTransport implements Transport {
     @Override
     public CompletableFuture<?> append(MutationBatch batch) {
       Schema columns = batch.root().getSchema();
-      if (columns.getFields().size() != stream.schema().getFields().size()) {
-        // A stream has one set of columns, and patches need more. Closing waits for its answers.
+      if (!columns.equals(stream.schema())) {
+        // A stream has one set of columns. Patches need more, and batches lack the attributes that
+        // were added since the sink began. Closing waits for its answers.
         stream.close();
         stream = link.collection().openWriter(writer, columns);
       }

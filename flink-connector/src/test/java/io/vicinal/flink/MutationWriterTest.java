@@ -40,7 +40,7 @@ final class MutationWriterTest {
           IdType.STRING,
           List.of(VectorField.of("v", 2, Metric.COSINE)),
           List.of(new Attribute("n", ScalarType.INT64)));
-  private static final SinkWriter.Context CONTEXT = new NoContext();
+  static final SinkWriter.Context CONTEXT = new NoContext();
 
   private final FakeNode node = new FakeNode(SCHEMA);
   private final FakeTask task = new FakeTask();

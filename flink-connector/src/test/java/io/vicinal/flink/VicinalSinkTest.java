@@ -3,14 +3,19 @@ package io.vicinal.flink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.flink.connection.Batching;
+import io.vicinal.flink.connection.Patience;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.apache.flink.test.junit5.MiniClusterExtension;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class VicinalSinkTest {
   @RegisterExtension static final MiniClusterExtension CLUSTER = SmallCluster.create();
+
+  private static final Attribute LATER = new Attribute("later", ScalarType.DATE);
 
   private TestNode node;
 
@@ -78,6 +85,33 @@ final class VicinalSinkTest {
     KeyedChanges.job(6, 3, backwards, n -> n).execute();
 
     assertThat(KeyedChanges.versions(node)).isEqualTo(KeyedChanges.lastChanges(6, 3));
+  }
+
+  @Test
+  void goesOnWithItsColumnsWhenTheCollectionGetsMore() throws Exception {
+    node.create(CollectionSpec.of("points", KeyedChanges.SCHEMA));
+    VicinalSink<Long> sink = KeyedChanges.sink(node.uri(), 100).build();
+    FakeTask task = new FakeTask();
+    SinkOptions options = new SinkOptions(sink.target(), Batching.DEFAULT, Patience.DEFAULT);
+    TaskServices services = task.services();
+    try (MutationWriter<Long> writer =
+        sink.open(services, memory -> new FlightTransport(options, services.writer(), memory))) {
+      List<Runnable> events =
+          List.of(
+              () -> node.database().addAttributes("points", List.of(LATER)),
+              () -> node.restart(() -> {}));
+      long next = 1;
+      for (Runnable event : events) {
+        event.run();
+        for (long end = next + 10; next < end; next++) {
+          writer.write(next, MutationWriterTest.CONTEXT);
+        }
+        writer.flush(false);
+      }
+    }
+
+    assertThat(KeyedChanges.versions(node)).isEqualTo(KeyedChanges.lastChanges(20, 100));
+    assertThat(node.collection("points").schema().attributes()).endsWith(LATER);
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.VicinalException;
 import io.vicinal.flink.InvalidRecordHandler;
 import io.vicinal.flink.MutationConverter;
 import io.vicinal.flink.VicinalSink;
@@ -21,9 +22,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.flink.cdc.common.event.TableId;
+import org.apache.flink.cdc.common.schema.Column;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.configuration.Configuration;
+import org.apache.flink.table.api.ValidationException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,6 +101,21 @@ record Destination(Configuration options, ZoneId zone) implements Serializable {
 
   Optional<Attribute> extraColumns() {
     return options.getOptional(EXTRA_COLUMNS).map(name -> new Attribute(name, ScalarType.JSON));
+  }
+
+  /** A new attribute for a column; none for a name that only JSON can take. */
+  Optional<Attribute> attributeFor(Column column) {
+    try {
+      return Optional.of(new Attribute(column.getName(), Values.typeOf(column.getType())));
+    } catch (VicinalException e) {
+      if (extraColumns().isEmpty()) {
+        throw new ValidationException(
+            "%s. Rename it by a transform, or set '%s'"
+                .formatted(e.getMessage(), EXTRA_COLUMNS.key()),
+            e);
+      }
+      return Optional.empty();
+    }
   }
 
   NullVectors nullVectors() {

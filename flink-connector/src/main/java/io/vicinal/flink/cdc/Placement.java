@@ -3,6 +3,7 @@ package io.vicinal.flink.cdc;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.CollectionSchema;
+import java.util.List;
 import java.util.Optional;
 import org.apache.flink.cdc.common.schema.Column;
 import org.apache.flink.table.api.ValidationException;
@@ -20,6 +21,18 @@ record Placement(CollectionSchema schema, Destination destination) {
   /** Whether a vector field or an attribute has the column's name. */
   boolean hasField(Column column) {
     return schema.findVectorField(column.getName()).isPresent() || attribute(column).isPresent();
+  }
+
+  /** The attributes that the collection needs for columns; none if these are to go into JSON. */
+  List<Attribute> lacking(List<Column> columns) {
+    Optional<Attribute> extra = destination.extraColumns();
+    if (extra.isPresent()) {
+      return schema.fieldNames().contains(extra.get().name()) ? List.of() : List.of(extra.get());
+    }
+    return columns.stream()
+        .filter(column -> !hasField(column))
+        .flatMap(column -> destination.attributeFor(column).stream())
+        .toList();
   }
 
   /**

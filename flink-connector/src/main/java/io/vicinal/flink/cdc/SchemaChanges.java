@@ -1,11 +1,13 @@
 package io.vicinal.flink.cdc;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.flink.connection.PatientCalls;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import org.apache.flink.cdc.common.event.AddColumnEvent;
 import org.apache.flink.cdc.common.event.AlterColumnTypeEvent;
@@ -75,18 +77,34 @@ record SchemaChanges(Destination destination, Set<SchemaChangeEventType> accepte
     String name = Destination.collection(change.tableId());
     if (change instanceof CreateTableEvent create) {
       TableShape table = new TableShape(create.getSchema(), destination);
-      table.requireFits(findOrCreate(name, table));
+      CollectionSchema schema = findOrCreate(name, table);
+      List<Attribute> lacking = new Placement(schema, destination).lacking(table.values());
+      table.requireFits(schema.withAttributes(lacking));
+      add(name, lacking);
     } else if (change instanceof AddColumnEvent add) {
-      Placement placement = new Placement(schema(name, null), destination);
-      add.getAddedColumns().forEach(added -> placement.of(added.getAddColumn()));
-    } else if (change instanceof AlterColumnTypeEvent alter) {
+      List<Column> columns =
+          add.getAddedColumns().stream()
+              .map(AddColumnEvent.ColumnWithPosition::getAddColumn)
+              .toList();
       CollectionSchema schema = schema(name, null);
-      Placement placement = new Placement(schema, destination);
+      List<Attribute> lacking = new Placement(schema, destination).lacking(columns);
+      columns.forEach(new Placement(schema.withAttributes(lacking), destination)::of);
+      add(name, lacking);
+    } else if (change instanceof AlterColumnTypeEvent alter) {
+      Placement placement = new Placement(schema(name, null), destination);
       // The others are the key, which only the writers know, and those that go into JSON.
       alter.getTypeMapping().entrySet().stream()
           .map(altered -> Column.physicalColumn(altered.getKey(), altered.getValue()))
           .filter(placement::hasField)
           .forEach(placement::of);
+    }
+  }
+
+  private void add(String name, List<Attribute> attributes) throws InterruptedException {
+    if (!attributes.isEmpty()) {
+      try (PatientCalls calls = destination.calls(name, null)) {
+        calls.call(collection -> collection.addAttributes(attributes));
+      }
     }
   }
 

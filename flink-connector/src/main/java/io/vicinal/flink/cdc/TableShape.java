@@ -4,13 +4,11 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.IdType;
 import io.vicinal.api.VectorField;
-import io.vicinal.api.VicinalException;
 import io.vicinal.flink.columns.VectorOptions;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.flink.cdc.common.data.RecordData;
 import org.apache.flink.cdc.common.schema.Column;
 import org.apache.flink.cdc.common.schema.Schema;
@@ -69,7 +67,7 @@ record TableShape(Schema table, Destination destination) implements Serializable
         Vectors.require(column);
         vectors.add(VectorField.of(column.getName(), dimension, vector.metricOrDefault()));
       } else {
-        attribute(column).ifPresent(attributes::add);
+        destination.attributeFor(column).ifPresent(attributes::add);
       }
     }
     if (vectors.isEmpty()) {
@@ -79,21 +77,6 @@ record TableShape(Schema table, Destination destination) implements Serializable
     }
     destination.extraColumns().ifPresent(attributes::add);
     return new CollectionSchema(idType(), vectors, attributes);
-  }
-
-  /** None for a column whose name no attribute can have, if it can go into JSON. */
-  private Optional<Attribute> attribute(Column column) {
-    try {
-      return Optional.of(new Attribute(column.getName(), Values.typeOf(column.getType())));
-    } catch (VicinalException e) {
-      if (destination.extraColumns().isEmpty()) {
-        throw new ValidationException(
-            "%s. Rename it by a transform, or set '%s'"
-                .formatted(e.getMessage(), Destination.EXTRA_COLUMNS.key()),
-            e);
-      }
-      return Optional.empty();
-    }
   }
 
   /** Refuses a collection that the rows do not fit, naming the column. */

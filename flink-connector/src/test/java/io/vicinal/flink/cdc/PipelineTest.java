@@ -3,12 +3,14 @@ package io.vicinal.flink.cdc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.flink.SmallCluster;
@@ -93,7 +95,7 @@ final class PipelineTest {
     AddColumnEvent add = books.add("year", DataTypes.INT());
     Rows wider = books.after(add);
     Pipeline.run(
-        sink(Map.of("sink.extra-columns", "extra", "vector.embedding.metric", "dot")),
+        sink(Map.of("vector.embedding.metric", "dot")),
         SchemaChangeBehavior.LENIENT,
         List.of(
             books.create(),
@@ -109,8 +111,7 @@ final class PipelineTest {
 
     assertThat(node.records("books").values())
         .containsExactly(
-            record(1, EAST, Map.of("title", "kept")),
-            record(2, NORTH, Map.of("extra", "{\"year\":1999}")));
+            record(1, EAST, Map.of("title", "kept")), record(2, NORTH, Map.of("year", 1999)));
     assertThat(node.records("films").values())
         .containsExactly(record(2, NORTH, Map.of("title", "moved")));
     assertThat(node.collection("films").schema().vectorFields())
@@ -167,6 +168,24 @@ final class PipelineTest {
             () -> applier.applySchemaChange(new CreateTableEvent(docs("new").table(), DOCS)))
         .hasMessageContaining("vector.<column>.dimension");
     assertThat(node.exists("new")).isFalse();
+  }
+
+  @Test
+  void givesACollectionThatExistsTheAttributesThatItLacksOrOneForThemAll() {
+    Rows docs = docs("grown");
+    AddColumnEvent year = docs.add("year", DataTypes.INT());
+    MetadataApplier plain = sink(Map.of()).getMetadataApplier();
+    plain.applySchemaChange(docs.create());
+    plain.applySchemaChange(docs.after(year).create());
+    plain.applySchemaChange(year);
+    MetadataApplier json = sink(Map.of("sink.extra-columns", "extra")).getMetadataApplier();
+    json.applySchemaChange(docs.add("pages", DataTypes.INT()));
+
+    assertThat(node.collection("grown").schema().attributes())
+        .containsExactly(
+            new Attribute("title", ScalarType.STRING),
+            new Attribute("year", ScalarType.INT32),
+            new Attribute("extra", ScalarType.JSON));
   }
 
   @Test

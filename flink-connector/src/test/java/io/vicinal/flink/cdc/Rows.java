@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Rows of a table as a source of Flink CDC gives them. */
 record Rows(TableId table, Schema schema) {
-  Event create() {
+  CreateTableEvent create() {
     return new CreateTableEvent(table, schema);
   }
 
