@@ -4,7 +4,6 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import java.io.Serializable;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -30,12 +29,6 @@ import java.util.Map;
  * </table>
  */
 public final class MessageFormat implements Serializable {
-  /** The names of all options but those that start with {@link #RENAME}. */
-  public static final List<String> OPTIONS = FormatOptions.NAMES;
-
-  /** What the name of an option starts with that renames a field. */
-  public static final String RENAME = FormatOptions.RENAME;
-
   private static final long serialVersionUID = 1L;
 
   @SuppressWarnings("serial") // Map.copyOf gives a serializable one.

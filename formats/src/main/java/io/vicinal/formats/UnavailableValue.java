@@ -2,12 +2,16 @@ package io.vicinal.formats;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,8 +54,19 @@ final class UnavailableValue {
   }
 
   private boolean areBytes(List<?> elements) {
-    return IntStream.range(0, bytes.length)
-        .allMatch(i -> elements.get(i) instanceof Number each && each.doubleValue() == bytes[i]);
+    return IntStream.range(0, bytes.length).allMatch(i -> wasWrittenAs(bytes[i], elements.get(i)));
+  }
+
+  /** The numbers of an array of days or timestamps have been taken for those by now. */
+  private static boolean wasWrittenAs(byte number, @Nullable Object element) {
+    if (element instanceof LocalDate day) {
+      return day.toEpochDay() == number;
+    }
+    if (element instanceof Instant instant) {
+      return Stream.of(ChronoUnit.MILLIS, ChronoUnit.MICROS, ChronoUnit.NANOS)
+          .anyMatch(unit -> Instant.EPOCH.plus(number, unit).equals(instant));
+    }
+    return element instanceof Number found && found.doubleValue() == number;
   }
 
   /** Without reading the elements, which may be those of a vector; -1 for what is no array. */

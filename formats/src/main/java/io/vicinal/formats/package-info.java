@@ -3,7 +3,7 @@
  * and Kafka Connect. Start at {@link io.vicinal.formats.MessageFormat}.
  *
  * <pre>
- *   bytes ── JSON, Avro ──► plain values ── Debezium's envelope ──► fields ── mapping ──► change
+ *   bytes ─ JSON, Avro ─► plain values ─ Debezium's envelope ─► fields ─ mapping ─► change
  * </pre>
  *
  * <p>Plain values are null, Boolean, Number, String, ByteBuffer, LocalDate, Instant, List and Map.

@@ -1,0 +1,54 @@
+package io.vicinal.formats;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MessageFormatTest {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          fromat=json                            | option 'fromat' is unknown; the options are
+          format=xml                             | expected one of [json, avro, avro-confluent,
+          id-field=                              | option 'id-field' is empty
+          format=avro                            | option 'avro-schema' is missing
+          avro-schema={}                         | option 'avro-schema' has no effect
+          format=avro avro-schema={              | option 'avro-schema' is no Avro schema
+          format=avro avro-schema="int"          | is of type int; expected a record
+          key-format=avro-confluent              | option 'registry-url' is missing
+          registry-url=http://r                  | option 'registry-url' has no effect
+          registry-token=secret                  | option 'registry-token' has no effect
+          registry-user=me                       | option 'registry-password' is missing
+          unavailable-value=x                    | option 'unavailable-value' has no effect
+          rename.a=v rename.b=v                  | is a second source of 'v'
+          rename.a=titel                         | option 'rename.a' is 'titel'; expected one of
+          rename.a=id                            | the option 'id-field' names the id
+          format=avro-confluent registry-url=r:8081             | is no plain HTTP URL
+          format=avro-confluent registry-url=http://me:secret@r | without credentials
+          """)
+  void refusesOptionsThatCannotBeMeantAndShowsNoSecret(String options, String reason) {
+    VicinalException error =
+        catchThrowableOfType(VicinalException.class, () -> Docs.decoder(options.split(" ")));
+
+    assertThat(error).hasMessageContaining(reason).hasMessageNotContaining("secret");
+    assertThat(error.code()).isEqualTo(ErrorCode.INVALID_CONFIGURATION);
+  }
+
+  @Test
+  void hasEveryOptionOnItsPage() throws IOException {
+    String page = Files.readString(Path.of("../docs/kafka-formats.md"));
+
+    assertThat(FormatOptions.NAMES)
+        .allSatisfy(option -> assertThat(page).containsPattern("(?m)^\\| [^|]*`" + option + "`"));
+  }
+}
