@@ -64,7 +64,22 @@
     </dependency>
     <dependency>
       <groupId>io.vicinal</groupId>
+      <artifactId>vicinal-test-kit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.vicinal</groupId>
+      <artifactId>vicinal-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.vicinal</groupId>
       <artifactId>vicinal-examples-broker</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -8,6 +8,7 @@ import io.vicinal.api.HnswParameters;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Quantization.Scheme;
 import io.vicinal.api.SearchEffort;
+import io.vicinal.testkit.SharedData;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -3,6 +3,7 @@ package io.vicinal.server.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.vicinal.testkit.SharedData;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

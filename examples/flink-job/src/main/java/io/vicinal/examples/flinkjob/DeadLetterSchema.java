@@ -1,9 +1,10 @@
 package io.vicinal.examples.flinkjob;
 
-import java.nio.charset.StandardCharsets;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.formats.Message;
 import org.apache.flink.connector.kafka.sink.KafkaRecordSerializationSchema;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,11 +12,6 @@ import org.jspecify.annotations.Nullable;
  * reader is mended, and where it came from and what was wrong as headers.
  */
 final class DeadLetterSchema implements KafkaRecordSerializationSchema<DeadLetter> {
-  static final String REASON = "reason";
-  static final String TOPIC = "topic";
-  static final String PARTITION = "partition";
-  static final String OFFSET = "offset";
-
   private static final long serialVersionUID = 1;
 
   private final String topic;
@@ -27,18 +23,11 @@ final class DeadLetterSchema implements KafkaRecordSerializationSchema<DeadLette
   @Override
   public ProducerRecord<byte[], byte[]> serialize(
       DeadLetter letter, KafkaSinkContext context, @Nullable Long timestamp) {
-    KafkaMessage message = letter.message();
+    Message message = letter.message();
     ProducerRecord<byte[], byte[]> record =
         new ProducerRecord<>(topic, message.key(), message.value());
-    Headers headers = record.headers();
-    headers.add(REASON, utf8(letter.reason()));
-    headers.add(TOPIC, utf8(message.topic()));
-    headers.add(PARTITION, utf8(Integer.toString(message.partition())));
-    headers.add(OFFSET, utf8(Long.toString(message.offset())));
+    VicinalException error = new VicinalException(ErrorCode.INVALID_RECORD, letter.reason());
+    message.deadLetterHeaders(error).forEach(record.headers()::add);
     return record;
-  }
-
-  private static byte[] utf8(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
   }
 }

@@ -3,6 +3,7 @@ package io.vicinal.examples.flinkjob;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VicinalException;
+import io.vicinal.formats.Message;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,7 @@ final class SynsetDecoder {
    * @throws MalformedMessageException if the key is no id, the value is not exactly one record, or
    *     the two contradict each other
    */
-  static SynsetChange decode(KafkaMessage message) throws MalformedMessageException {
+  static SynsetChange decode(Message message) throws MalformedMessageException {
     byte[] key = message.key();
     if (key == null) {
       throw new MalformedMessageException("key: expected the id of a synset, found none");

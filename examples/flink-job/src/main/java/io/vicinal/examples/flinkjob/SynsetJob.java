@@ -1,6 +1,8 @@
 package io.vicinal.examples.flinkjob;
 
 import io.vicinal.examples.flinkjob.JobSettings.Extent;
+import io.vicinal.flink.kafka.KafkaMessages;
+import io.vicinal.formats.Message;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.typeinfo.TypeInformation;
 import org.apache.flink.api.connector.sink2.Sink;
@@ -54,15 +56,15 @@ final class SynsetJob {
 
   // The offsets' initializer still asks for the type that Kafka's consumer has replaced.
   @SuppressWarnings("deprecation")
-  private static KafkaSource<KafkaMessage> source(JobSettings settings) {
-    KafkaSourceBuilder<KafkaMessage> source =
-        KafkaSource.<KafkaMessage>builder()
+  private static KafkaSource<Message> source(JobSettings settings) {
+    KafkaSourceBuilder<Message> source =
+        KafkaSource.<Message>builder()
             .setBootstrapServers(settings.bootstrapServers())
             .setTopics(settings.topic())
             .setGroupId(settings.group())
             // A job that starts without a checkpoint goes on where the last one committed.
             .setStartingOffsets(OffsetsInitializer.committedOffsets(OffsetResetStrategy.EARLIEST))
-            .setDeserializer(new KafkaMessageSchema());
+            .setDeserializer(KafkaMessages.deserializer());
     if (settings.extent() == Extent.BOUNDED) {
       source.setBounded(OffsetsInitializer.latest());
     }

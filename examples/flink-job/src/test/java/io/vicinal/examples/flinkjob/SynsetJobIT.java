@@ -1,31 +1,23 @@
 package io.vicinal.examples.flinkjob;
 
+import static io.vicinal.examples.flinkjob.KafkaClients.header;
 import static io.vicinal.examples.flinkjob.SynsetMessages.encode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.RecordId;
 import io.vicinal.examples.broker.KafkaBroker;
 import io.vicinal.examples.flinkjob.JobSettings.Extent;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,7 +38,7 @@ class SynsetJobIT {
     try (KafkaBroker broker = KafkaBroker.start(data, KafkaBroker.ANY_PORT)) {
       Topics.create(broker.bootstrapServers(), PARTITIONS, TOPIC, DEAD_LETTERS);
       byte[] cutShort = Arrays.copyOf(value(0, "cut short"), 9);
-      try (KafkaProducer<String, byte[]> producer = producer(broker)) {
+      try (KafkaProducer<String, byte[]> producer = KafkaClients.producer(broker)) {
         for (int i = 0; i < SYNSETS; i++) {
           send(producer, id(i), value(i, "first"));
         }
@@ -74,9 +66,9 @@ class SynsetJobIT {
       assertThat(text(30)).isEqualTo("third");
       assertThat(text(75)).isEqualTo("first");
 
-      List<ConsumerRecord<String, byte[]>> letters = deadLetters(broker, 2);
+      List<ConsumerRecord<String, byte[]>> letters = KafkaClients.read(broker, DEAD_LETTERS, 2);
       assertThat(letters)
-          .extracting(letter -> header(letter, DeadLetterSchema.REASON))
+          .extracting(letter -> header(letter, "vicinal.error.message"))
           .containsExactlyInAnyOrder(
               "field text: expected a length of at most the 2 bytes that are left of 9, found 9",
               "key: expected the id of a synset, found none");
@@ -84,9 +76,9 @@ class SynsetJobIT {
           letters.stream().filter(letter -> letter.key() != null).findFirst().orElseThrow();
       assertThat(first.key()).isEqualTo(id(0));
       assertThat(first.value()).isEqualTo(cutShort);
-      assertThat(header(first, DeadLetterSchema.TOPIC)).isEqualTo(TOPIC);
-      assertThat(header(first, DeadLetterSchema.PARTITION)).isIn("0", "1");
-      assertThat(header(first, DeadLetterSchema.OFFSET)).containsOnlyDigits();
+      assertThat(header(first, "vicinal.topic")).isEqualTo(TOPIC);
+      assertThat(header(first, "vicinal.partition")).isIn("0", "1");
+      assertThat(header(first, "vicinal.offset")).containsOnlyDigits();
     }
   }
 
@@ -120,42 +112,11 @@ class SynsetJobIT {
         .get(SynsetCollection.TEXT);
   }
 
-  private static KafkaProducer<String, byte[]> producer(KafkaBroker broker) {
-    return new KafkaProducer<>(
-        Map.of("bootstrap.servers", broker.bootstrapServers(), "acks", "all"),
-        new StringSerializer(),
-        new ByteArraySerializer());
-  }
-
   // Kafka's key and value may be null; its parameters do not say so.
   @SuppressWarnings("NullAway")
   private static void send(
       KafkaProducer<String, byte[]> producer, @Nullable String key, byte @Nullable [] value)
       throws Exception {
     producer.send(new ProducerRecord<>(TOPIC, key, value)).get();
-  }
-
-  private static List<ConsumerRecord<String, byte[]>> deadLetters(KafkaBroker broker, int count) {
-    try (KafkaConsumer<String, byte[]> consumer =
-        new KafkaConsumer<>(
-            Map.of("bootstrap.servers", broker.bootstrapServers()),
-            new StringDeserializer(),
-            new ByteArrayDeserializer())) {
-      List<TopicPartition> partitions =
-          IntStream.range(0, PARTITIONS)
-              .mapToObj(p -> new TopicPartition(DEAD_LETTERS, p))
-              .toList();
-      consumer.assign(partitions);
-      consumer.seekToBeginning(partitions);
-      List<ConsumerRecord<String, byte[]>> letters = new ArrayList<>();
-      while (letters.size() < count) {
-        consumer.poll(Duration.ofSeconds(1)).forEach(letters::add);
-      }
-      return letters;
-    }
-  }
-
-  private static String header(ConsumerRecord<String, byte[]> letter, String name) {
-    return new String(letter.headers().lastHeader(name).value(), StandardCharsets.UTF_8);
   }
 }

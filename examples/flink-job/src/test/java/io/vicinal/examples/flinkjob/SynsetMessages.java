@@ -1,6 +1,7 @@
 package io.vicinal.examples.flinkjob;
 
 import io.vicinal.examples.wordnet.Synset;
+import io.vicinal.formats.Message;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,19 +29,23 @@ final class SynsetMessages {
     record.put("lexical_file", event.lexicalFile());
     record.put("lemmas", event.lemmas());
     record.put("produced_at", event.producedAtMillis());
+    return encode(record);
+  }
+
+  static byte[] encode(GenericRecord record) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     BinaryEncoder encoder = EncoderFactory.get().directBinaryEncoder(bytes, null);
     try {
-      new GenericDatumWriter<GenericRecord>(SCHEMA).write(record, encoder);
+      new GenericDatumWriter<GenericRecord>(record.getSchema()).write(record, encoder);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     return bytes.toByteArray();
   }
 
-  static KafkaMessage message(@Nullable String key, byte @Nullable [] value) {
+  static Message message(@Nullable String key, byte @Nullable [] value) {
     byte[] keyBytes = key == null ? null : key.getBytes(StandardCharsets.UTF_8);
-    return new KafkaMessage("synsets", 0, 7, keyBytes, value);
+    return new Message("synsets", 0, 7, keyBytes, value);
   }
 
   private static Schema schema() {

@@ -1,4 +1,4 @@
-package io.vicinal.server.bench;
+package io.vicinal.testkit;
 
 import static org.assertj.core.api.Assumptions.assumeThat;
 
@@ -6,11 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Data sets that are too large for the repository, in {@code shared/data} beside or above it. */
-final class SharedData {
+public final class SharedData {
   private SharedData() {}
 
   /** A folder of data; the test is skipped where there is none. */
-  static Path require(String name) {
+  public static Path require(String name) {
     Path found = Path.of("").toAbsolutePath();
     while (found.getParent() != null && !Files.isDirectory(data(found, name))) {
       found = found.getParent();
