@@ -2,7 +2,6 @@ package io.vicinal.flink.table;
 
 import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.ErrorCode;
-import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteCollection;
@@ -109,29 +108,30 @@ public final class VicinalCatalog implements Catalog {
 
   @Override
   public CatalogBaseTable getTable(ObjectPath path) throws TableNotExistException {
-    return ask(path, collection -> table(collection, Map.of()));
+    return ask(path, this::table);
   }
 
-  /** The newest snapshot that there was at that moment, but for those that sources make. */
+  /**
+   * Refuses {@code FOR SYSTEM_TIME AS OF} a constant, and names the hint that does the same.
+   *
+   * <p>Flink's logical plan tells scans apart by name, columns and hints. It takes two moments of a
+   * table for one, before it looks at {@link CatalogTable#getSnapshot}, and a catalog cannot see
+   * whether a job has two.
+   */
   @Override
-  public CatalogBaseTable getTable(ObjectPath path, long epochMillis)
-      throws TableNotExistException {
-    SnapshotAddress moment =
-        new SnapshotAddress(path.getObjectName(), Instant.ofEpochMilli(epochMillis).toString());
-    return ask(
-        path,
-        collection -> {
-          // Another node may have just made the snapshot that the moment means.
-          collection.awaitLatest();
-          String snapshot = moment.choose(collection.snapshots()).name();
-          return table(collection, Map.of(ScanOptions.SNAPSHOT.key(), snapshot));
-        });
+  public CatalogBaseTable getTable(ObjectPath path, long epochMillis) {
+    throw new UnsupportedOperationException(
+        "catalog '%s' has no FOR SYSTEM_TIME AS OF; expected `%s` /*+ OPTIONS('%s' = '%s') */"
+            .formatted(
+                name,
+                path.getObjectName(),
+                ScanOptions.SNAPSHOT.key(),
+                Instant.ofEpochMilli(epochMillis)));
   }
 
-  private CatalogTable table(RemoteCollection collection, Map<String, String> more) {
+  private CatalogTable table(RemoteCollection collection) {
     Map<String, String> options = new HashMap<>(tableOptions);
     options.put(VicinalTableOptions.COLLECTION.key(), collection.name());
-    options.putAll(more);
     return CatalogTable.newBuilder()
         .schema(TableColumns.describe(collection.schema()))
         .options(options)

@@ -244,19 +244,22 @@ final class TableScanTest {
     useCatalog();
     Instant made =
         new SnapshotAddress("docs", "two").choose(node.collection("docs").snapshots()).createdAt();
-    String asOf = "docs FOR SYSTEM_TIME AS OF TIMESTAMP '%s'";
-    String then = asOf.formatted(made.toString().replace('T', ' ').replace("Z", ""));
+    String then = "docs /*+ OPTIONS('scan.snapshot' = '" + made + "') */";
 
     assertThat(sql.listTables()).contains("docs");
     assertThat(sql.from("docs").getResolvedSchema().getColumnNames())
         .isEqualTo(SCHEMA.fieldNames());
-    // Flink takes two scans of a table for one unless their hints differ.
-    String now = "docs /*+ OPTIONS('scan.mode' = 'snapshot') */";
-    assertThat(select("SELECT id FROM " + now + " UNION ALL SELECT -id FROM " + then))
+    assertThat(select("SELECT id FROM docs UNION ALL SELECT -id FROM " + then))
         .extracting(row -> row.<Long>getFieldAs(0))
         .containsExactlyInAnyOrder(1L, 2L, 3L, -1L, -2L);
-    assertThatThrownBy(() -> scanOf("SELECT id FROM " + asOf.formatted("2001-01-01 00:00:00")))
-        .hasStackTraceContaining("no snapshot '2001-01-01T00:00:00Z' of collection 'docs'");
+  }
+
+  @Test
+  void aCatalogRefusesTimeTravelWhichFlinkWouldTakeForThePresent() {
+    useCatalog();
+    String then = "docs FOR SYSTEM_TIME AS OF TIMESTAMP '2999-01-01 00:00:00'";
+    assertThatThrownBy(() -> scanOf("SELECT id FROM docs UNION ALL SELECT id FROM " + then))
+        .hasStackTraceContaining("`docs` /*+ OPTIONS('scan.snapshot' = '2999-01-01T00:00:00Z') */");
   }
 
   @Test
