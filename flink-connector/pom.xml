@@ -14,7 +14,6 @@
 
   <properties>
     <shaded>io.vicinal.flink.shaded</shaded>
-    <vicinal.test.flags>-Dvicinal.flink.version=${flink.version}</vicinal.test.flags>
   </properties>
 
   <dependencies>
@@ -117,6 +116,23 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.vicinal</groupId>
+      <artifactId>vicinal-test-kit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- Built first, for the trial, which starts it with its own class path. -->
+    <dependency>
+      <groupId>io.vicinal</groupId>
+      <artifactId>vicinal-examples-broker</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
@@ -154,6 +170,24 @@
             </additionalClasspathDependency>
           </additionalClasspathDependencies>
         </configuration>
+      </plugin>
+      <!-- For bin/torture, whose trial of exactly once is a test. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-class-path</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <includeScope>test</includeScope>
+              <outputFile>${project.build.directory}/test-classpath.txt</outputFile>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <!--
         The one jar. Flink loads a job's classes child first, but a jar in lib/ shares its class

@@ -1,4 +1,4 @@
-package io.vicinal.flink;
+package io.vicinal.flink.trial;
 
 import org.apache.flink.table.api.EnvironmentSettings;
 import org.apache.flink.table.api.TableEnvironment;

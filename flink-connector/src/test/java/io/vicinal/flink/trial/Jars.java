@@ -1,0 +1,56 @@
+package io.vicinal.flink.trial;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Finds the jars that processes are given, and makes those of jobs. */
+final class Jars {
+  private Jars() {}
+
+  /** The jar in which a class of the class path is. */
+  static Path of(Class<?> type) {
+    return Path.of(URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString()));
+  }
+
+  /** The jar that Maven has made of a module. */
+  static Path packaged(Path module) throws IOException {
+    try (var jars = Files.newDirectoryStream(module.resolve("target"), "vicinal-*.jar")) {
+      for (Path jar : jars) {
+        if (!jar.toString().endsWith("-tests.jar")) {
+          return jar;
+        }
+      }
+    }
+    throw new IOException("no jar in " + module.resolve("target") + "; expected it packaged");
+  }
+
+  static String classPath(List<Path> first, Path last) {
+    return Stream.concat(first.stream(), Stream.of(last))
+        .map(Path::toString)
+        .collect(joining(File.pathSeparator));
+  }
+
+  /** Adds a class to a jar, which is made if there is none. */
+  static Path add(Class<?> type, Path jar) throws IOException {
+    String name = type.getName().replace('.', '/') + ".class";
+    try (FileSystem entries = FileSystems.newFileSystem(jar, Map.of("create", true));
+        InputStream bytes = requireNonNull(type.getClassLoader().getResourceAsStream(name))) {
+      Path entry = entries.getPath(name);
+      Files.createDirectories(entry.getParent());
+      Files.copy(bytes, entry);
+    }
+    return jar;
+  }
+}

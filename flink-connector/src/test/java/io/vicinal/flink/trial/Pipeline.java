@@ -1,0 +1,148 @@
+package io.vicinal.flink.trial;
+
+import io.vicinal.flink.TestNode;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.flink.connector.kafka.source.KafkaSource;
+import org.apache.flink.runtime.util.EnvironmentInformation;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+
+/**
+ * A Kafka broker, Flink with the packaged connector in {@code lib/}, and a node: four processes of
+ * what Maven has built, which come back at the same addresses.
+ */
+final class Pipeline implements AutoCloseable {
+  private static final int NO_WHEELS = 3;
+
+  private final Path directory;
+  private final Path connector;
+  private final FlinkProcesses flink;
+  private final int brokerPort = TestNode.freePort();
+  private final int nodePort = TestNode.freePort();
+  private final ServerProcess broker;
+  private final ServerProcess node;
+
+  private Pipeline(Path checkout, Path directory) throws IOException {
+    this.directory = directory;
+    this.connector = Jars.packaged(checkout.resolve("flink-connector"));
+    this.flink =
+        FlinkProcesses.configure(
+            flinkHome(checkout),
+            directory,
+            List.of(connector, Jars.of(KafkaSource.class), Jars.of(KafkaConsumer.class)));
+    this.broker = brokerOf(checkout.resolve("examples/broker"));
+    this.node = nodeOf(checkout.resolve("server"));
+  }
+
+  /** Makes a Flink distribution on first use; false if its wheels cannot be had. */
+  static boolean installFlink(Path checkout) throws IOException, InterruptedException {
+    Path script = checkout.resolve("flink-connector/src/test/scripts/flink-home");
+    int code =
+        new ProcessBuilder(script.toString(), flinkVersion(), flinkHome(checkout).toString())
+            .inheritIO()
+            .start()
+            .waitFor();
+    if (code != 0 && code != NO_WHEELS) {
+      throw new IOException(script + " ended with " + code);
+    }
+    return code == 0;
+  }
+
+  /**
+   * Starts all four, and returns when they serve.
+   *
+   * @param directory an empty one, for their data and logs
+   */
+  static Pipeline start(Path checkout, Path directory) throws IOException {
+    Pipeline pipeline = new Pipeline(checkout, directory);
+    // They would outlive a trial that is interrupted.
+    Runtime.getRuntime().addShutdownHook(new Thread(pipeline::close));
+    for (ServerProcess process : pipeline.processes()) {
+      process.start();
+    }
+    pipeline.processes().forEach(ServerProcess::awaitReady);
+    return pipeline;
+  }
+
+  List<ServerProcess> processes() {
+    return List.of(flink.jobManager(), flink.taskManager(), broker, node);
+  }
+
+  FlinkProcesses flink() {
+    return flink;
+  }
+
+  ServerProcess node() {
+    return node;
+  }
+
+  String nodeUri() {
+    return "grpc://127.0.0.1:" + nodePort;
+  }
+
+  String bootstrapServers() {
+    return "127.0.0.1:" + brokerPort;
+  }
+
+  /** A jar of a job's class alone. */
+  Path jar(Class<?> job) throws IOException {
+    return Jars.add(job, jarFor(job));
+  }
+
+  /** A jar of a job's class and the connector, which Flink then prefers to that in lib/. */
+  Path jarWithConnector(Class<?> job) throws IOException {
+    Path jar = jarFor(job);
+    return Files.exists(jar) ? jar : Jars.add(job, Files.copy(connector, jar));
+  }
+
+  @Override
+  public void close() {
+    processes().forEach(ServerProcess::kill);
+  }
+
+  private Path jarFor(Class<?> job) {
+    return directory.resolve(job.getSimpleName() + ".jar");
+  }
+
+  private ServerProcess brokerOf(Path module) throws IOException {
+    String libraries = Files.readString(module.resolve("target/classpath.txt")).strip();
+    return new ServerProcess(
+        "broker",
+        directory,
+        "ready: Kafka at",
+        List.of(
+            "-cp",
+            Jars.packaged(module) + File.pathSeparator + libraries,
+            "io.vicinal.examples.broker.LocalKafka",
+            "--data=" + directory.resolve("broker"),
+            "--port=" + brokerPort));
+  }
+
+  private ServerProcess nodeOf(Path module) throws IOException {
+    return new ServerProcess(
+        "node",
+        directory,
+        " is ready: ",
+        List.of(
+            "--add-opens=java.base/java.nio=ALL-UNNAMED",
+            "-Dio.netty.noUnsafe=false",
+            "-cp",
+            Jars.classPath(List.of(Jars.packaged(module)), module.resolve("target/lib/*")),
+            "io.vicinal.server.cli.Vicinal",
+            "server",
+            "--data=" + directory.resolve("node"),
+            "--port=0",
+            "--flight-port=" + nodePort));
+  }
+
+  private static Path flinkHome(Path checkout) {
+    return checkout.resolve("flink-connector/target/flink-" + flinkVersion());
+  }
+
+  private static String flinkVersion() {
+    return EnvironmentInformation.getVersion();
+  }
+}

@@ -1,0 +1,47 @@
+package io.vicinal.flink.trial;
+
+import io.vicinal.flink.VicinalSink;
+import io.vicinal.flink.kafka.KafkaMessages;
+import io.vicinal.formats.Message;
+import io.vicinal.formats.MessageFormat;
+import java.time.Duration;
+import java.util.Map;
+import org.apache.flink.api.common.eventtime.WatermarkStrategy;
+import org.apache.flink.connector.base.DeliveryGuarantee;
+import org.apache.flink.connector.kafka.source.KafkaSource;
+import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+
+/** A job as users write one: a topic of JSON and tombstones, into the collection of its name. */
+public final class TopicJob {
+  private TopicJob() {}
+
+  /** Runs the job: broker, node, name, guarantee, parallelism, ms between checkpoints. */
+  public static void main(String[] arguments) throws Exception {
+    String name = arguments[2];
+    KafkaSource<Message> source =
+        KafkaSource.<Message>builder()
+            .setBootstrapServers(arguments[0])
+            .setTopics(name)
+            .setDeserializer(KafkaMessages.deserializer())
+            .build();
+    VicinalSink<Message> sink =
+        VicinalSink.<Message>builder()
+            .setUri(arguments[1])
+            .setCollection(name)
+            .setConverter(KafkaMessages.converter(MessageFormat.of(Map.of("format", "json"))))
+            .setDeliveryGuarantee(DeliveryGuarantee.valueOf(arguments[3]))
+            .setTransactionalId(name)
+            // Several batches a checkpoint: there is always something that a failure takes back.
+            .setBatchRows(50)
+            .setFlushInterval(Duration.ofMillis(100))
+            .build();
+    StreamExecutionEnvironment env = StreamExecutionEnvironment.getExecutionEnvironment();
+    env.setParallelism(Integer.parseInt(arguments[4]));
+    env.enableCheckpointing(Long.parseLong(arguments[5]));
+    env.fromSource(source, WatermarkStrategy.noWatermarks(), name)
+        .uid("source")
+        .sinkTo(sink)
+        .uid("sink");
+    env.execute(name);
+  }
+}

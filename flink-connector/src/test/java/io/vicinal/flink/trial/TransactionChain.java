@@ -1,0 +1,64 @@
+package io.vicinal.flink.trial;
+
+import io.vicinal.flink.trial.Finding.Kind;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The transactions that were applied, as the sink's log tells them: from the last one that the
+ * store knows, back by what each one follows. Those of checkpoints that failed are not on that way.
+ *
+ * @param last the store's number of the last transaction
+ * @param links how many transactions the way has
+ * @param changes in all of these
+ * @param first what the earliest one follows, which is 0 unless the log lacks one
+ */
+record TransactionChain(long last, long links, long changes, long first) {
+  /** A number is the count of transactions, and then six digits of a fingerprint. */
+  private static final long FINGERPRINTS = 1_000_000;
+
+  private static final Pattern MADE =
+      Pattern.compile("transaction (\\d+) follows (\\d+): (\\d+) changes");
+
+  private record Link(long previous, long changes) {}
+
+  static TransactionChain endingAt(long last, Stream<String> log) {
+    Map<Long, Link> made = new HashMap<>();
+    log.map(MADE::matcher)
+        .filter(Matcher::find)
+        .forEach(line -> made.put(number(line, 1), new Link(number(line, 2), number(line, 3))));
+    long links = 0;
+    long changes = 0;
+    long number = last;
+    for (Link link = made.remove(number); link != null; link = made.remove(number)) {
+      links++;
+      changes += link.changes();
+      number = link.previous();
+    }
+    return new TransactionChain(last, links, changes, number);
+  }
+
+  /** What is wrong with it, if so many changes were to be applied. */
+  List<Finding> judge(long expected) {
+    List<String> details = new ArrayList<>();
+    if (first != 0) {
+      details.add("the log lacks transaction " + first);
+    }
+    if (links != last / FINGERPRINTS) {
+      details.add(links + " transactions lead to " + last + "; expected " + last / FINGERPRINTS);
+    }
+    if (changes != expected) {
+      details.add("the transactions have " + changes + " changes; expected " + expected);
+    }
+    return details.stream().map(detail -> new Finding(Kind.WRONG_TRANSACTIONS, detail)).toList();
+  }
+
+  private static long number(Matcher line, int group) {
+    return Long.parseLong(line.group(group));
+  }
+}
