@@ -5,7 +5,6 @@ import contextlib
 import http.client
 import itertools
 import json
-import math
 import os
 import sys
 import time
@@ -15,6 +14,7 @@ import spark_session
 from ann import clusters, commandline, engines, environment, machine, options, tables
 from ann.commandline import positive, say
 from ann.errors import Refused
+from ann.results import percentile
 from cluster import processes
 
 PROG = "bin/bench load"
@@ -103,9 +103,7 @@ class Searches:
 
 
 def percentiles(latencies):
-    ordered = sorted(latencies)
-    return {"searches": len(ordered),
-            **{f"p{part}_ms": ordered[math.ceil(len(ordered) * part / 100) - 1] for part in (50, 99)}}
+    return {"searches": len(latencies), **{f"p{part}_ms": percentile(latencies, part) for part in (50, 99)}}
 
 
 class Loads:

@@ -7,6 +7,11 @@ import statistics
 REFERENCE = "hnswlib"
 
 
+def percentile(values, part):
+    """The least of the values that so many percent of them do not exceed."""
+    return sorted(values)[math.ceil(len(values) * part / 100) - 1]
+
+
 @dataclasses.dataclass(frozen=True)
 class Speed:
     """Queries a second at a recall. At least so many if every width found more than asked for."""

@@ -40,7 +40,8 @@ def main():
     # Builds the server where there is none, and says if it is older than its sources.
     if subprocess.run([processes.LAUNCHER, "--version"], stdout=subprocess.DEVNULL).returncode != 0:
         raise Refused("there is no server to run")
-    with contextlib.closing(processes.Client(java, measurements.DIMENSION, folder / "client.log")) as client:
+    arguments = [*processes.CLUSTER_LOAD, measurements.DIMENSION]
+    with contextlib.closing(processes.Client(java, arguments, folder / "client.log")) as client:
         found = measurements.measure(client, sizes, folder)
     (kernels.WORK / "cluster.json").write_text(json.dumps(found, indent=1), encoding="utf-8")
 

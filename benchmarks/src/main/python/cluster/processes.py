@@ -15,7 +15,8 @@ import kernels
 from ann.errors import Refused
 
 LAUNCHER = kernels.ROOT / "bin" / "vicinal"
-MAIN = "io.vicinal.benchmarks.ClusterLoad"
+# The first compiler only: the second would take the processors from the nodes.
+CLUSTER_LOAD = ["-XX:TieredStopAtLevel=1", "io.vicinal.benchmarks.ClusterLoad"]
 # A compiler thread that ended would take its counter with it.
 JAVA_OPTIONS = "-Xmx1g -XX:-UseDynamicNumberOfCompilerThreads"
 REPLICAS = 3
@@ -182,15 +183,14 @@ def cluster(count, folder):
 
 
 class Client:
-    """The process of ClusterLoad."""
+    """A main class of the benchmarks that reads commands, and answers each with a line of JSON."""
 
-    def __init__(self, java, dimension, log):
+    def __init__(self, java, arguments, log):
         self.log = log
         with open(log, "w", encoding="utf-8") as errors:
-            # The first compiler only: the second would take the processors from the nodes.
             self.process = subprocess.Popen(
-                [java, "-XX:TieredStopAtLevel=1", "--add-opens=java.base/java.nio=ALL-UNNAMED",
-                 "-Dio.netty.noUnsafe=false", "-cp", kernels.classpath(), MAIN, str(dimension)],
+                [java, "--add-opens=java.base/java.nio=ALL-UNNAMED", "-Dio.netty.noUnsafe=false",
+                 "-cp", kernels.classpath(), *map(str, arguments)],
                 stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors, text=True)
 
     def connect(self, nodes):

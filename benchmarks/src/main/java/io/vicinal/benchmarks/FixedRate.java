@@ -7,9 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Makes calls on a schedule, whether or not earlier ones were answered. A latency counts from when
@@ -22,12 +20,10 @@ final class FixedRate {
   static String run(Runnable call, int perSecond, int seconds, Executor threads) {
     AtomicInteger failed = new AtomicInteger();
     List<CompletableFuture<Long>> calls = new ArrayList<>();
-    long start = System.nanoTime();
+    Schedule schedule = new Schedule(System.nanoTime(), perSecond);
     for (int i = 0; i < perSecond * seconds; i++) {
-      long due = start + TimeUnit.SECONDS.toNanos(i) / perSecond;
-      while (due - System.nanoTime() > 0) {
-        LockSupport.parkNanos(due - System.nanoTime());
-      }
+      long due = schedule.due(i);
+      schedule.await(i);
       calls.add(CompletableFuture.supplyAsync(() -> latency(call, due, failed), threads));
     }
     long[] nanos = calls.stream().mapToLong(CompletableFuture::join).sorted().toArray();
