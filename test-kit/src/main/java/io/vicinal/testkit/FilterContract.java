@@ -78,6 +78,20 @@ interface FilterContract extends DatabaseUnderTest {
     assertThat(String.join(",", found)).isEqualTo(expected);
   }
 
+  @Test
+  default void scansRecordsThatAreNamedByIdAsTheyAreNow() {
+    VectorCollection points = points();
+    points.upsert(List.of(point(1, 1, 0), point(2, 2, 0), point(3, 3, 0), point(4, 4, 0)));
+    points.flush();
+    points.upsert(List.of(point(2, 2, 0), point(4, 4, 0).withAttributes(Map.of("number", 0L))));
+    points.delete(ids(3));
+
+    Filter named = FilterParser.parse("id IN (1, 2, 3, 4, 5) AND number > 0");
+    assertThat(scannedIds(points, ScanRequest.ALL.where(named)))
+        .containsExactlyInAnyOrderElementsOf(ids(1, 2));
+    assertThat(scannedIds(points, ScanRequest.ALL.where(named).limit(1))).hasSize(1);
+  }
+
   @ParameterizedTest
   @EnumSource(IdType.class)
   default void agreesWithTheMeaningOfFiltersOnEveryType(IdType idType) {

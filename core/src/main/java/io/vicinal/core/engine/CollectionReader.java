@@ -19,6 +19,7 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterBinding;
+import io.vicinal.api.filter.NamedIds;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.ChangeColumns;
 import io.vicinal.arrow.RecordBatches;
@@ -155,8 +156,7 @@ public final class CollectionReader implements ShardReader {
     RecordReader reader = reader(request.projection());
     EngineView view = views.get();
     try {
-      return new RecordScan(
-          view, new RowSelection(view.segments(), filter, request.limit()), reader);
+      return new RecordScan(view, select(view, request, filter), reader);
     } catch (RuntimeException e) {
       view.close();
       throw e;
@@ -171,7 +171,7 @@ public final class CollectionReader implements ShardReader {
     try {
       return new ViewScan(
           view::close,
-          new RowSelection(view.segments(), filter, request.limit()),
+          select(view, request, filter),
           VectorSchemaRoot.create(columns, allocator),
           allocator);
     } catch (RuntimeException | Error e) {
@@ -238,6 +238,14 @@ public final class CollectionReader implements ShardReader {
     try (EngineView view = views.get()) {
       return view.ledger().writers().lastCommitted(writer);
     }
+  }
+
+  private RowSelection select(EngineView view, ScanRequest request, Optional<RowFilter> filter) {
+    return request
+        .filter()
+        .flatMap(new NamedIds(schema.idType())::in)
+        .map(ids -> new RowSelection(view.segments(), ids, filter, request.limit()))
+        .orElseGet(() -> new RowSelection(view.segments(), filter, request.limit()));
   }
 
   private Optional<RowFilter> bind(Optional<Filter> filter) {

@@ -1,5 +1,6 @@
 package io.vicinal.core.engine;
 
+import io.vicinal.api.RecordId;
 import io.vicinal.core.filter.RowFilter;
 import io.vicinal.core.segment.RowChunk;
 import io.vicinal.core.segment.Rows;
@@ -7,6 +8,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.roaringbitmap.RoaringBitmap;
@@ -20,15 +22,25 @@ final class RowSelection {
   private int nextChunk;
   private BitSet rows = new BitSet();
 
-  private record Part(Rows rows, RoaringBitmap deleted) {}
+  /** The rows of a segment, and those of them that are returned if they pass the filter. */
+  private record Part(Rows rows, RoaringBitmap candidates) {}
 
   RowSelection(List<SegmentView> segments, Optional<RowFilter> filter, OptionalLong limit) {
-    this(segments.stream().map(each -> new Part(each.rows(), each.deleted())), filter, limit);
+    this(segments.stream().map(each -> new Part(each.rows(), each.live())), filter, limit);
+  }
+
+  /** Of the records with some ids, which the indexes of keys find. */
+  RowSelection(
+      List<SegmentView> segments,
+      Set<RecordId> ids,
+      Optional<RowFilter> filter,
+      OptionalLong limit) {
+    this(segments.stream().map(each -> new Part(each.rows(), each.live(ids))), filter, limit);
   }
 
   /** Of the rows of one segment, of which none is deleted. */
   RowSelection(Rows rows, Optional<RowFilter> filter, OptionalLong limit) {
-    this(Stream.of(new Part(rows, new RoaringBitmap())), filter, limit);
+    this(Stream.of(new Part(rows, RoaringBitmap.bitmapOfRange(0, rows.count()))), filter, limit);
   }
 
   private RowSelection(Stream<Part> segments, Optional<RowFilter> filter, OptionalLong limit) {
@@ -68,15 +80,20 @@ final class RowSelection {
   private BitSet select(Part current, int chunkIndex) {
     RowChunk chunk = current.rows().chunks().get(chunkIndex);
     int start = current.rows().start(chunkIndex);
-    RoaringBitmap deleted = current.deleted();
-    IntPredicate passes = filter.isEmpty() ? row -> true : filter.get().on(chunk);
+    int end = start + chunk.rowCount();
+    long row = current.candidates().nextValue(start);
+    if (row < 0 || row >= end) {
+      return new BitSet();
+    }
+    IntPredicate passes = filter.isEmpty() ? any -> true : filter.get().on(chunk);
     BitSet selected = new BitSet(chunk.rowCount());
     long selectedRows = 0;
-    for (int row = 0; row < chunk.rowCount() && selectedRows < left; row++) {
-      if (!deleted.contains(start + row) && passes.test(row)) {
-        selected.set(row);
+    while (row >= 0 && row < end && selectedRows < left) {
+      if (passes.test((int) row - start)) {
+        selected.set((int) row - start);
         selectedRows++;
       }
+      row = current.candidates().nextValue((int) row + 1);
     }
     return selected;
   }

@@ -1,9 +1,11 @@
 package io.vicinal.core.engine;
 
+import io.vicinal.api.RecordId;
 import io.vicinal.api.SegmentStatistics;
 import io.vicinal.core.segment.Rows;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.Segment;
+import java.util.Set;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
@@ -41,6 +43,18 @@ record SegmentView(Segment segment, Rows rows, RoaringBitmap deleted) {
   /** The rows that exist, in a bitmap that is the caller's. */
   RoaringBitmap live() {
     return RoaringBitmap.flip(deleted, 0L, rows.count());
+  }
+
+  /** The rows that exist and have one of the ids. */
+  RoaringBitmap live(Set<RecordId> ids) {
+    RoaringBitmap found = new RoaringBitmap();
+    for (RecordId id : ids) {
+      int row = segment.find(id, rows);
+      if (row >= 0 && isLive(row)) {
+        found.add(row);
+      }
+    }
+    return found;
   }
 
   SegmentView with(Segment otherSegment, Rows otherRows) {
