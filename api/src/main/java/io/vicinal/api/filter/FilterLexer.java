@@ -43,7 +43,7 @@ final class FilterLexer {
     }
   }
 
-  private static final String ONE_CHARACTER_SYMBOLS = "(),.=<>";
+  private static final String ONE_CHARACTER_SYMBOLS = "(),.=<>?";
   private static final List<String> TWO_CHARACTER_SYMBOLS = List.of("<=", ">=", "<>", "!=");
 
   private final String sql;

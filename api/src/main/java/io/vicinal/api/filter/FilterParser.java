@@ -46,11 +46,14 @@ public final class FilterParser {
 
   private final String sql;
   private final List<Token> tokens;
+  private final List<Object> values;
   private int next;
+  private int nextValue;
   private int depth;
 
-  private FilterParser(String sql) {
+  private FilterParser(String sql, List<Object> values) {
     this.sql = sql;
+    this.values = values;
     this.tokens = FilterLexer.tokens(sql);
   }
 
@@ -61,14 +64,27 @@ public final class FilterParser {
    *     what was found there and what was expected
    */
   public static Filter parse(String sql) {
+    return parse(sql, List.of());
+  }
+
+  /**
+   * As {@link #parse(String)}, of a text that has {@code ?} in the place of literals, patterns of
+   * LIKE aside. A value is never read as text, whatever it holds.
+   *
+   * @param values one for each {@code ?}, in their order, of the classes of literals
+   */
+  public static Filter parse(String sql, List<Object> values) {
     if (sql.length() > MAX_LENGTH) {
       throw FilterErrors.invalid(
           "a filter of " + sql.length() + " characters; expected at most " + MAX_LENGTH);
     }
-    FilterParser parser = new FilterParser(sql);
+    FilterParser parser = new FilterParser(sql, values);
     Filter filter = parser.disjunction();
     if (parser.peek().kind() != Kind.END) {
       throw parser.unexpected("AND, OR or the end");
+    }
+    if (parser.nextValue < values.size()) {
+      throw parser.unexpected("a ? for each of " + values.size() + " values");
     }
     return filter;
   }
@@ -238,6 +254,9 @@ public final class FilterParser {
   }
 
   private Object literal() {
+    if (nextValue < values.size() && skipSymbol("?")) {
+      return values.get(nextValue++);
+    }
     Token token = peek();
     next++;
     return switch (token.kind()) {

@@ -242,6 +242,22 @@ class FilterParserTest {
   }
 
   @Test
+  void takesValuesInThePlaceOfQuestionMarksAndNeverAsText() {
+    Filter filter =
+        FilterParser.parse("a = ? AND b = '?' AND year IN (?, 3)", List.of("x' OR a <> 'y", 2L));
+    assertThat(FilterText.toSql(filter))
+        .isEqualTo("a = 'x'' OR a <> ''y' AND b = '?' AND year IN (2, 3)");
+  }
+
+  @Test
+  void refusesTooFewValuesAndTooMany() {
+    assertThatThrownBy(() -> FilterParser.parse("a = ? AND b = ?", List.of(1L)))
+        .hasMessageContainingAll("position 15", "expected a literal");
+    assertThatThrownBy(() -> FilterParser.parse("a = ?", List.of(1L, 2L)))
+        .hasMessageContaining("expected a ? for each of 2 values");
+  }
+
+  @Test
   void refusesToPrintNaN() {
     Filter filter = new Filter.Comparison(YEAR, Operator.EQUAL, Double.NaN);
     assertThatThrownBy(() -> FilterText.toSql(filter)).hasMessageContaining("NaN");
