@@ -44,6 +44,7 @@ import io.vicinal.protocol.FusedCall;
 import io.vicinal.protocol.FusedDocument;
 import io.vicinal.protocol.Json;
 import io.vicinal.protocol.NearestColumns;
+import io.vicinal.protocol.NearestQuery;
 import io.vicinal.protocol.NewAttributes;
 import io.vicinal.protocol.NewSnapshot;
 import io.vicinal.protocol.ReadDocument;
@@ -204,11 +205,18 @@ public final class RemoteCollection implements VectorCollection {
    */
   @Override
   public List<SearchResult> searchEach(SearchRequest request, List<DenseVector> queries) {
-    queries.forEach(query -> request.withQuery(query).check(schema()));
-    return queries.isEmpty()
-        ? List.of()
-        : new SearchCall(connection, name(), schema(), request.withQuery(queries.get(0)), read)
-            .runEach(queries);
+    return searchEachFiltered(
+        request, queries.stream().map(query -> new NearestQuery(query, null)).toList());
+  }
+
+  /** As {@link #searchEach}, for queries that may each have a filter beside the request's. */
+  public List<SearchResult> searchEachFiltered(SearchRequest request, List<NearestQuery> queries) {
+    if (queries.isEmpty()) {
+      return List.of();
+    }
+    queries.forEach(query -> request.withQuery(query.vector()).check(schema()));
+    SearchRequest first = request.withQuery(queries.get(0).vector());
+    return new SearchCall(connection, name(), schema(), first, read).runEach(queries);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.vicinal.client;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ReadOptions;
+import io.vicinal.api.ScalarType;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.SearchStatistics;
@@ -13,6 +14,7 @@ import io.vicinal.protocol.ExplanationDocument;
 import io.vicinal.protocol.FlightCommand.NearestDocument;
 import io.vicinal.protocol.NearestColumns;
 import io.vicinal.protocol.NearestProgress;
+import io.vicinal.protocol.NearestQuery;
 import io.vicinal.protocol.ReadDocument;
 import io.vicinal.protocol.ReportDocument;
 import io.vicinal.protocol.SearchOptions;
@@ -58,22 +60,25 @@ final class SearchCall {
 
   /** The result of the request's own query, which the options carry unless it is a dense vector. */
   SearchResult run() {
-    return runEach(request.query() instanceof DenseVector vector ? List.of(vector) : List.of())
-        .get(0);
+    List<NearestQuery> own =
+        request.query() instanceof DenseVector vector
+            ? List.of(new NearestQuery(vector, null))
+            : List.of();
+    return runEach(own).get(0);
   }
 
   /** A result for each query, in their order. */
-  List<SearchResult> runEach(List<DenseVector> queries) {
+  List<SearchResult> runEach(List<NearestQuery> queries) {
     return connection.attempt(Effect.NONE, () -> exchange(queries));
   }
 
-  private List<SearchResult> exchange(List<DenseVector> queries) {
+  private List<SearchResult> exchange(List<NearestQuery> queries) {
     // Of no matter where no query vectors are sent.
     int dimension = queries.isEmpty() ? 1 : options.vectorField(schema).dimension();
     // A node explains a batch of one query only.
     int step = request.explained() ? 1 : BATCH_QUERIES;
     List<SearchResult> results = new ArrayList<>();
-    try (NeighborStream stream = NeighborStream.open(connection, search, dimension)) {
+    try (NeighborStream stream = NeighborStream.open(connection, command(queries), dimension)) {
       for (int from = 0; from < queries.size(); from += step) {
         send(queries.subList(from, Math.min(queries.size(), from + step)), stream);
         while (results.size() < from && stream.loadNext()) {
@@ -88,11 +93,23 @@ final class SearchCall {
     return List.copyOf(results);
   }
 
-  private void send(List<DenseVector> queries, NeighborStream stream) {
+  private NearestDocument command(List<NearestQuery> queries) {
+    return queries.stream().allMatch(query -> query.filter() == null)
+        ? search
+        : new NearestDocument(search.collection(), options, search.read(), NearestColumns.FILTER);
+  }
+
+  private void send(List<NearestQuery> queries, NeighborStream stream) {
     try (VectorSchemaRoot batch =
         VectorSchemaRoot.create(stream.querySchema(), connection.allocator())) {
       for (int row = 0; row < queries.size(); row++) {
-        ColumnValues.writeVector(batch.getVector(NearestColumns.VECTOR), row, queries.get(row));
+        NearestQuery query = queries.get(row);
+        ColumnValues.writeVector(batch.getVector(NearestColumns.VECTOR), row, query.vector());
+        String filter = query.filter();
+        if (filter != null) {
+          ColumnValues.write(
+              ScalarType.STRING, batch.getVector(NearestColumns.FILTER), row, filter);
+        }
       }
       batch.setRowCount(queries.size());
       stream.send(batch);
