@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.Future;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -13,9 +12,6 @@ import org.apache.kafka.common.TopicPartition;
  * not change: a commit that is repeated must say what the first one may have said.
  */
 final class Batch {
-  /** A bad message on its way to where those are kept. */
-  record DeadLetter(String place, Future<?> durable) {}
-
   private final List<Mutation> changes = new ArrayList<>();
   private final List<DeadLetter> deadLetters = new ArrayList<>();
   private final long from;
@@ -40,9 +36,9 @@ final class Batch {
     }
   }
 
-  void addDeadLetter(Arrival<?> arrival, Future<?> durable, long now) {
+  void addDeadLetter(Arrival<?> arrival, DeadLetter letter, long now) {
     cover(arrival, now);
-    deadLetters.add(new DeadLetter(arrival.place(), durable));
+    deadLetters.add(letter);
   }
 
   private void cover(Arrival<?> arrival, long now) {

@@ -24,7 +24,8 @@ public interface Feed<M> {
   Function<Arrival<M>, Mutation> decoder(CollectionSchema schema);
 
   /**
-   * Keeps a bad message elsewhere.
+   * Keeps a bad message elsewhere. Called again for one whose sending failed in a way that Kafka
+   * calls retriable.
    *
    * @return done when it is durable there
    * @throws RuntimeException if bad messages are not put up with

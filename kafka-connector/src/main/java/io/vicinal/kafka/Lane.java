@@ -4,7 +4,6 @@ import io.vicinal.api.VicinalException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.concurrent.Future;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -96,15 +95,15 @@ final class Lane<M> {
       if (!Decoding.blamesMessage(e)) {
         throw e;
       }
-      Future<?> durable = setAside(arrival, e);
-      batch.addDeadLetter(arrival, durable, now);
+      DeadLetter letter = setAside(arrival, e);
+      batch.addDeadLetter(arrival, letter, now);
     }
   }
 
   /** If the message stops the partition, it stops right there: all before it are stored. */
-  private Future<?> setAside(Arrival<M> arrival, VicinalException reason) {
+  private DeadLetter setAside(Arrival<M> arrival, VicinalException reason) {
     try {
-      return feed.setAside(arrival, reason);
+      return DeadLetter.send(arrival.place(), () -> feed.setAside(arrival, reason));
     } catch (RuntimeException refusal) {
       if (!batch.isEmpty()) {
         commit();

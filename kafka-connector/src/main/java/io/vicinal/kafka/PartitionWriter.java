@@ -10,7 +10,6 @@ import io.vicinal.api.WriterClaim;
 import io.vicinal.client.RemoteCollection;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -123,7 +122,8 @@ final class PartitionWriter {
     if (staged == null) {
       staged = stage(collection.staging(), batch);
     }
-    batch.deadLetters().forEach(PartitionWriter::awaitDurable);
+    batch.deadLetters().forEach(DeadLetter::sendAgainIfGivenUp);
+    batch.deadLetters().forEach(DeadLetter::awaitDurable);
     requireNotRestored(collection);
     commit(collection.staging(), batch.next(), List.of(staged));
     staged = null;
@@ -151,21 +151,6 @@ final class PartitionWriter {
         staging.discard(parts);
       }
       throw e;
-    }
-  }
-
-  /** Its producer has tried again for as long as it may, so a failure is final. */
-  private static void awaitDurable(Batch.DeadLetter letter) {
-    try {
-      letter.durable().get();
-    } catch (ExecutionException e) {
-      throw new VicinalException(
-          ErrorCode.INVALID_RECORD,
-          letter.place() + ": a bad message cannot be set aside: " + e.getCause(),
-          e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new VicinalException(ErrorCode.UNAVAILABLE, letter.place() + ": interrupted", e);
     }
   }
 

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -126,6 +127,22 @@ class IngestionTest {
     assertThat(books.titles()).containsOnlyKeys("a");
     next.reads(book("b", "committed")).flushes();
     assertThat(books.titles()).isEqualTo(Map.of("a", "first", "b", "committed"));
+  }
+
+  @Test
+  void sendsDeadLettersAgainThatExpiredWhileTheBrokersWereAway() {
+    ScriptedConsumer consumer = owner();
+    consumer.deadLetter = CompletableFuture.failedFuture(new TimeoutException("expired"));
+    consumer.reads(failing(ErrorCode.INVALID_RECORD)).reads(failing(ErrorCode.INVALID_RECORD));
+    consumer.flushes();
+    assertThat(books.stored(GROUP, 0)).isZero();
+
+    consumer.reasons.clear();
+    consumer.deadLetter = CompletableFuture.completedFuture(null);
+    consumer.worksAfter(LONGEST_PAUSE);
+
+    assertThat(consumer.reasons).hasSize(2);
+    assertThat(books.stored(GROUP, 0)).isEqualTo(2);
   }
 
   @Test
