@@ -73,7 +73,7 @@ public record Books(Platform platform, String name) {
   }
 
   /** Does to the first partition what retention does. */
-  void expireBelow(long offset) {
+  public void expireBelow(long offset) {
     var wanted = Map.of(partition(0), RecordsToDelete.beforeOffset(offset));
     done(platform.admin().deleteRecords(wanted).all());
   }

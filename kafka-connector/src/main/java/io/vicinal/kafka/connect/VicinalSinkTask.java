@@ -1,5 +1,6 @@
 package io.vicinal.kafka.connect;
 
+import io.vicinal.kafka.Arrival;
 import io.vicinal.kafka.Brokers;
 import io.vicinal.kafka.Ingestion;
 import java.util.Collection;
@@ -21,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * #preCommit}, where the worker would only log it.
  */
 public final class VicinalSinkTask extends SinkTask {
-  private record Started(Brokers brokers, WorkerFeed feed, Ingestion<SinkRecord> ingestion) {}
+  private record Started(
+      Brokers brokers, WorkerFeed feed, TrailingMarkers markers, Ingestion<SinkRecord> ingestion) {}
 
   private final LongSupplier nanoTime;
 
@@ -49,8 +51,9 @@ public final class VicinalSinkTask extends SinkTask {
     SinkSettings settings = SinkSettings.of(properties);
     Brokers brokers = Brokers.open(settings.kafka());
     WorkerFeed feed = new WorkerFeed(context, settings.format());
-    started =
-        new Started(brokers, feed, new Ingestion<>(settings.ingestion(), brokers, feed, nanoTime));
+    TrailingMarkers markers = new TrailingMarkers(brokers, settings.kafka());
+    var ingestion = new Ingestion<>(settings.ingestion(), brokers, feed, nanoTime);
+    started = new Started(brokers, feed, markers, ingestion);
     shortenNextPoll();
   }
 
@@ -64,10 +67,29 @@ public final class VicinalSinkTask extends SinkTask {
     Ingestion<SinkRecord> ingestion = started().ingestion();
     started().feed().polled();
     positions.forEach(ingestion::reached);
+    for (SinkRecord record : records) {
+      Arrival<SinkRecord> arrival = ConnectRecords.arrival(record);
+      ingestion.add(arrival);
+      positions.remove(arrival.partition());
+    }
+    passMarkers(ingestion);
     positions.clear();
-    records.forEach(record -> ingestion.add(ConnectRecords.arrival(record)));
     ingestion.work();
     shortenNextPoll();
+  }
+
+  /**
+   * Once for each of the worker's commits, in the partitions of which the collection has all that
+   * was read. The worker is moved along, or its next position would seem to have gone back.
+   */
+  private void passMarkers(Ingestion<SinkRecord> ingestion) {
+    Map<TopicPartition, Long> quiet = new HashMap<>(positions);
+    quiet.entrySet().retainAll(ingestion.storedOffsets().entrySet());
+    if (!quiet.isEmpty()) {
+      Map<TopicPartition, Long> ends = started().markers().endsBehind(quiet);
+      ends.forEach(ingestion::reached);
+      ends.forEach(started().feed()::seek);
+    }
   }
 
   /**

@@ -93,6 +93,13 @@ final class FakeWorker implements SinkTaskContext, AutoCloseable {
     return offset == null ? -1 : offset.offset();
   }
 
+  /** A commit and the polls behind it; returns the offset that the group may have then. */
+  long commitsAndPuts() {
+    commits();
+    puts();
+    return commits();
+  }
+
   boolean isPaused() {
     return paused.contains(partition);
   }

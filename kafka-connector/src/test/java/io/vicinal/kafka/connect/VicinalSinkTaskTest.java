@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
@@ -174,6 +175,26 @@ class VicinalSinkTaskTest {
     worker.puts();
 
     assertThat(worker.commits()).isEqualTo(1);
+  }
+
+  @Test
+  void doesNotTakeAMarkerThatRetentionDeletedForALoss() {
+    try (var producer = books.platform().producer(Map.of("transactional.id", books.name()))) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      var unused = producer.send(new ProducerRecord<>(books.name(), "a", json("first")));
+      producer.commitTransaction();
+    }
+    FakeWorker worker = worker("json");
+    assertThat(worker.commitsAndPuts()).as("before a message that is still to come").isZero();
+    worker.reads("a", row("first")).puts();
+
+    Books.eventually().until(() -> worker.commitsAndPuts() == 2);
+    books.expireBelow(2);
+    worker.reads("b", row("first")).puts();
+
+    assertThat(worker.commitsAndPuts()).isEqualTo(3);
+    assertThat(books.titles()).containsOnlyKeys("a", "b");
   }
 
   /** As after a restore of the collection. */
