@@ -41,11 +41,8 @@ public final class MessageDecoder {
    */
   public Mutation decode(Message message) {
     try {
-      byte[] key = message.key();
       byte[] value = message.value();
-      boolean keyCounts = value == null || options.idField.isEmpty() || options.format.isDebezium();
-      return change(
-          key != null && keyCounts ? key(key) : null, value == null ? null : value(value));
+      return change(message.key(), value == null ? null : value(value));
     } catch (VicinalException e) {
       throw Refusal.at(message.toString(), e);
     }
@@ -53,17 +50,21 @@ public final class MessageDecoder {
 
   /**
    * As {@link #decode}, of a message that somebody else has read, as Kafka Connect's converters do.
-   * Of the format only counts whether it is one of Debezium.
+   * Of the value's format only counts whether it is one of Debezium.
    *
    * <p>Values are null, Boolean, Number, CharSequence, UUID, {@code byte[]}, ByteBuffer, LocalDate,
    * Instant, {@code float[]}, {@code double[]}, List and Map; see also {@link NamedTypes}.
    *
-   * @param key a value, or a map of the key's fields
+   * @param key a value, or a map of the key's fields; a {@code byte[]} is read in the key's format
    * @param value a map of the fields by name; null for a tombstone
-   * @throws VicinalException of category {@link ErrorCategory#USER}, which does not say where the
-   *     message lies
+   * @throws VicinalException as {@link #decode} does, but without saying where the message lies
    */
   public Mutation change(@Nullable Object key, @Nullable Object value) {
+    boolean keyCounts = value == null || options.idField.isEmpty() || options.format.isDebezium();
+    return ofPlain(keyCounts && key instanceof byte[] bytes ? key(bytes) : key, value);
+  }
+
+  private Mutation ofPlain(@Nullable Object key, @Nullable Object value) {
     Mutation change;
     if (value == null) {
       change = new Mutation.Delete(ids.ofTombstone(key));

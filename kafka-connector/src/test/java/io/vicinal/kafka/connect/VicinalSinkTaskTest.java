@@ -167,6 +167,17 @@ class VicinalSinkTaskTest {
   }
 
   @Test
+  void readsAKeyOfBytesAlikeForAConvertedValueAndForItsTombstone() {
+    FakeWorker worker = worker("debezium-json");
+    worker.reads(bytes("{\"isbn\": \"a\"}"), event("c", null, row("first")));
+    worker.reads(bytes("{\"isbn\": \"b\"}"), event("c", null, row("first")));
+
+    worker.reads(bytes("{\"isbn\": \"a\"}"), null).puts();
+
+    assertThat(books.titles()).containsOnlyKeys("b");
+  }
+
+  @Test
   void passesRecordsThatTheWorkerDropped() {
     FakeWorker worker = worker("json");
     worker.filters();
