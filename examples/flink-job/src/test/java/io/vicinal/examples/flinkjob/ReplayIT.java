@@ -68,6 +68,12 @@ class ReplayIT {
   private static final int PARALLELISM = 2;
   private static final int NEIGHBORS = 20;
 
+  /**
+   * The default of 64 finds 0.99 to 0.995, by the order in which partitions were read; at 128 the
+   * planner compares all rows.
+   */
+  private static final int EF = 80;
+
   /** Of a sum of 384 products in float32. */
   private static final double TOLERANCE = 1e-5;
 
@@ -139,7 +145,7 @@ class ReplayIT {
             .build();
     StreamExecutionEnvironment env =
         StreamExecutionEnvironment.getExecutionEnvironment(
-            LocalCluster.configuration(PARALLELISM, Duration.ofMillis(200)));
+            LocalCluster.configuration(PARALLELISM, Duration.ofMillis(500)));
     env.fromSource(source, WatermarkStrategy.noWatermarks(), NAME).sinkTo(sink);
     return env.executeAsync("replay");
   }
@@ -191,7 +197,7 @@ class ReplayIT {
         double distance = exact.neighbors().get(rank).distance();
         deviation = Math.max(deviation, Math.abs(distance - truth.get(rank)));
       }
-      SearchResult approximate = collection.search(request);
+      SearchResult approximate = collection.search(request.withEf(EF));
       double farthest = truth.get(NEIGHBORS - 1) + TOLERANCE;
       found += approximate.neighbors().stream().filter(each -> each.distance() <= farthest).count();
       computed += approximate.statistics().distanceComputations();
@@ -207,6 +213,9 @@ class ReplayIT {
         computed / queries.size());
     assertThat(deviation).isLessThan(TOLERANCE);
     assertThat(recall).isGreaterThanOrEqualTo(0.99);
+    if (checkpoint.live() > 4_000) {
+      assertThat(computed / queries.size()).as("the index was used").isLessThan(checkpoint.live());
+    }
   }
 
   private static ProducerRecord<String, byte[]> message(VectorRecord event) {
