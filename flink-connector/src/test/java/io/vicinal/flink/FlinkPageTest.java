@@ -59,6 +59,7 @@ final class FlinkPageTest {
 
   private static List<ConfigOption<?>> options() {
     return Stream.concat(FACTORY.requiredOptions().stream(), FACTORY.optionalOptions().stream())
+        .filter(option -> !option.key().startsWith("lookup.")) // on the page about searches
         .toList();
   }
 

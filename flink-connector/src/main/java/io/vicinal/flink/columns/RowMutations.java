@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.flink.table.data.ArrayData;
@@ -163,7 +164,7 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
     for (BoundColumn column : bound.vectors()) {
       Object value = column.getter().getFieldOrNull(row);
       if (value != null) {
-        vectors.put(column.name(), vector(id, column.name(), (ArrayData) value));
+        vectors.put(column.name(), vector(() -> "record " + id, column.name(), (ArrayData) value));
       }
     }
     Map<String, Object> attributes = new HashMap<>();
@@ -177,13 +178,19 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
     return new VectorRecord(id, vectors, attributes);
   }
 
-  private static DenseVector vector(RecordId id, String name, ArrayData array) {
+  /**
+   * The vector in an array, for the field of that name.
+   *
+   * @param owner what it belongs to, for the message, as in "record 42"
+   * @throws VicinalException {@link ErrorCode#INVALID_VECTOR} if a component is null
+   */
+  public static DenseVector vector(Supplier<String> owner, String name, ArrayData array) {
     for (int i = 0; i < array.size(); i++) {
       if (array.isNullAt(i)) {
         throw new VicinalException(
             ErrorCode.INVALID_VECTOR,
-            "record %s, vector field '%s': component %d is null; expected a number"
-                .formatted(id, name, i));
+            "%s, vector field '%s': component %d is null; expected a number"
+                .formatted(owner.get(), name, i));
       }
     }
     return DenseVector.of(array.toFloatArray());

@@ -15,6 +15,10 @@ public record Patience(Duration retryTimeout, Duration requestTimeout) implement
   public static final Patience DEFAULT =
       new Patience(Duration.ofMinutes(5), Duration.ofSeconds(30));
 
+  /** Two minutes, and 30 seconds: over before Flink gives up an asynchronous call, at three. */
+  public static final Patience OF_JOINS =
+      new Patience(Duration.ofMinutes(2), DEFAULT.requestTimeout());
+
   /** Refuses what is too short, with {@link ErrorCode#INVALID_ARGUMENT}. */
   public Patience {
     Ranges.atLeast("retryTimeout", retryTimeout, Duration.ZERO);

@@ -71,6 +71,7 @@ public final class VicinalTableFactory
   public Set<ConfigOption<?>> optionalOptions() {
     Set<ConfigOption<?>> options = new HashSet<>(VicinalTableOptions.OPTIONAL);
     options.addAll(ScanOptions.ALL);
+    options.addAll(JoinOptions.ALL);
     return options;
   }
 

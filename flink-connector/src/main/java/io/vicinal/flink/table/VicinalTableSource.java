@@ -3,11 +3,15 @@ package io.vicinal.flink.table;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.Filter;
+import io.vicinal.api.filter.FilterText;
 import io.vicinal.flink.columns.ExpressionFilters;
 import io.vicinal.flink.columns.RowReader;
 import io.vicinal.flink.columns.TableColumns;
 import io.vicinal.flink.columns.TableColumns.Column;
 import io.vicinal.flink.connection.Target;
+import io.vicinal.flink.search.JoinedTable;
+import io.vicinal.flink.search.LookupProvider;
+import io.vicinal.flink.search.SearchProvider;
 import io.vicinal.flink.source.VicinalSource;
 import io.vicinal.flink.source.VicinalSourceBuilder;
 import java.util.Arrays;
@@ -18,8 +22,10 @@ import org.apache.flink.configuration.ReadableConfig;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.connector.source.DynamicTableSource;
+import org.apache.flink.table.connector.source.LookupTableSource;
 import org.apache.flink.table.connector.source.ScanTableSource;
 import org.apache.flink.table.connector.source.SourceProvider;
+import org.apache.flink.table.connector.source.VectorSearchTableSource;
 import org.apache.flink.table.connector.source.abilities.SupportsFilterPushDown;
 import org.apache.flink.table.connector.source.abilities.SupportsLimitPushDown;
 import org.apache.flink.table.connector.source.abilities.SupportsProjectionPushDown;
@@ -32,6 +38,8 @@ import org.apache.flink.table.types.logical.RowType;
 /** A collection in a {@code FROM}, with what the planner has pushed down into it. */
 final class VicinalTableSource
     implements ScanTableSource,
+        LookupTableSource,
+        VectorSearchTableSource,
         SupportsProjectionPushDown,
         SupportsFilterPushDown,
         SupportsLimitPushDown {
@@ -96,6 +104,25 @@ final class VicinalTableSource
     } catch (VicinalException e) {
       throw new ValidationException(e.getMessage(), e);
     }
+  }
+
+  @Override
+  public LookupRuntimeProvider getLookupRuntimeProvider(LookupContext context) {
+    LookupProvider lookups = LookupProvider.of(joined(), context, JoinOptions.patience(options));
+    return JoinOptions.cache(options).map(lookups::cachedIn).orElse(lookups);
+  }
+
+  @Override
+  public VectorSearchRuntimeProvider getSearchRuntimeProvider(VectorSearchContext context) {
+    return SearchProvider.of(joined(), context);
+  }
+
+  /** The snapshot of a changelog is where it begins, and not what the table is. */
+  private JoinedTable joined() {
+    JoinedTable table = new JoinedTable(target, rows, filter.map(FilterText::toSql).orElse(null));
+    return isChangelog()
+        ? table
+        : options.getOptional(ScanOptions.SNAPSHOT).map(table::at).orElse(table);
   }
 
   @Override

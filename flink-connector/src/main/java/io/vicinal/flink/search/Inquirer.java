@@ -1,0 +1,99 @@
+package io.vicinal.flink.search;
+
+import io.vicinal.api.VicinalException;
+import io.vicinal.client.RemoteCollection;
+import io.vicinal.flink.connection.Patience;
+import io.vicinal.flink.connection.PatientCalls;
+import io.vicinal.flink.connection.Target;
+import java.io.InterruptedIOException;
+import java.io.Serializable;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.apache.flink.table.data.RowData;
+import org.apache.flink.table.functions.FunctionContext;
+import org.apache.flink.util.concurrent.ExecutorThreadFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes an {@link Inquiry} for one subtask, and waits for a node that is away. It is all that the
+ * functions of this package do, each under the names that Flink has for its kind.
+ *
+ * <p>For the task's thread, which either asks or asks for later, never both.
+ */
+final class Inquirer<I, Q> implements Serializable {
+  private static final long serialVersionUID = 1L;
+
+  private final Target target;
+  private final Patience patience;
+  private final Inquiry<I, Q> inquiry;
+  private transient @Nullable PatientCalls calls;
+  private transient @Nullable ExecutorService thread;
+  private transient @Nullable Batcher<Q, Collection<RowData>> batcher;
+
+  Inquirer(Target target, Patience patience, Inquiry<I, Q> inquiry) {
+    this.target = target;
+    this.patience = patience;
+    this.inquiry = inquiry;
+  }
+
+  void open(FunctionContext context) throws InterruptedException {
+    calls = new PatientCalls(target, patience);
+    inquiry.open(calls.call(RemoteCollection::schema), context.getMetricGroup());
+  }
+
+  /** The rows that match one. */
+  Collection<RowData> ask(I input) throws InterruptedIOException {
+    Optional<Q> question = inquiry.question(input);
+    try {
+      return question.isEmpty() ? List.of() : answers(List.of(question.get())).get(0);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting for " + target);
+    }
+  }
+
+  /** As {@link #ask}, together with others that wait. */
+  CompletableFuture<Collection<RowData>> askForLater(I input) {
+    try {
+      return inquiry
+          .question(input)
+          .map(batcher()::ask)
+          .orElseGet(() -> CompletableFuture.completedFuture(List.of()));
+    } catch (VicinalException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  private Batcher<Q, Collection<RowData>> batcher() {
+    if (batcher == null) {
+      thread = Executors.newSingleThreadExecutor(new ExecutorThreadFactory("vicinal-join"));
+      batcher = new Batcher<>(this::answers, thread);
+    }
+    return batcher;
+  }
+
+  private List<Collection<RowData>> answers(List<Q> questions) throws InterruptedException {
+    return Objects.requireNonNull(calls, "asked before open")
+        .call(collection -> inquiry.answers(collection, questions));
+  }
+
+  /** Questions that still wait get no answer: their task has failed, or was cancelled. */
+  void close() throws InterruptedException {
+    try {
+      if (thread != null) {
+        thread.shutdownNow();
+        thread.awaitTermination(patience.requestTimeout().toMillis(), TimeUnit.MILLISECONDS);
+      }
+    } finally {
+      if (calls != null) {
+        calls.close();
+      }
+    }
+  }
+}

@@ -1,0 +1,30 @@
+package io.vicinal.flink.search;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.client.RemoteCollection;
+import java.io.Serializable;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import org.apache.flink.metrics.MetricGroup;
+import org.apache.flink.table.data.RowData;
+
+/**
+ * What a join asks a collection for a row, and what it makes of the answer.
+ *
+ * @param <I> what Flink hands over for a row
+ * @param <Q> a question; it shares no memory with the row, which Flink may use again
+ */
+interface Inquiry<I, Q> extends Serializable {
+  /** Called first. Refuses a collection that does not fit. */
+  void open(CollectionSchema schema, MetricGroup metrics);
+
+  /**
+   * None where it is known that nothing matches. Whatever is wrong with a row is thrown here, so
+   * that its error names it, and not another one of its batch. On the task's thread.
+   */
+  Optional<Q> question(I input);
+
+  /** The rows for each of one or more questions, by one request. On any one thread at a time. */
+  List<Collection<RowData>> answers(RemoteCollection collection, List<Q> questions);
+}

@@ -1,0 +1,144 @@
+package io.vicinal.flink.search;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.RecordCursor;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.ScanRequest;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.filter.FieldReference;
+import io.vicinal.api.filter.Filter;
+import io.vicinal.client.RemoteCollection;
+import io.vicinal.flink.columns.TableColumns.Column;
+import io.vicinal.flink.connection.Patience;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.apache.flink.metrics.MetricGroup;
+import org.apache.flink.table.api.ValidationException;
+import org.apache.flink.table.data.GenericRowData;
+import org.apache.flink.table.data.RowData;
+import org.apache.flink.table.types.logical.LogicalTypeRoot;
+
+/**
+ * Asks for the row of a primary key.
+ *
+ * <p>Flink hands over every equality of the join's condition as a key, and does not check them
+ * again: those beside the primary key are compared here.
+ */
+final class KeyInquiry implements Inquiry<RowData, KeyInquiry.Lookup> {
+  private static final long serialVersionUID = 1L;
+
+  private final JoinedTable table;
+
+  /** For each key, the position of its column in the table's rows. */
+  private final int[] keys;
+
+  /** Which of the keys is the primary one. */
+  private final int primary;
+
+  /** Flink makes a row of keys for each call, of values that it has copied. */
+  record Lookup(RecordId id, GenericRowData keys) {}
+
+  private KeyInquiry(JoinedTable table, int[] keys, int primary) {
+    this.table = table;
+    this.keys = keys;
+    this.primary = primary;
+  }
+
+  /**
+   * Looks rows up by the columns at some positions.
+   *
+   * @throws ValidationException if the primary key is not among them, or an array is
+   */
+  static Inquirer<RowData, ?> of(JoinedTable table, int[] keys, Patience patience) {
+    List<Column> columns = IntStream.of(keys).mapToObj(table.rows().columns()::get).toList();
+    String key = table.rows().table().keyName();
+    int primary = columns.stream().map(Column::name).toList().indexOf(key);
+    if (primary < 0 || columns.stream().anyMatch(each -> each.type().is(LogicalTypeRoot.ARRAY))) {
+      throw new ValidationException(
+          "a lookup by %s in %s; expected an equality with the primary key '%s', and none of arrays"
+              .formatted(columns, table.target(), key));
+    }
+    return new Inquirer<>(table.target(), patience, new KeyInquiry(table, keys, primary));
+  }
+
+  @Override
+  public void open(CollectionSchema schema, MetricGroup metrics) {
+    table.rows().table().check(schema);
+  }
+
+  @Override
+  public Optional<Lookup> question(RowData input) {
+    GenericRowData values = (GenericRowData) input;
+    Object key = values.getField(primary);
+    try {
+      RecordId id =
+          key instanceof Number number
+              ? RecordId.of(number.longValue())
+              : RecordId.of(key.toString());
+      return Optional.of(new Lookup(id, values));
+    } catch (VicinalException e) {
+      // No record has an id that is empty, or too long.
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public List<Collection<RowData>> answers(RemoteCollection collection, List<Lookup> lookups) {
+    List<RecordId> ids = lookups.stream().map(Lookup::id).distinct().toList();
+    Map<RecordId, VectorRecord> found = new HashMap<>();
+    table
+        .parsedFilter()
+        .map(filter -> passing(collection, ids, filter))
+        .orElseGet(() -> collection.get(ids, table.rows().projection()))
+        .forEach(record -> found.put(record.id(), record));
+    return lookups.stream().map(lookup -> answer(lookup, found)).toList();
+  }
+
+  /** A read by id takes no filter; a scan that names its ids looks at no other records either. */
+  private List<VectorRecord> passing(
+      RemoteCollection collection, List<RecordId> ids, Filter filter) {
+    Filter named =
+        new Filter.In(
+            FieldReference.of(CollectionSchema.ID), ids.stream().map(KeyInquiry::literal).toList());
+    ScanRequest request =
+        ScanRequest.ALL
+            .where(new Filter.And(List.of(named, filter)))
+            .returning(table.rows().projection());
+    List<VectorRecord> records = new ArrayList<>();
+    try (RecordCursor cursor = collection.scan(request)) {
+      cursor.forEachRemaining(records::add);
+    }
+    return records;
+  }
+
+  private static Object literal(RecordId id) {
+    return id instanceof RecordId.Int64 number ? number.value() : id.toString();
+  }
+
+  private Collection<RowData> answer(Lookup lookup, Map<RecordId, VectorRecord> found) {
+    VectorRecord record = found.get(lookup.id());
+    if (record == null) {
+      return List.of();
+    }
+    GenericRowData row = table.rows().read(record);
+    boolean matches =
+        IntStream.range(0, keys.length)
+            .allMatch(i -> i == primary || equal(lookup.keys().getField(i), row.getField(keys[i])));
+    return matches ? List.of(row) : List.of();
+  }
+
+  /** As {@code =} of Flink's SQL: the two zeros are equal, and NaN is to nothing. */
+  private static boolean equal(Object key, Object value) {
+    if ((key instanceof Double || key instanceof Float) && value instanceof Number number) {
+      return ((Number) key).doubleValue() == number.doubleValue();
+    }
+    return Objects.deepEquals(key, value);
+  }
+}

@@ -1,0 +1,131 @@
+package io.vicinal.flink.search;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.Neighbor;
+import io.vicinal.api.SearchRequest;
+import io.vicinal.api.SearchResult;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.filter.FilterBinding;
+import io.vicinal.api.filter.FilterParser;
+import io.vicinal.api.filter.FilterText;
+import io.vicinal.client.RemoteCollection;
+import io.vicinal.flink.columns.RowMutations;
+import io.vicinal.flink.search.SearchConfig.InvalidQueries;
+import io.vicinal.protocol.NearestQuery;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.flink.metrics.Counter;
+import org.apache.flink.metrics.MetricGroup;
+import org.apache.flink.table.data.ArrayData;
+import org.apache.flink.table.data.GenericRowData;
+import org.apache.flink.table.data.RowData;
+import org.apache.flink.table.data.utils.JoinedRowData;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Asks for the neighbours of a vector: rows of the table and their distance, nearest first. */
+final class NeighborInquiry implements Inquiry<SearchArguments, NeighborInquiry.Search> {
+  private static final long serialVersionUID = 1L;
+  private static final Logger LOG = LoggerFactory.getLogger(NeighborInquiry.class);
+
+  /** Of the queries that a subtask skips, so many are logged. */
+  private static final int MOST_LOGGED = 10;
+
+  private final JoinedTable table;
+  private final String field;
+  private final SearchConfig config;
+  private transient @Nullable Opened opened;
+
+  record Search(int k, NearestQuery query) {}
+
+  private record Opened(CollectionSchema schema, SearchRequest request, Counter skipped) {}
+
+  private NeighborInquiry(JoinedTable table, String field, SearchConfig config) {
+    this.table = table;
+    this.field = field;
+    this.config = config;
+  }
+
+  /** Searches a vector field of a table. */
+  static Inquirer<SearchArguments, ?> of(JoinedTable table, String field, SearchConfig config) {
+    JoinedTable pinned = config.snapshot().map(table::at).orElse(table);
+    return new Inquirer<>(
+        pinned.target(), config.patience(), new NeighborInquiry(pinned, field, config));
+  }
+
+  @Override
+  public void open(CollectionSchema schema, MetricGroup metrics) {
+    table.rows().table().check(schema);
+    SearchRequest request =
+        config
+            .request(schema.vectorField(field).name(), table.parsedFilter())
+            .returning(table.rows().projection());
+    request.filter().ifPresent(filter -> FilterBinding.bind(filter, schema));
+    opened = new Opened(schema, request, metrics.counter("numInvalidQueries"));
+  }
+
+  @Override
+  public Optional<Search> question(SearchArguments row) {
+    ArrayData vector = row.vector();
+    if (vector == null || row.values().stream().anyMatch(Objects::isNull)) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(new Search(row.k(), new NearestQuery(vector(vector), filter(row))));
+    } catch (VicinalException e) {
+      skip(e);
+      return Optional.empty();
+    }
+  }
+
+  private DenseVector vector(ArrayData components) {
+    DenseVector vector = RowMutations.vector(() -> "query", field, components);
+    opened().schema().vectorField(field).check(vector, "query");
+    return vector;
+  }
+
+  private @Nullable String filter(SearchArguments row) {
+    if (row.filter() == null) {
+      return null;
+    }
+    // Read again as the node will: only then do the values have the classes of literals.
+    String text = FilterText.toSql(FilterParser.parse(row.filter(), List.copyOf(row.values())));
+    FilterBinding.bind(FilterParser.parse(text), opened().schema());
+    return text;
+  }
+
+  private void skip(VicinalException invalid) {
+    if (config.invalidQueries() == InvalidQueries.FAIL) {
+      throw invalid;
+    }
+    Counter skipped = opened().skipped();
+    skipped.inc();
+    if (skipped.getCount() <= MOST_LOGGED) {
+      LOG.warn("a row gets no neighbours in {}: {}", table.target(), invalid.getMessage());
+    }
+  }
+
+  @Override
+  public List<Collection<RowData>> answers(RemoteCollection collection, List<Search> searches) {
+    SearchRequest request = opened().request().withK(searches.get(0).k());
+    List<NearestQuery> queries = searches.stream().map(Search::query).toList();
+    return collection.searchEachFiltered(request, queries).stream().map(this::rows).toList();
+  }
+
+  private Collection<RowData> rows(SearchResult result) {
+    return result.neighbors().stream().map(this::row).toList();
+  }
+
+  private RowData row(Neighbor neighbor) {
+    return new JoinedRowData(
+        table.rows().read(neighbor.record()), GenericRowData.of((double) neighbor.distance()));
+  }
+
+  private Opened opened() {
+    return Objects.requireNonNull(opened, "asked before open");
+  }
+}

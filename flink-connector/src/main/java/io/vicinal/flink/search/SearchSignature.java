@@ -1,0 +1,172 @@
+package io.vicinal.flink.search;
+
+import io.vicinal.api.VicinalException;
+import io.vicinal.flink.columns.RowReader;
+import io.vicinal.flink.columns.TableColumns;
+import io.vicinal.flink.columns.TableColumns.Column;
+import io.vicinal.flink.connection.Target;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.flink.table.api.DataTypes;
+import org.apache.flink.table.api.ValidationException;
+import org.apache.flink.table.data.ArrayData;
+import org.apache.flink.table.data.MapData;
+import org.apache.flink.table.data.RowData;
+import org.apache.flink.table.types.DataType;
+import org.apache.flink.table.types.inference.ArgumentTypeStrategy;
+import org.apache.flink.table.types.inference.CallContext;
+import org.apache.flink.table.types.inference.InputTypeStrategies;
+import org.apache.flink.table.types.inference.TypeInference;
+import org.apache.flink.table.types.inference.TypeStrategy;
+import org.apache.flink.table.types.logical.LogicalTypeRoot;
+import org.apache.flink.table.types.logical.RowType;
+import org.jspecify.annotations.Nullable;
+
+/** The arguments and the result of a {@link VicinalSearch}, for the planner and for each row. */
+final class SearchSignature {
+  private static final String URI = "uri";
+  private static final String COLLECTION = "collection";
+  private static final String FIELD = "field";
+  private static final String COLUMNS = "columns";
+
+  /** The keys that stand for the table and the descriptor of {@code VECTOR_SEARCH}. */
+  static final List<String> KEYS = List.of(URI, COLLECTION, FIELD, COLUMNS);
+
+  private static final int MAP = 0;
+  private static final int VECTOR = 1;
+  private static final int TOP_K = 2;
+  private static final int FILTER = 3;
+  private static final int FIRST_VALUE = 4;
+
+  /** Types whose values Flink hands over in a class that the filter language has literals of. */
+  private static final Set<LogicalTypeRoot> VALUE_TYPES =
+      EnumSet.of(
+          LogicalTypeRoot.CHAR,
+          LogicalTypeRoot.VARCHAR,
+          LogicalTypeRoot.BOOLEAN,
+          LogicalTypeRoot.DECIMAL,
+          LogicalTypeRoot.INTEGER,
+          LogicalTypeRoot.BIGINT,
+          LogicalTypeRoot.FLOAT,
+          LogicalTypeRoot.DOUBLE,
+          LogicalTypeRoot.DATE,
+          LogicalTypeRoot.TIMESTAMP_WITH_LOCAL_TIME_ZONE);
+
+  private SearchSignature() {}
+
+  /** Of the function that is registered. */
+  static TypeInference typeInference() {
+    return typeInference(SearchSignature::result);
+  }
+
+  static TypeInference typeInference(TypeStrategy result) {
+    DataType text = DataTypes.STRING();
+    ArgumentTypeStrategy map =
+        InputTypeStrategies.explicit(DataTypes.MAP(text, text).bridgedTo(MapData.class));
+    ArgumentTypeStrategy vector =
+        InputTypeStrategies.explicit(DataTypes.ARRAY(DataTypes.FLOAT()).bridgedTo(ArrayData.class));
+    ArgumentTypeStrategy k =
+        InputTypeStrategies.and(
+            InputTypeStrategies.explicit(DataTypes.INT().notNull()), InputTypeStrategies.LITERAL);
+    ArgumentTypeStrategy filter = InputTypeStrategies.explicit(text);
+    return TypeInference.newBuilder()
+        .inputTypeStrategy(
+            InputTypeStrategies.or(
+                InputTypeStrategies.sequence(map, vector, k),
+                InputTypeStrategies.varyingSequence(
+                    map, vector, k, filter, InputTypeStrategies.ANY)))
+        .outputTypeStrategy(result)
+        .build();
+  }
+
+  /** Refuses a call that is wrong, as long as its map is still seen; see {@link SearchCallSite}. */
+  private static Optional<DataType> result(CallContext call) {
+    if (!call.isArgumentLiteral(MAP)) {
+      throw call.newValidationError("the map of a search is computed; expected literals");
+    }
+    // The strategy of the argument has made sure of its type.
+    @SuppressWarnings("unchecked")
+    Map<String, String> map = call.getArgumentValue(MAP, Map.class).orElse(Map.of());
+    List<DataTypes.Field> fields =
+        new ArrayList<>(
+            DataType.getFields(
+                call.getDataTypeFactory().createDataType("ROW<" + required(map, COLUMNS) + ">")));
+    fields.add(DataTypes.FIELD("score", DataTypes.DOUBLE()));
+    DataType result = DataTypes.ROW(fields).bridgedTo(RowData.class);
+    checkValues(call);
+    inquirer(map, rows(result), null);
+    return Optional.of(result);
+  }
+
+  /** What records become in a result, which has the score beside. */
+  static RowReader rows(DataType result) {
+    List<RowType.RowField> fields = ((RowType) result.getLogicalType()).getFields();
+    List<Column> columns =
+        fields.subList(0, fields.size() - 1).stream()
+            .map(field -> new Column(field.getName(), field.getType()))
+            .toList();
+    return RowReader.of(new TableColumns(columns, 0, Map.of()));
+  }
+
+  /**
+   * What makes the searches that a map describes.
+   *
+   * @throws ValidationException if it is wrong
+   */
+  static Inquirer<SearchArguments, ?> inquirer(
+      Map<String, String> map, RowReader rows, @Nullable String apiKey) {
+    SearchConfig config = SearchConfig.of(map, KEYS);
+    try {
+      Target target = Target.of(required(map, URI), apiKey, required(map, COLLECTION), null);
+      return NeighborInquiry.of(new JoinedTable(target, rows, null), required(map, FIELD), config);
+    } catch (VicinalException e) {
+      throw new ValidationException(e.getMessage(), e);
+    }
+  }
+
+  /** The map among the arguments of a row, which is the same for all. */
+  static Map<String, String> map(@Nullable Object[] row) {
+    MapData given = (MapData) Objects.requireNonNull(row[MAP]);
+    Map<String, String> map = new HashMap<>();
+    for (int i = 0; i < given.size(); i++) {
+      map.put(given.keyArray().getString(i).toString(), given.valueArray().getString(i).toString());
+    }
+    return map;
+  }
+
+  /** The others. */
+  static SearchArguments arguments(@Nullable Object[] row) {
+    return new SearchArguments(
+        (Integer) Objects.requireNonNull(row[TOP_K]),
+        (ArrayData) row[VECTOR],
+        row.length > FILTER ? (String) row[FILTER] : null,
+        Arrays.asList(row).subList(Math.min(FIRST_VALUE, row.length), row.length));
+  }
+
+  private static void checkValues(CallContext call) {
+    List<DataType> types = call.getArgumentDataTypes();
+    for (int i = FIRST_VALUE; i < types.size(); i++) {
+      if (!VALUE_TYPES.contains(types.get(i).getLogicalType().getTypeRoot())) {
+        throw new ValidationException(
+            "value %d of a filter is of type %s; expected one of %s"
+                .formatted(i - FIRST_VALUE + 1, types.get(i), VALUE_TYPES));
+      }
+    }
+  }
+
+  private static String required(Map<String, String> map, String key) {
+    String value = map.get(key);
+    if (value == null) {
+      throw new ValidationException(
+          "no key '%s' in the map of a search; expected all of %s".formatted(key, KEYS));
+    }
+    return value;
+  }
+}
