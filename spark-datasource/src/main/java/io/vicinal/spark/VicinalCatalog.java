@@ -213,14 +213,14 @@ public final class VicinalCatalog
     }
   }
 
-  /** Refused: the schema and the properties of a collection are fixed when it is created. */
+  /** Refused: attributes are added at the node, and all else is fixed at the creation. */
   @Override
   public Table alterTable(Identifier table, TableChange... changes) {
     throw unsupported(
         "ALTER TABLE "
             + table.name()
-            + ": the schema of a collection is fixed when it is created; create another one and"
-            + " INSERT INTO it what the first one holds");
+            + ": add attributes by POST /v1/collections/NAME/attributes; for other changes create"
+            + " another collection and INSERT INTO it what the first one holds");
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.IdType;
+import io.vicinal.api.ListType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorField;
@@ -22,6 +23,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.streaming.StreamingQuery;
+import org.apache.spark.sql.streaming.Trigger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -166,6 +169,27 @@ final class AtomicWriteTest {
     stream.run(Map.of());
 
     assertThat(table.census()).isEqualTo("[[1,6], [2,5]]");
+  }
+
+  @Test
+  void aStreamGoesOnWhenItsCollectionGetsAttributes(@TempDir Path folder) throws Exception {
+    NumberedRows table = NumberedRows.create(spark, "widened");
+    FileStream stream = new FileStream(table, folder);
+    stream.arrive(table.rows(0, 10, "1"));
+    StreamingQuery query = stream.start(Map.of(), Trigger.ProcessingTime(0));
+    try {
+      query.processAllAvailable();
+      Attribute tags = new Attribute("tags", new ListType(ScalarType.STRING));
+      Attribute year = new Attribute("year", ScalarType.INT32);
+      spark.database().addAttributes("widened", List.of(tags, year));
+      stream.arrive(table.rows(10, 15, "2"));
+      query.processAllAvailable();
+    } finally {
+      query.stop();
+    }
+
+    assertThat(spark.rows("SELECT count(n), count(tags), count(year) FROM " + table))
+        .hasToString("[[15,0,0]]");
   }
 
   @Test

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.streaming.StreamingQuery;
 import org.apache.spark.sql.streaming.StreamingQueryException;
 import org.apache.spark.sql.streaming.Trigger;
 
@@ -18,7 +19,12 @@ record FileStream(NumberedRows table, Path folder) {
 
   /** Starts it from its checkpoint, and returns when it has written what has arrived. */
   void run(Map<String, String> options) throws TimeoutException, StreamingQueryException {
-    table
+    start(options, Trigger.AvailableNow()).awaitTermination();
+  }
+
+  /** Starts it from its checkpoint. */
+  StreamingQuery start(Map<String, String> options, Trigger trigger) throws TimeoutException {
+    return table
         .spark()
         .session()
         .readStream()
@@ -27,9 +33,8 @@ record FileStream(NumberedRows table, Path folder) {
         .writeStream()
         .options(options)
         .option("checkpointLocation", folder.resolve("checkpoint").toString())
-        .trigger(Trigger.AvailableNow())
-        .toTable(table.toString())
-        .awaitTermination();
+        .trigger(trigger)
+        .toTable(table.toString());
   }
 
   /** As if the driver had died between the commit of an epoch and its own note of that. */

@@ -223,7 +223,7 @@ final class TableDefinitionTest {
         .hasMessageContaining("records are spread over shards by their id");
     spark.sql("CREATE TABLE vec.default.fixed" + columns + "TBLPROPERTIES " + VECTOR);
     assertThatThrownBy(() -> spark.sql("ALTER TABLE vec.default.fixed ADD COLUMN w INT"))
-        .hasMessageContaining("the schema of a collection is fixed when it is created");
+        .hasMessageContaining("add attributes by POST");
     assertThatThrownBy(() -> spark.sql("ALTER TABLE vec.default.fixed RENAME TO moved"))
         .hasMessageContaining("a collection keeps its name");
     spark.sql("DROP TABLE vec.default.fixed");

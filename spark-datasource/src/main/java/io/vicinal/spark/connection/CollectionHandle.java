@@ -9,7 +9,7 @@ import io.vicinal.client.RemoteCollection;
  *
  * @param connection where it is
  * @param name of the collection or of the snapshot
- * @param spec what it was when it was looked up; schemas do not change
+ * @param spec what it was when it was looked up; it may have more attributes by now
  */
 public record CollectionHandle(ConnectionSettings connection, String name, CollectionSpec spec) {
   /**

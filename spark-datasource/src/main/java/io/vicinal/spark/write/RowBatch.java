@@ -47,7 +47,7 @@ final class RowBatch implements AutoCloseable {
     for (VectorField field : schema.vectorFields()) {
       vectors.add((FixedSizeListVector) root.getVector(field.name()));
     }
-    for (Attribute attribute : schema.attributes()) {
+    for (Attribute attribute : check.attributes()) {
       FieldVector vector = root.getVector(attribute.name());
       attributes.add(
           new Column(
@@ -60,7 +60,7 @@ final class RowBatch implements AutoCloseable {
   /**
    * An empty batch.
    *
-   * @param columns the columns of the rows that come; every field of the schema is among them
+   * @param columns the columns of the rows that come; attributes that are not among them are null
    */
   static RowBatch create(
       CollectionSchema schema, StructType columns, int maxRows, BufferAllocator allocator) {

@@ -24,9 +24,10 @@ final class RowCheck {
   private final StructType columns;
   private final int idOrdinal;
   private final int[] vectorOrdinals;
+  private final List<Attribute> attributes;
   private final int[] attributeOrdinals;
 
-  /** For rows of these columns, among which is every field of the schema. */
+  /** For rows of these columns, among which are the id and every vector of the schema. */
   RowCheck(CollectionSchema schema, StructType columns) {
     this.schema = schema;
     this.columns = columns;
@@ -36,8 +37,16 @@ final class RowCheck {
             .map(VectorField::name)
             .mapToInt(columns::fieldIndex)
             .toArray();
+    List<String> names = List.of(columns.fieldNames());
+    this.attributes =
+        schema.attributes().stream().filter(each -> names.contains(each.name())).toList();
     this.attributeOrdinals =
-        schema.attributes().stream().map(Attribute::name).mapToInt(columns::fieldIndex).toArray();
+        attributes.stream().map(Attribute::name).mapToInt(columns::fieldIndex).toArray();
+  }
+
+  /** Those that the rows have: the collection may have got more since the query was planned. */
+  List<Attribute> attributes() {
+    return attributes;
   }
 
   /**
@@ -58,7 +67,7 @@ final class RowCheck {
       }
       for (int i = 0; i < attributeOrdinals.length; i++) {
         ordinal = attributeOrdinals[i];
-        checkAttribute(id, schema.attributes().get(i), row, ordinal);
+        checkAttribute(id, attributes.get(i), row, ordinal);
       }
     } catch (VicinalException e) {
       String key = row.isNullAt(idOrdinal) ? null : row.get(idOrdinal, idType()).toString();
