@@ -5,7 +5,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.MutationSize;
-import io.vicinal.flink.connection.DirectConverter;
+import io.vicinal.flink.batch.DirectConverter;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.Retries;
 import java.util.Objects;

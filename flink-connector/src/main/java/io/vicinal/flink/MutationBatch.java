@@ -5,7 +5,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.StagedPart;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.WriteBatches;
-import io.vicinal.flink.connection.DirectConverter;
+import io.vicinal.flink.batch.DirectConverter;
 import io.vicinal.flink.transaction.StagedBatch;
 import java.util.Optional;
 import org.apache.arrow.memory.BufferAllocator;

@@ -2,7 +2,7 @@ package io.vicinal.flink;
 
 import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteDatabase;
-import io.vicinal.flink.connection.Batching;
+import io.vicinal.flink.batch.Batching;
 import io.vicinal.flink.connection.ConnectorClassLoader;
 import io.vicinal.flink.connection.Link;
 import io.vicinal.flink.connection.Patience;

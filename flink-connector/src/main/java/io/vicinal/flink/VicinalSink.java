@@ -54,7 +54,7 @@ public sealed class VicinalSink<IN> implements Sink<IN> permits ExactlyOnceSink 
   }
 
   /** Where it writes. */
-  public Target target() {
+  final Target target() {
     return options.target();
   }
 

@@ -4,7 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.flink.connection.Batching;
+import io.vicinal.flink.batch.Batching;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.Target;
 import io.vicinal.flink.transaction.TransactionOptions;

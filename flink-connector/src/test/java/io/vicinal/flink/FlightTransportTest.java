@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.Mutation;
 import io.vicinal.client.MutationSize;
-import io.vicinal.flink.connection.Batching;
+import io.vicinal.flink.batch.Batching;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.Target;
 import io.vicinal.protocol.WriterName;

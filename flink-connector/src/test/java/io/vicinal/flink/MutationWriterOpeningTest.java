@@ -7,7 +7,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VicinalException;
-import io.vicinal.flink.connection.Batching;
+import io.vicinal.flink.batch.Batching;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.Target;
 import java.io.IOException;

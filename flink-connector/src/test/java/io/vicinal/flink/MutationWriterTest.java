@@ -17,7 +17,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.MutationSize;
-import io.vicinal.flink.connection.Batching;
+import io.vicinal.flink.batch.Batching;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.Target;
 import java.time.Duration;

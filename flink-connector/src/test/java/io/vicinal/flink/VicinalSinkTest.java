@@ -10,7 +10,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.flink.connection.Batching;
+import io.vicinal.flink.batch.Batching;
 import io.vicinal.flink.connection.Patience;
 import java.net.URI;
 import java.nio.file.Path;

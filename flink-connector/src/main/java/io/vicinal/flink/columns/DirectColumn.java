@@ -1,6 +1,6 @@
 package io.vicinal.flink.columns;
 
-import static io.vicinal.flink.connection.DirectConverter.NOT_DIRECT;
+import static io.vicinal.flink.batch.DirectConverter.NOT_DIRECT;
 
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.IdType;

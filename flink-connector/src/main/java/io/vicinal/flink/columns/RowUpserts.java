@@ -1,7 +1,7 @@
 package io.vicinal.flink.columns;
 
 import io.vicinal.arrow.WriteBatches;
-import io.vicinal.flink.connection.DirectConverter;
+import io.vicinal.flink.batch.DirectConverter;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.arrow.vector.FieldVector;

@@ -1,6 +1,7 @@
 package io.vicinal.flink.table;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteDatabase;
@@ -79,7 +80,7 @@ public final class VicinalTableFactory
   public DynamicTableSource createDynamicTableSource(Context context) {
     ReadableConfig options = options(context);
     TableColumns table = columns(context.getCatalogTable());
-    Target target = target(options);
+    Target target = target(options, null);
     Optional<CollectionSchema> schema = ConnectorClassLoader.call(() -> schemaNow(target));
     schema.ifPresent(table::check);
     return new VicinalTableSource(target, options, table, schema);
@@ -91,13 +92,14 @@ public final class VicinalTableFactory
     return helper.getOptions();
   }
 
-  private static Target target(ReadableConfig options) {
+  private static Target target(ReadableConfig options, @Nullable CollectionSchema absent) {
+    String collection = options.get(VicinalTableOptions.COLLECTION);
     try {
       return Target.of(
           options.get(VicinalTableOptions.URI),
           options.get(VicinalTableOptions.API_KEY),
-          options.get(VicinalTableOptions.COLLECTION),
-          null);
+          collection,
+          absent == null ? null : CollectionSpec.of(collection, absent));
     } catch (VicinalException e) {
       throw new ValidationException(e.getMessage(), e);
     }
@@ -110,7 +112,7 @@ public final class VicinalTableFactory
     CollectionSchema absent =
         options.get(VicinalTableOptions.CREATE_COLLECTION) ? table.newSchema() : null;
     VicinalSink<RowData> sink = sink(options, table, absent);
-    ConnectorClassLoader.call(() -> schemaNow(sink.target()))
+    ConnectorClassLoader.call(() -> schemaNow(target(options, absent)))
         .ifPresent(
             schema -> table.checkWritten(schema, options.get(VicinalTableOptions.WRITE_MODE)));
     return new VicinalTableSink(

@@ -2,8 +2,8 @@ package io.vicinal.flink.table;
 
 import io.vicinal.flink.VicinalSink;
 import io.vicinal.flink.VicinalSinkBuilder;
+import io.vicinal.flink.batch.Batching;
 import io.vicinal.flink.columns.WriteMode;
-import io.vicinal.flink.connection.Batching;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.transaction.TransactionOptions;
 import java.net.URI;

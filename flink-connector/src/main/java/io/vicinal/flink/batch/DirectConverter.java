@@ -1,4 +1,4 @@
-package io.vicinal.flink.connection;
+package io.vicinal.flink.batch;
 
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;

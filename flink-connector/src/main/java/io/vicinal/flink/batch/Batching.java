@@ -1,6 +1,7 @@
-package io.vicinal.flink.connection;
+package io.vicinal.flink.batch;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.flink.connection.Ranges;
 import java.io.Serializable;
 import java.time.Duration;
 

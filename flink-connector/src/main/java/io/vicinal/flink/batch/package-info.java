@@ -1,0 +1,5 @@
+/** What the sink and the columns of tables both know of batches. Not for use outside. */
+@NullMarked
+package io.vicinal.flink.batch;
+
+import org.jspecify.annotations.NullMarked;
