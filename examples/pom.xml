@@ -18,6 +18,7 @@
     <module>broker</module>
     <module>producer</module>
     <module>flink-job</module>
+    <module>flink-search</module>
     <module>spark-job</module>
     <module>quickstart</module>
   </modules>

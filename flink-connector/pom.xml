@@ -189,6 +189,23 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <!-- A node and a Flink in the test's process, for the tests of other modules. -->
+          <execution>
+            <id>test-jar</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <!-- Not beside the one jar, which is looked for by a pattern. -->
+              <outputDirectory>${project.build.directory}/test-jar</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!--
         The one jar. Flink loads a job's classes child first, but a jar in lib/ shares its class
         path with everybody: all that is not part of our public packages moves below
