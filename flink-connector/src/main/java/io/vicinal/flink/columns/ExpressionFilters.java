@@ -55,22 +55,19 @@ public final class ExpressionFilters {
   }
 
   /**
-   * Conditions of a conjunction, divided.
+   * Those conditions of a conjunction that the store takes.
    *
    * @param done what the store evaluates
-   * @param left what stays in Flink
    * @param filter those that are done, together; none if every record passes
    */
-  public record Divided(
-      List<ResolvedExpression> done, List<ResolvedExpression> left, Optional<Filter> filter) {}
+  public record Divided(List<ResolvedExpression> done, Optional<Filter> filter) {}
 
   /** A column that is the id or an attribute. */
   private record Field(FieldReference reference, AttributeType type, LogicalType column) {}
 
-  /** What the store evaluates together, and what it does not. */
+  /** What the store evaluates together. */
   public Divided divide(List<ResolvedExpression> conditions) {
     List<ResolvedExpression> done = new ArrayList<>();
-    List<ResolvedExpression> left = new ArrayList<>();
     Optional<Filter> all = Optional.empty();
     for (ResolvedExpression condition : conditions) {
       Optional<Filter> before = all;
@@ -79,10 +76,10 @@ public final class ExpressionFilters {
           filter(condition)
               .map(filter -> before.map(first -> and(first, filter)).orElse(filter))
               .filter(filter -> FilterBinding.isAccepted(filter, schema));
-      (more.isPresent() ? done : left).add(condition);
+      more.ifPresent(filter -> done.add(condition));
       all = more.or(() -> before);
     }
-    return new Divided(done, left, all);
+    return new Divided(done, all);
   }
 
   private Optional<Filter> filter(ResolvedExpression condition) {

@@ -2,6 +2,7 @@ package io.vicinal.flink.search;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Neighbor;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
@@ -22,6 +23,7 @@ import org.apache.flink.metrics.MetricGroup;
 import org.apache.flink.table.data.ArrayData;
 import org.apache.flink.table.data.GenericRowData;
 import org.apache.flink.table.data.RowData;
+import org.apache.flink.table.data.binary.BinaryArrayData;
 import org.apache.flink.table.data.utils.JoinedRowData;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -83,9 +85,37 @@ final class NeighborInquiry implements Inquiry<SearchArguments, NeighborInquiry.
   }
 
   private DenseVector vector(ArrayData components) {
+    requireFloats(components);
     DenseVector vector = RowMutations.vector(() -> "query", field, components);
     opened().schema().vectorField(field).check(vector, "query");
     return vector;
+  }
+
+  /**
+   * Flink lets arrays of integers and decimals pass for vectors, casts nothing, and does not tell
+   * their type. Their bits show it: they have another size, or read as numbers below 10^-38.
+   */
+  private static void requireFloats(ArrayData components) {
+    if (!(components instanceof BinaryArrayData bits)) {
+      return;
+    }
+    int spare =
+        bits.getSizeInBytes()
+            - BinaryArrayData.calculateHeaderInBytes(bits.size())
+            - Float.BYTES * bits.size();
+    if (spare < 0 || spare >= Long.BYTES || areAllSubnormal(bits)) {
+      throw new VicinalException(
+          ErrorCode.INVALID_VECTOR,
+          "a query whose components are not of type FLOAT; expected CAST(… AS ARRAY<FLOAT>)");
+    }
+  }
+
+  private static boolean areAllSubnormal(ArrayData components) {
+    float largest = 0;
+    for (int i = 0; i < components.size(); i++) {
+      largest = Math.max(largest, Math.abs(components.getFloat(i)));
+    }
+    return largest > 0 && largest < Float.MIN_NORMAL;
   }
 
   private @Nullable String filter(SearchArguments row) {

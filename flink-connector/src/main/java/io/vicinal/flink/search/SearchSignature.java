@@ -5,6 +5,7 @@ import io.vicinal.flink.columns.RowReader;
 import io.vicinal.flink.columns.TableColumns;
 import io.vicinal.flink.columns.TableColumns.Column;
 import io.vicinal.flink.connection.Target;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -143,9 +144,11 @@ final class SearchSignature {
 
   /** The others. */
   static SearchArguments arguments(@Nullable Object[] row) {
+    // A filter that is null lets nothing pass, as in SQL: the row asks as one without a vector.
+    boolean nullFilter = row.length > FILTER && row[FILTER] == null;
     return new SearchArguments(
         (Integer) Objects.requireNonNull(row[TOP_K]),
-        (ArrayData) row[VECTOR],
+        nullFilter ? null : (ArrayData) row[VECTOR],
         row.length > FILTER ? (String) row[FILTER] : null,
         Arrays.asList(row).subList(Math.min(FIRST_VALUE, row.length), row.length));
   }

@@ -19,13 +19,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.flink.configuration.ReadableConfig;
+import org.apache.flink.runtime.topology.Result;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.connector.source.DynamicTableSource;
 import org.apache.flink.table.connector.source.LookupTableSource;
+import org.apache.flink.table.connector.source.LookupTableSource.LookupContext;
 import org.apache.flink.table.connector.source.ScanTableSource;
 import org.apache.flink.table.connector.source.SourceProvider;
 import org.apache.flink.table.connector.source.VectorSearchTableSource;
+import org.apache.flink.table.connector.source.VectorSearchTableSource.VectorSearchContext;
 import org.apache.flink.table.connector.source.abilities.SupportsFilterPushDown;
 import org.apache.flink.table.connector.source.abilities.SupportsLimitPushDown;
 import org.apache.flink.table.connector.source.abilities.SupportsProjectionPushDown;
@@ -48,7 +51,6 @@ final class VicinalTableSource
   private final Optional<CollectionSchema> schema;
   private RowReader rows;
 
-  /** Flink does not evaluate it again: every way of reading the table has to. */
   private Optional<Filter> filter = Optional.empty();
 
   private OptionalLong limit = OptionalLong.empty();
@@ -140,6 +142,9 @@ final class VicinalTableSource
   /**
    * The node does not filter changes. Flink does, image by image, so that a row that ceases to pass
    * is retracted.
+   *
+   * <p>What the node filters stays in the plan, too. Flink tells joins apart by their conditions
+   * there, and would take two that differ in a pushed one for the same.
    */
   @Override
   public Result applyFilters(List<ResolvedExpression> conditions) {
@@ -149,7 +154,7 @@ final class VicinalTableSource
     ExpressionFilters.Divided divided =
         new ExpressionFilters(rows.table(), schema.get()).divide(conditions);
     filter = divided.filter();
-    return Result.of(divided.done(), divided.left());
+    return Result.of(divided.done(), conditions);
   }
 
   @Override

@@ -105,14 +105,25 @@ public final class JoinsTest {
   }
 
   @Test
-  void vectorSearchKeepsToAConditionThatWasPushedIntoItsTable() {
-    sql.executeSql("CREATE VIEW others AS SELECT * FROM points WHERE owner <> 'Ann'");
-    assertThat(
-            rows(
-                """
-                SELECT x FROM q, LATERAL TABLE(VECTOR_SEARCH(
-                  TABLE others, DESCRIPTOR(v), q.v, 1, MAP['filter', 'x > 2']))"""))
-        .containsExactly(Row.of(4.0), Row.of(4.0), Row.of(4.0));
+  void twoLookupsThatDifferInAPushedConditionAreNotTakenForOne() {
+    String lookup =
+        """
+        SELECT p.x FROM q JOIN points FOR SYSTEM_TIME AS OF q.arrived AS p
+        ON p.name = q.name AND p.owner %s 'Ann'
+        """;
+    assertThat(rows(lookup.formatted("=") + " UNION ALL " + lookup.formatted("<>")))
+        .containsExactlyInAnyOrder(Row.of(1.0), Row.of(2.0), Row.of(4.0));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ARRAY[9, 0]", "ARRAY[0.1, 0.2]"})
+  void aQueryOfOtherNumbersIsNotReadAsFloats(String query) {
+    assertThatThrownBy(
+            () ->
+                rows(
+                    "SELECT x FROM TABLE(VECTOR_SEARCH(TABLE points, DESCRIPTOR(v), %s, 1))"
+                        .formatted(query)))
+        .hasStackTraceContaining("expected CAST(… AS ARRAY<FLOAT>)");
   }
 
   @ParameterizedTest
@@ -141,7 +152,7 @@ public final class JoinsTest {
             Row.of(1, "three", "one"),
             Row.of(2, null, "four"),
             Row.of(3, null, null),
-            Row.of(4, "one", "one"));
+            Row.of(4, null, "one"));
   }
 
   @ParameterizedTest
@@ -160,7 +171,6 @@ public final class JoinsTest {
 
     String plan = sql.explainSql(query);
     assertThat(plan.contains("async=[ORDERED")).as(plan).isEqualTo(async);
-    assertThat(plan).doesNotContain("where=[");
     assertThat(rows(query))
         .containsExactlyInAnyOrder(
             Row.of(1, 2.0, 2.0), Row.of(2, 4.0, null), Row.of(3, null, 1.0), Row.of(4, null, null));

@@ -161,7 +161,7 @@ final class TableScanTest {
         Map.of("d > 1e0", List.of(1L), "j IS NOT NULL", List.of(1L), "s LIKE '%s'", List.of(3L)));
 
     String plan = sql.explainSql(union(exact.keySet()));
-    assertThat(plan).as("conditions left to Flink").doesNotContain("where=[");
+    assertThat(plan).contains("filter=[").doesNotContain("filter=[]");
     Map<String, List<Long>> found = new HashMap<>();
     select(union(all.keySet())).stream()
         .sorted(Comparator.comparing(row -> row.<Long>getFieldAs(1)))
@@ -188,7 +188,8 @@ final class TableScanTest {
     sql = environment(EnvironmentSettings.inBatchMode());
     createTable("docs", "docs", "seen TIMESTAMP_LTZ(3), i INT, k BIGINT", "");
     String query = "SELECT seen FROM docs WHERE i = 7 LIMIT 1";
-    assertThat(scanOf(query)).contains("project=[seen]", "limit=[1]");
+    assertThat(scanOf("SELECT seen FROM docs LIMIT 1")).contains("project=[seen]", "limit=[1]");
+    assertThat(scanOf(query)).contains("filter=[=(i, 7)]").doesNotContain("limit=");
     assertThat(select(query)).containsExactly(Row.of(Instant.parse("2026-01-02T03:04:05.678Z")));
   }
 
