@@ -129,10 +129,12 @@ final class MutationBatch implements AutoCloseable {
 
   /** What was staged of it, if it was. */
   Optional<StagedBatch> staged() {
+    if (part == null) {
+      return Optional.empty();
+    }
     // A deletion takes the room of a vector, too.
     long size = root.getFieldVectors().stream().mapToLong(FieldVector::getBufferSize).sum();
-    return Optional.ofNullable(part)
-        .map(receipt -> new StagedBatch(receipt, rows, size, firstMillis));
+    return Optional.of(new StagedBatch(part, rows, size, firstMillis));
   }
 
   @Override

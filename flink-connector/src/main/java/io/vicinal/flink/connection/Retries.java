@@ -1,7 +1,7 @@
 package io.vicinal.flink.connection;
 
-import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.VicinalException;
+import io.vicinal.client.RetryPolicy;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Retries {
   private static final Logger LOG = LoggerFactory.getLogger(Retries.class);
+  private static final RetryPolicy RETRIED = RetryPolicy.NONE.on(RetryPolicy.UnknownOutcome.RETRY);
   private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
 
@@ -90,8 +91,7 @@ public final class Retries {
 
   /** Whether another attempt may end otherwise. */
   public static boolean isRetryable(VicinalException error) {
-    return error.category() == ErrorCategory.UNAVAILABLE
-        || error.category() == ErrorCategory.UNKNOWN_OUTCOME;
+    return RETRIED.isRetryable(error);
   }
 
   private static Duration min(Duration a, Duration b) {
