@@ -1,8 +1,6 @@
 package io.vicinal.core.hnsw;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
@@ -20,9 +18,13 @@ final class HnswVerifier {
   private final List<String> faults = new ArrayList<>();
   private final BitSet copies = new BitSet();
 
+  /** The list at hand. A node that serves searches verifies uploads, so no list makes garbage. */
+  private final int[] list;
+
   private HnswVerifier(HnswGraph graph, int nodes) {
     this.graph = graph;
     this.nodes = nodes;
+    this.list = new int[Math.max(graph.links(0).width(), graph.links(1).width())];
   }
 
   /**
@@ -71,13 +73,18 @@ final class HnswVerifier {
 
   /** I4, but for the lists that have copies. */
   private void checkCopies() {
+    int[] below = new int[list.length];
     for (int node = 0; node < nodes; node++) {
-      for (int copy : copiesBelow(node)) {
+      int count = graph.copies(node, below);
+      for (int i = 0; i < count; i++) {
+        int copy = below[i];
         if (copy < 0 || copy >= nodes) {
           fault("node %d: copy %d does not exist", node, copy);
         } else if (copies.get(copy)) {
           fault("node %d: copy %d is below another node, too", node, copy);
-        } else if (graph.level(copy) != 0 || !Arrays.equals(list(copy, 0), new int[] {node})) {
+        } else if (graph.level(copy) != 0
+            || graph.neighbors(copy, 0, list) != 1
+            || list[0] != node) {
           fault("node %d: copy %d has other neighbours", node, copy);
         } else {
           copies.set(copy);
@@ -88,20 +95,19 @@ final class HnswVerifier {
 
   /** I2, I3 and I4. */
   private void checkList(int node, int level) {
-    BitSet seen = new BitSet();
-    for (int neighbor : list(node, level)) {
+    int count = graph.neighbors(node, level, list);
+    for (int i = 0; i < count; i++) {
+      int neighbor = list[i];
       if (neighbor < 0 || neighbor >= nodes) {
         fault("node %d, level %d: neighbour %d does not exist", node, level, neighbor);
       } else if (neighbor == node) {
         fault("node %d, level %d: is its own neighbour", node, level);
       } else if (graph.level(neighbor) < level) {
         fault("node %d, level %d: neighbour %d is not on the level", node, level, neighbor);
-      } else if (seen.get(neighbor)) {
+      } else if (isListed(neighbor, i)) {
         fault("node %d, level %d: neighbour %d twice", node, level, neighbor);
       } else if (copies.get(neighbor) && !copies.get(node)) {
         fault("node %d, level %d: neighbour %d is a copy", node, level, neighbor);
-      } else {
-        seen.set(neighbor);
       }
     }
   }
@@ -113,7 +119,7 @@ final class HnswVerifier {
       int parent = graph.parent(node);
       if (parent == IntTable.NONE) {
         roots++;
-      } else if (!contains(list(node, 0), parent) || !contains(edges(parent), node)) {
+      } else if (!isListed(parent, graph.neighbors(node, 0, list)) || !leadsTo(parent, node)) {
         fault("node %d: the edges with its parent %d are not both there", node, parent);
       }
     }
@@ -146,40 +152,38 @@ final class HnswVerifier {
   }
 
   private BitSet reached() {
-    BitSet reached = new BitSet(nodes);
-    ArrayDeque<Integer> queue = new ArrayDeque<>();
-    queue.add(HnswGraph.entryNode(graph.entry()));
-    reached.set(queue.element());
-    while (!queue.isEmpty()) {
-      for (int neighbor : edges(queue.remove())) {
-        if (!reached.get(neighbor)) {
-          reached.set(neighbor);
-          queue.add(neighbor);
-        }
-      }
+    BitSet reached = new BitSet(graph.size());
+    int[] queue = new int[graph.size()];
+    queue[0] = HnswGraph.entryNode(graph.entry());
+    reached.set(queue[0]);
+    int end = 1;
+    for (int next = 0; next < end; next++) {
+      end = enqueue(graph.neighbors(queue[next], 0, list), reached, queue, end);
+      end = enqueue(graph.copies(queue[next], list), reached, queue, end);
     }
     return reached;
   }
 
-  private int[] list(int node, int level) {
-    int[] neighbors = new int[graph.links(level).width()];
-    return Arrays.copyOf(neighbors, graph.neighbors(node, level, neighbors));
+  /** Adds those among the first of the list that are new to a queue, and returns its new end. */
+  private int enqueue(int count, BitSet reached, int[] queue, int end) {
+    for (int i = 0; i < count; i++) {
+      if (!reached.get(list[i])) {
+        reached.set(list[i]);
+        queue[end++] = list[i];
+      }
+    }
+    return end;
   }
 
-  private int[] copiesBelow(int node) {
-    int[] below = new int[graph.links(0).width()];
-    return Arrays.copyOf(below, graph.copies(node, below));
+  /** Whether a node of the ground has another as a neighbour or as a copy. */
+  private boolean leadsTo(int from, int to) {
+    return isListed(to, graph.neighbors(from, 0, list)) || isListed(to, graph.copies(from, list));
   }
 
-  /** The nodes that a node of the ground leads to. */
-  private int[] edges(int node) {
-    return IntStream.concat(Arrays.stream(list(node, 0)), Arrays.stream(copiesBelow(node)))
-        .toArray();
-  }
-
-  private static boolean contains(int[] list, int node) {
-    for (int neighbor : list) {
-      if (neighbor == node) {
+  /** Whether a node is among the first of the list. */
+  private boolean isListed(int node, int count) {
+    for (int i = 0; i < count; i++) {
+      if (list[i] == node) {
         return true;
       }
     }
