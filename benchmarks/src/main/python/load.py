@@ -6,6 +6,7 @@ import http.client
 import itertools
 import json
 import os
+import statistics
 import sys
 import time
 
@@ -23,8 +24,10 @@ SEARCHED = "searched"
 # A job of up to 20,000 rows leaves them to the node, whatever it is told.
 LEAST_ROWS = 25_000
 WAYS = {"row upserts": {"write-mode": "direct"}, "bulk load": {"distribution-mode": "hash"}}
-WARM_SEARCHES = 5_000
+# Java compiles a method for good after 15,000 calls.
+WARM_SEARCHES = 20_000
 LOWEST_PRIORITY = 19
+AT_REST_SECONDS = 0.05
 
 
 def parser():
@@ -39,6 +42,7 @@ def parser():
     add("--shards", type=positive, default=1, metavar="N", help="default 1")
     add("--rate", type=positive, default=100, metavar="N", help="searches a second; default 100")
     add("--idle-seconds", type=positive, default=30, metavar="N", help="of searches without a load; default 30")
+    add("--rounds", type=positive, default=3, metavar="N", help="default 3")
     add("--processors", choices=["apart", "shared"], default="apart",
         help="apart: half of them for the node and half for Spark, as if on two machines; the default")
     options.add_out(add, "load.md goes")
@@ -130,6 +134,7 @@ class Loads:
 
     def cost(self, way):
         """Without searches, whose processor time could not be told from that of the load."""
+        self.settle()
         before = self._meters()
         self.write("costed", way, self.settings.rows)
         spent = {key: value - before[key] for key, value in self._meters().items()}
@@ -139,9 +144,19 @@ class Loads:
         return spent | {"node_cpu_seconds_with_merges": merged}
 
     def disturbance(self, way, searches):
+        self.settle()
         latencies = searches.during(lambda: self.write("disturbing", way, self.settings.rows))
         self.finish("disturbing", self.settings.rows)
         return percentiles(latencies)
+
+    def settle(self):
+        """Until the node's compilers have done what came before, which is no cost of what comes next."""
+        seen = []
+
+        def is_at_rest():
+            seen.append(processes.compiler_seconds(self.node.process))
+            return len(seen) > 1 and seen[-1] - seen[-2] < AT_REST_SECONDS
+        processes.wait("the node's compilers to rest", is_at_rest, pause=1)
 
     def _meters(self):
         return {"seconds": time.monotonic(), "node_cpu_seconds": processes.cpu_seconds(self.node.process),
@@ -163,6 +178,9 @@ def measure(settings, connector, folder):
     half = len(processors) // 2
     of_node, of_spark = (processors[:half], processors[half:]) if settings.processors == "apart" else (processors,) * 2
     os.environ["VICINAL__SEARCH__CACHE"] = "none"
+    # Threads of the collector that share a processor wait for each other within its pauses.
+    os.environ["VICINAL_JAVA_OPTS"] = (f"{processes.JAVA_OPTIONS} -XX:ParallelGCThreads={len(of_node)} "
+                                       + os.environ.get("VICINAL_JAVA_OPTS", ""))
     with processes.cluster(1, folder) as (node,), spark_session.session(connector, len(of_spark), folder, {
             "spark.sql.catalog.vec": "io.vicinal.spark.VicinalCatalog",
             "spark.sql.catalog.vec.uri": f"grpc://127.0.0.1:{node.flight}",
@@ -175,24 +193,29 @@ def measure(settings, connector, folder):
         rows, queries = clusters.vectors(settings.rows, settings.dimension, SEED)
         spark_session.write_vectors(folder / "rows.parquet", rows)
         searches = Searches(node, queries, settings.rate)
-        return compare(Loads(spark, node, folder / "rows.parquet", settings), searches, settings.idle_seconds)
+        return compare(Loads(spark, node, folder / "rows.parquet", settings), searches, settings)
 
 
-def compare(loads, searches, idle_seconds):
+def compare(loads, searches, settings):
     say("warming up")
     loads.write("warm", "row upserts", LEAST_ROWS)
     loads.finish("warm", LEAST_ROWS)
     loads.write(SEARCHED, "bulk load", LEAST_ROWS)
     searches.warm_up()
+    return [one_round(loads, searches, settings.idle_seconds) for _ in range(settings.rounds)]
+
+
+def one_round(loads, searches, idle_seconds):
     found = {}
     for way in WAYS:
         say(f"{way}, alone")
         found[way] = loads.cost(way)
-    say("searches, alone")
-    found["idle"] = percentiles(searches.during(lambda: time.sleep(idle_seconds)))
     for way in WAYS:
         say(f"{way}, with searches")
         found[way] |= loads.disturbance(way, searches)
+    say("searches, alone")
+    loads.settle()
+    found["idle"] = percentiles(searches.during(lambda: time.sleep(idle_seconds)))
     return found
 
 
@@ -203,16 +226,25 @@ def ratios(found):
             "bulk_p99_over_idle": bulk["p99_ms"] / found["idle"]["p99_ms"]}
 
 
-def lines(found):
+def medians(rounds):
+    return {name: {key: statistics.median(each[name][key] for each in rounds) for key in figures}
+            for name, figures in rounds[0].items()}
+
+
+def lines(rounds):
+    found = medians(rounds)
     columns = {"seconds": "seconds", "node_cpu_seconds": "node CPU, s", "node_compiler_seconds": "its JIT, s",
                "node_cpu_seconds_with_merges": "with merges, s", "spark_cpu_seconds": "Spark CPU, s",
                "p50_ms": "p50, ms", "p99_ms": "p99, ms"}
     rows = [[name, *(tables.number(found[name].get(key), ",.1f") for key in columns),
              f"{found[name]['p99_ms'] / found['idle']['p99_ms']:.2f}"] for name in ("idle", *WAYS)]
     saved = ratios(found)
+    savings, delays = (", ".join(f"{ratios(each)[key]:.2f}" for each in rounds)
+                       for key in ("node_cpu_saving", "bulk_p99_over_idle"))
     return [*tables.table(["", *columns.values(), "p99 / idle"], rows), "",
             f"Row upserts take {saved['node_cpu_saving']:.1f} times the node's processor time of a bulk load, "
-            f"{saved['node_cpu_saving_with_merges']:.1f} times with merges."]
+            f"{saved['node_cpu_saving_with_merges']:.1f} times with merges.",
+            f"By round it is {savings}, and the bulk load's p99 / idle is {delays}."]
 
 
 def main():
@@ -225,15 +257,17 @@ def main():
     engines.Vicinal().prepare()
     folder = kernels.WORK / "load"
     try:
-        found = measure(settings, connector, folder)
+        rounds = measure(settings, connector, folder)
     finally:
         (folder / "rows.parquet").unlink(missing_ok=True)
-    words = f"{settings.rows:,} vectors of {settings.dimension} float32 components, {settings.rate} searches a second, one run."
+    words = (f"{settings.rows:,} vectors of {settings.dimension} float32 components, {settings.rate} searches a second, "
+             f"{tables.rounds(settings.rounds)}.")
     facts = [*machine.facts(), ("Java", machine.java_version(os.environ["BENCH_JAVA"])), ("Processors", settings.processors),
              ("Command", f"`{commandline.command(parser(), settings, options.PLACES)}`")]
     (settings.out / "load.md").write_text(
-        tables.page("Bulk load", words, lines(found), facts, "bulk-load-binbench-load"), encoding="utf-8")
-    print("\n".join([*lines(found), json.dumps(ratios(found) | found)]))
+        tables.page("Bulk load", words, lines(rounds), facts, "bulk-load-binbench-load"), encoding="utf-8")
+    found = medians(rounds)
+    print("\n".join([*lines(rounds), json.dumps(ratios(found) | found)]))
 
 
 if __name__ == "__main__":
