@@ -1,7 +1,9 @@
 package io.vicinal.cluster;
 
 import static io.vicinal.testkit.Refusal.assertRefused;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.CollectionSchema;
@@ -29,6 +31,7 @@ import io.vicinal.cluster.transaction.SegmentRoom;
 import io.vicinal.cluster.transaction.StagedUse;
 import io.vicinal.cluster.transaction.TransactionUpkeep;
 import io.vicinal.cluster.transaction.TwoPhaseCommit;
+import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.CommitReads;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.FileSystemDirectory;
@@ -364,6 +367,18 @@ class ShardedStagingTest {
 
     assertRefused(ErrorCode.TOO_LARGE, () -> littleHeap.admit(piece), "heap", "at most 80");
     assertRefused(ErrorCode.TOO_LARGE, () -> littleDisk.admit(piece), "disk", "at most 30");
+  }
+
+  @Test
+  void knowsOfAStagedSegmentWhatItWillTakeOfTheHeap(@TempDir Path folder) {
+    StagedPart part =
+        staging.stageSegment(Points.segments(points.spec(), 0, 300, 1, folder).get(0), HOUR);
+    CollectionEngine engine = shard(0).engine();
+    long announced = requireNonNull(engine.ledger().parts().get(part.id())).header().heapBytes();
+
+    commit(1, part);
+
+    assertThat(announced).isCloseTo(engine.memoryUse().sealed().total(), withinPercentage(10));
   }
 
   private void assertNotTaken(Path segment, String reason) {

@@ -157,9 +157,10 @@ final class StepApplication {
   private SealedSegment assemble(HeldPart part) {
     long id = state.takeSegmentId();
     try (SegmentAssembly assembly = SegmentAssembly.begin(directory, id)) {
-      part.pieces()
-          .forEach(
-              piece -> assembly.append(piece.segmentFile().orElseThrow(), piece.read(directory)));
+      for (Piece piece : part.pieces()) {
+        String file = piece.segmentFile().orElseThrow();
+        piece.transferTo(bytes -> assembly.append(file, bytes), directory);
+      }
       return SealedSegment.open(directory, id, assembly.finish(), schema, allocator);
     }
   }

@@ -3,6 +3,7 @@ package io.vicinal.core.io;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.HexFormat;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
@@ -63,6 +64,11 @@ public final class ChecksummedInput implements AutoCloseable {
   /** Where the file is, for messages. */
   public String location() {
     return file.location();
+  }
+
+  /** Length and checksum as the footer has them, which {@link #finish} proves. */
+  public FileChecksum fileChecksum() {
+    return new FileChecksum(footer.length(), footer.checksum());
   }
 
   /** The offset in the file of the byte that is read next. */
@@ -149,6 +155,14 @@ public final class ChecksummedInput implements AutoCloseable {
       int n = Math.min(count - done, ready(Float.BYTES).remaining() / Float.BYTES);
       buffer.asFloatBuffer().get(values, from + done, n);
       done += advance(n, Float.BYTES);
+    }
+  }
+
+  /** Hands out all bytes up to the footer, in parts that are valid until the consumer returns. */
+  public void transferTo(Consumer<ByteBuffer> consumer) {
+    while (remaining() > 0) {
+      consumer.accept(ready(Byte.BYTES).slice());
+      buffer.position(buffer.limit());
     }
   }
 

@@ -70,7 +70,12 @@ public record FileChecksum(long length, int crc32c) {
     requireEqual(ofFramed(directory, name), directory, name);
   }
 
-  private void requireEqual(FileChecksum found, StorageDirectory directory, String name) {
+  /**
+   * Checks that what was found of a file is this.
+   *
+   * @throws DamagedFileException when it is not
+   */
+  public void requireEqual(FileChecksum found, StorageDirectory directory, String name) {
     if (!equals(found)) {
       throw new DamagedFileException(directory.location() + "/" + name, 0, "" + this, "" + found);
     }

@@ -10,6 +10,7 @@ import io.vicinal.core.io.FormatVersions;
 import io.vicinal.core.io.StorageDirectory;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -49,13 +50,23 @@ public record Piece(long entry, Optional<String> segmentFile, FileChecksum check
    * @throws DamagedFileException when they are not what was written
    */
   public ByteBuffer read(StorageDirectory directory) {
-    checksum.verifyFramed(directory, file());
+    ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(checksum.length()));
+    transferTo(bytes::put, directory);
+    return bytes.flip();
+  }
+
+  /**
+   * Hands out the bytes as {@link ChecksummedInput#transferTo} does. They are proved only when this
+   * returns.
+   *
+   * @throws DamagedFileException when they are not what was written
+   */
+  public void transferTo(Consumer<ByteBuffer> consumer, StorageDirectory directory) {
     try (ChecksummedInput input =
         ChecksummedInput.open(directory, file(), FileKind.STAGED, VERSIONS)) {
-      byte[] bytes = new byte[Math.toIntExact(input.remaining())];
-      input.getBytes(bytes, 0, bytes.length);
+      checksum.requireEqual(input.fileChecksum(), directory, file());
+      input.transferTo(consumer);
       input.finish();
-      return ByteBuffer.wrap(bytes);
     }
   }
 

@@ -111,8 +111,11 @@ final class StageStream {
     }
     OffsetCheck.check(pieces);
     for (int row = 0; row < pieces.getRowCount(); row++) {
-      upload.append(
-          new String(files.get(row), StandardCharsets.UTF_8), ByteBuffer.wrap(contents.get(row)));
+      ByteBuffer content =
+          contents
+              .getDataBuffer()
+              .nioBuffer(contents.getStartOffset(row), contents.getValueLength(row));
+      upload.append(new String(files.get(row), StandardCharsets.UTF_8), content);
     }
   }
 
