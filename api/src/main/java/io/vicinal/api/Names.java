@@ -2,7 +2,7 @@ package io.vicinal.api;
 
 import java.util.regex.Pattern;
 
-/** Which names collections, snapshots, fields and writers may have. */
+/** Which names collections, snapshots, fields, writers and owners may have. */
 final class Names {
   private static final Pattern COLLECTION = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,127}");
   private static final Pattern FIELD = Pattern.compile("[A-Za-z][A-Za-z0-9_]{0,127}");
@@ -46,10 +46,19 @@ final class Names {
   }
 
   static void checkWriter(String name) {
+    checkPrintable("writer", name);
+  }
+
+  static void checkOwner(String name) {
+    checkPrintable("owner", name);
+  }
+
+  private static void checkPrintable(String what, String name) {
     if (!WRITER.matcher(name).matches()) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          "writer '"
+          what
+              + " '"
               + name
               + "'; expected 1.."
               + TransactionId.MAX_WRITER_LENGTH

@@ -66,4 +66,13 @@ public interface Staging {
 
   /** Frees the space of parts. Those that were committed or discarded before do not matter. */
   void discard(List<StagedPart> parts);
+
+  /** The same, but what it stages has an owner. */
+  Staging ownedBy(PartOwner owner);
+
+  /**
+   * The parts of an owner that are neither committed nor discarded, in no order. They are to be
+   * discarded, never committed: one whose staging is under way, or broke off, is not whole.
+   */
+  List<StagedPart> partsOf(PartOwner owner);
 }

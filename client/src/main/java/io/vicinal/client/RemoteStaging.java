@@ -4,6 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.PartOwner;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
 import io.vicinal.api.VicinalException;
@@ -14,6 +15,7 @@ import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.protocol.Actions;
 import io.vicinal.protocol.CommitDocument;
 import io.vicinal.protocol.Json;
+import io.vicinal.protocol.OwnerReference;
 import io.vicinal.protocol.PartsReference;
 import io.vicinal.protocol.PutAcknowledgement;
 import io.vicinal.protocol.StageAcknowledgement;
@@ -36,6 +38,7 @@ import org.apache.arrow.vector.VarBinaryVector;
 import org.apache.arrow.vector.VarCharVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Schema;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +53,7 @@ public final class RemoteStaging implements Staging {
   private final Connection connection;
   private final String collection;
   private final CollectionSchema schema;
+  private final @Nullable String owner;
 
   /** Sends the batches of a part. */
   private interface Sender {
@@ -58,9 +62,15 @@ public final class RemoteStaging implements Staging {
   }
 
   RemoteStaging(Connection connection, String collection, CollectionSchema schema) {
+    this(connection, collection, schema, null);
+  }
+
+  private RemoteStaging(
+      Connection connection, String collection, CollectionSchema schema, @Nullable String owner) {
     this.connection = connection;
     this.collection = collection;
     this.schema = schema;
+    this.owner = owner;
   }
 
   @Override
@@ -136,7 +146,7 @@ public final class RemoteStaging implements Staging {
       StageCommand.Content content, Schema columns, Duration keepFor, Sender sender) {
     FlightDescriptor command =
         FlightDescriptor.command(
-            Json.write(new StageCommand(content, collection, keepFor.toString())));
+            Json.write(new StageCommand(content, collection, keepFor.toString(), owner)));
     return connection.attempt(
         Effect.NONE,
         () -> putOnce(PutCall.start(connection, command, columns, RemoteStaging::answer), sender));
@@ -174,6 +184,19 @@ public final class RemoteStaging implements Staging {
   @Override
   public void discard(List<StagedPart> parts) {
     action(Actions.DISCARD_PARTS, new PartsReference(collection, ids(parts)), PartsReference.class);
+  }
+
+  @Override
+  public RemoteStaging ownedBy(PartOwner other) {
+    return new RemoteStaging(connection, collection, schema, other.name());
+  }
+
+  @Override
+  public List<StagedPart> partsOf(PartOwner asked) {
+    byte[] body = Json.write(new OwnerReference(collection, asked.name()));
+    byte[] answer =
+        connection.attempt(Effect.NONE, () -> connection.action(Actions.LIST_PARTS, body));
+    return Json.read(answer, PartsReference.class, "answer").toParts();
   }
 
   private static List<UUID> ids(List<StagedPart> parts) {

@@ -5,6 +5,7 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.PartOwner;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
 import io.vicinal.api.TransactionId;
@@ -35,6 +36,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
@@ -53,6 +55,7 @@ public final class ShardedStaging implements Staging {
   private final StorageDirectory directory;
   private final DatabaseMemory memory;
   private final Succession<ShardedCollection> succession;
+  private final Supplier<UUID> newIds;
 
   /** With a directory for segments that are not verified yet. */
   ShardedStaging(
@@ -67,10 +70,24 @@ public final class ShardedStaging implements Staging {
     this.directory = directory;
     this.memory = memory;
     this.succession = succession;
+    this.newIds = UUID::randomUUID;
+  }
+
+  private ShardedStaging(ShardedStaging layout, Supplier<UUID> newIds) {
+    this.spec = layout.spec;
+    this.commits = layout.commits;
+    this.validator = layout.validator;
+    this.directory = layout.directory;
+    this.memory = layout.memory;
+    this.succession = layout.succession;
+    this.newIds = newIds;
   }
 
   private ShardedStaging newest() {
-    return succession.next().map(next -> next.newest().staging()).orElse(this);
+    return succession
+        .next()
+        .map(next -> new ShardedStaging(next.newest().staging(), newIds))
+        .orElse(this);
   }
 
   private <T> T follow(Function<ShardedStaging, T> call) {
@@ -117,7 +134,8 @@ public final class ShardedStaging implements Staging {
               + "' that is staged, as all are on several shards; expected none: write that record"
               + " by itself, or let a version field decide");
     }
-    return commits.stage(withMemory(allocator -> messages(batch, allocator)), keepFor);
+    return commits.stage(
+        newIds.get(), withMemory(allocator -> messages(batch, allocator)), keepFor);
   }
 
   private Map<Integer, ByteBuffer> messages(VectorSchemaRoot batch, BufferAllocator allocator) {
@@ -154,7 +172,7 @@ public final class ShardedStaging implements Staging {
     try (SegmentUpload upload = SegmentUpload.begin(directory)) {
       sender.accept(upload);
       SegmentUpload.Verified segment = withMemory(allocator -> upload.verify(spec, allocator));
-      return commits.stageSegment(segment, keepFor);
+      return commits.stageSegment(newIds.get(), segment, keepFor);
     }
   }
 
@@ -187,6 +205,16 @@ public final class ShardedStaging implements Staging {
   @Override
   public void discard(List<StagedPart> parts) {
     List<?> unused = follow(layout -> FutureValue.of(layout.commits.discard(ids(parts))));
+  }
+
+  @Override
+  public ShardedStaging ownedBy(PartOwner owner) {
+    return new ShardedStaging(this, owner::newId);
+  }
+
+  @Override
+  public List<StagedPart> partsOf(PartOwner owner) {
+    return follow(layout -> layout.commits.partsOf(owner));
   }
 
   private static List<UUID> ids(List<StagedPart> parts) {

@@ -7,6 +7,7 @@ import io.vicinal.api.CommitMode;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Neighbor;
+import io.vicinal.api.PartOwner;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.SearchRequest;
@@ -33,6 +34,7 @@ class ClusterTransactionIT {
   private static final List<String> NODES = List.of("a", "b", "c", "d");
   private static final Executor THREADS = task -> new Thread(task).start();
   private static final long RECORDS = 40;
+  private static final PartOwner OWNER = new PartOwner("bulk");
 
   @Test
   void readersSeeTransactionsWholeAndStagedSegmentsOutlastALostDisk(@TempDir Path folder) {
@@ -40,7 +42,9 @@ class ClusterTransactionIT {
       ShardedCollection points = cluster.node("a").createCollection(Points.spec(4));
       List<StagedPart> parts =
           Points.segments(points.spec(), 0, 100, -1, folder).stream()
-              .map(segment -> points.staging().stageSegment(segment, Duration.ofHours(1)))
+              .map(
+                  segment ->
+                      points.staging().ownedBy(OWNER).stageSegment(segment, Duration.ofHours(1)))
               .toList();
       points.commit(new TransactionId("first", 1), Points.upserts(0, RECORDS, 0));
       readWhileTwoWrite(
@@ -52,6 +56,11 @@ class ClusterTransactionIT {
       cluster.loseDirectory("a");
       cluster.start("a");
       cluster.awaitCaughtUp("a");
+      for (String node : NODES) {
+        assertThat(repeated(() -> cluster.node(node).collection("points").staging().partsOf(OWNER)))
+            .as(node)
+            .containsExactlyInAnyOrderElementsOf(parts);
+      }
       ShardedCollection back = cluster.node("a").collection("points");
       WriterClaim claim = repeated(() -> back.staging().claim("bulk"));
       repeated(() -> back.staging().commit(claim, 1, parts, CommitMode.REPLACE));

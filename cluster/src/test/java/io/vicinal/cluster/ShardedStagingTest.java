@@ -16,6 +16,7 @@ import io.vicinal.api.Existing;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.PartOwner;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.StagedPart;
@@ -124,6 +125,37 @@ class ShardedStagingTest {
     assertThat(Points.all(points)).isEmpty();
     assertThat(commit(1, good).upserted()).isEqualTo(30);
     assertRefused(ErrorCode.CONDITION_FAILED, () -> commit(2, good), "committed");
+  }
+
+  @Test
+  void listsThePartsOfAnOwnerUntilTheyAreCommittedOrDiscarded(@TempDir Path folder) {
+    PartOwner owner = new PartOwner("job");
+    Staging owned = staging.ownedBy(owner);
+    StagedPart changes = owned.stage(Points.upserts(0, 30, 1), HOUR);
+    StagedPart empty = owned.stage(List.of(), HOUR);
+    StagedPart segment =
+        owned.stageSegment(Points.segments(points.spec(), 30, 60, 1, folder).get(2), HOUR);
+    StagedPart ofAnother = staging.ownedBy(new PartOwner("job2")).stage(List.of(), HOUR);
+    StagedPart ofNobody = stage(60, 90, 1);
+    assertThat(staging.partsOf(owner)).containsExactlyInAnyOrder(changes, empty, segment);
+
+    commit(1, changes, ofNobody);
+    staging.discard(List.of(segment));
+
+    assertThat(staging.partsOf(owner)).containsExactly(empty);
+    assertThat(staging.partsOf(new PartOwner("job2"))).containsExactly(ofAnother);
+    assertThat(Points.census(points)).isEqualTo(Map.of(1L, 60L));
+  }
+
+  @Test
+  void anOwnerIsKeptThroughNewLogs() {
+    PartOwner owner = new PartOwner("job");
+    Staging owned = staging.ownedBy(owner);
+    database.addAttributes("points", Points.TAGS);
+
+    StagedPart part = owned.stage(Points.upserts(0, 30, 1), HOUR);
+
+    assertThat(staging.partsOf(owner)).containsExactly(part);
   }
 
   @Test

@@ -37,6 +37,9 @@ public final class Actions {
   /** {@link CommitDocument} to {@link PutAcknowledgement}. */
   public static final String COMMIT_PARTS = "commit-parts";
 
+  /** {@link OwnerReference} to {@link PartsReference}. */
+  public static final String LIST_PARTS = "list-parts";
+
   /** {@link PartsReference} to the same. */
   public static final String DISCARD_PARTS = "discard-parts";
 

@@ -1,5 +1,6 @@
 package io.vicinal.protocol;
 
+import io.vicinal.api.StagedPart;
 import java.util.List;
 import java.util.UUID;
 
@@ -9,5 +10,10 @@ public record PartsReference(String collection, List<UUID> parts) {
   public PartsReference {
     collection = Required.present(collection, "collection");
     parts = Required.elements(parts, "parts");
+  }
+
+  /** The parts that are meant. */
+  public List<StagedPart> toParts() {
+    return parts.stream().map(StagedPart::new).toList();
   }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import org.apache.arrow.vector.types.pojo.ArrowType;
 import org.apache.arrow.vector.types.pojo.Field;
 import org.apache.arrow.vector.types.pojo.Schema;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The command of a DoPut that stages: {@code {"stage": "changes", "collection": "books", "keepFor":
@@ -13,8 +14,10 @@ import org.apache.arrow.vector.types.pojo.Schema;
  * @param stage what the batches are
  * @param collection its name
  * @param keepFor at least so long a part can be committed
+ * @param owner of the parts; none if absent
  */
-public record StageCommand(Content stage, String collection, String keepFor) {
+public record StageCommand(
+    Content stage, String collection, String keepFor, @Nullable String owner) {
   /** The column with the name of a segment's file. */
   public static final String FILE = "file";
 
@@ -36,7 +39,7 @@ public record StageCommand(Content stage, String collection, String keepFor) {
     SEGMENT
   }
 
-  /** Refuses a document that lacks one of the three. */
+  /** Refuses a document that lacks any but the owner. */
   public StageCommand {
     stage = Required.present(stage, "stage");
     collection = Required.present(collection, "collection");

@@ -8,6 +8,7 @@ import io.vicinal.api.CommitMode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.PartOwner;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.StagedPart;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Records with every kind of field, staged over Flight as changes and as segments. */
 class BulkCommitTest {
   private static final Duration HOUR = Duration.ofHours(1);
+  private static final PartOwner OWNER = new PartOwner("loader");
 
   @Test
   void replacesACollectionBySegmentsAndChanges(@TempDir Path folder) {
@@ -54,13 +56,11 @@ class BulkCommitTest {
         RemoteDatabase database = node.connect()) {
       RemoteCollection collection = database.createCollection(spec);
       collection.upsert(records.subList(0, 10));
+      Staging owned = collection.staging().ownedBy(OWNER);
       for (int shard = 0; shard < spec.shards(); shard++) {
-        parts.add(
-            collection
-                .staging()
-                .stageSegment(segment(spec, shard, records.subList(6, 300), folder), HOUR));
+        parts.add(owned.stageSegment(segment(spec, shard, records.subList(6, 300), folder), HOUR));
       }
-      parts.add(collection.staging().stage(List.of(new Mutation.Upsert(records.get(5))), HOUR));
+      parts.add(owned.stage(List.of(new Mutation.Upsert(records.get(5))), HOUR));
       assertRefused(
           ErrorCode.INVALID_ARGUMENT,
           () -> collection.staging().stageSegment(folder.resolve("none"), HOUR),
@@ -71,10 +71,13 @@ class BulkCommitTest {
         RemoteDatabase database = node.connect()) {
       RemoteCollection collection = database.collection("bulk");
       Staging staging = collection.staging();
+      staging.stage(List.of(), HOUR);
+      assertThat(staging.partsOf(OWNER)).containsExactlyInAnyOrderElementsOf(parts);
 
       WriteResult result = staging.commit(staging.claim("loader"), 1, parts, CommitMode.REPLACE);
       staging.discard(parts);
 
+      assertThat(staging.partsOf(OWNER)).isEmpty();
       assertThat(result.upserted()).isEqualTo(295);
       assertThat(scan(collection, ScanRequest.ALL))
           .containsExactlyInAnyOrderElementsOf(records.subList(5, 300));

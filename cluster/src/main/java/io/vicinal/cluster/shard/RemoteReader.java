@@ -3,6 +3,7 @@ package io.vicinal.cluster.shard;
 import io.vicinal.api.ChangeSelection;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionStatistics;
+import io.vicinal.api.PartOwner;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
@@ -10,6 +11,7 @@ import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.ShardContents;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.StagedPart;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterBinding;
@@ -197,6 +199,11 @@ final class RemoteReader implements ShardReader {
   public long lastCommitted(String writer) {
     Answer answer = askNow(Operation.LAST_COMMITTED, new ShardCall.Committer(writer));
     return answer.message().as(ShardAnswer.LastCommitted.class).number();
+  }
+
+  @Override
+  public List<StagedPart> partsOf(PartOwner owner) {
+    return askNow(Operation.PARTS, owner).message().as(ShardAnswer.Parts.class).parts();
   }
 
   boolean tellsOrigins() {

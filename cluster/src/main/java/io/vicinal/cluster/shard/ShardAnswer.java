@@ -1,6 +1,8 @@
 package io.vicinal.cluster.shard;
 
+import io.vicinal.api.StagedPart;
 import io.vicinal.protocol.ExplanationDocument;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The documents of answers about a shard; what they speak of follows as an Arrow message. */
@@ -30,4 +32,7 @@ final class ShardAnswer {
 
   /** The number of the last transaction of a writer. */
   record LastCommitted(long number) {}
+
+  /** The staged parts of an owner. */
+  record Parts(List<StagedPart> parts) {}
 }

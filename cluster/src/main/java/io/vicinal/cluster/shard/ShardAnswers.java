@@ -2,9 +2,11 @@ package io.vicinal.cluster.shard;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.PartOwner;
 import io.vicinal.api.SearchExplanation;
 import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SearchRequest;
+import io.vicinal.api.StagedPart;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.cluster.shard.ShardCall.Nearest;
 import io.vicinal.core.engine.BatchScan;
@@ -90,6 +92,10 @@ public final class ShardAnswers implements AutoCloseable {
       case LAST_COMMITTED -> {
         long number = reader.lastCommitted(call.arguments(ShardCall.Committer.class).writer());
         yield ShardMessage.of(new ShardAnswer.LastCommitted(number), ShardMessage.NOTHING);
+      }
+      case PARTS -> {
+        List<StagedPart> parts = reader.partsOf(call.arguments(PartOwner.class));
+        yield ShardMessage.of(new ShardAnswer.Parts(parts), ShardMessage.NOTHING);
       }
       case SNAPSHOTS -> snapshots(shard);
       case VERIFY -> {

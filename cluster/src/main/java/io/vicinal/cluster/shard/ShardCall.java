@@ -57,6 +57,8 @@ record ShardCall(
     CONTENTS,
     /** For the number of the last transaction of a {@link Committer}. */
     LAST_COMMITTED,
+    /** For the staged parts of a {@code PartOwner}. Older releases refuse it. */
+    PARTS,
     /** For the {@link ShardSnapshots}. */
     SNAPSHOTS,
     /** To read every file of the snapshot. */
@@ -74,6 +76,7 @@ record ShardCall(
           || this == CONTENTS
           || this == COMMITS
           || this == LAST_COMMITTED
+          || this == PARTS
           || this == SNAPSHOTS;
     }
   }

@@ -1,6 +1,7 @@
 package io.vicinal.cluster.transaction;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.PartOwner;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
 import io.vicinal.api.VicinalException;
@@ -53,11 +54,10 @@ public final class TwoPhaseCommit {
     this.sequenceBase = sequenceBase;
   }
 
-  /** Stages a batch of changes on each of some shards, as Arrow messages. */
-  public StagedPart stage(Map<Integer, ByteBuffer> batches, Duration keepFor) {
+  /** Stages a batch of changes on each of some shards, as Arrow messages, under a new id. */
+  public StagedPart stage(UUID id, Map<Integer, ByteBuffer> batches, Duration keepFor) {
     long bytes = batches.values().stream().mapToLong(ByteBuffer::remaining).sum();
-    PartHeader header =
-        new PartHeader(UUID.randomUUID(), keepFor.plus(allowance(bytes)), bytes, 0, true);
+    PartHeader header = new PartHeader(id, keepFor.plus(allowance(bytes)), bytes, 0, true);
     return stage(
         header, batches.getOrDefault(0, NOTHING), () -> stageOnOthers(header.continued(), batches));
   }
@@ -78,12 +78,11 @@ public final class TwoPhaseCommit {
     OverloadRetry.BLOCKING.complete(staged, send).values().forEach(FutureValue::of);
   }
 
-  /** Stages the files of a segment on its shard. */
-  public StagedPart stageSegment(SegmentUpload.Verified segment, Duration keepFor) {
+  /** Stages the files of a segment on its shard, under a new id. */
+  public StagedPart stageSegment(UUID id, SegmentUpload.Verified segment, Duration keepFor) {
     long bytes = segment.directory().list().stream().mapToLong(segment.directory()::length).sum();
     PartHeader header =
-        new PartHeader(
-            UUID.randomUUID(), keepFor.plus(allowance(bytes)), 0, segment.heapBytes(), true);
+        new PartHeader(id, keepFor.plus(allowance(bytes)), 0, segment.heapBytes(), true);
     return stage(
         header,
         NOTHING,
@@ -145,6 +144,13 @@ public final class TwoPhaseCommit {
   /** Has every shard let go of parts. */
   public CompletableFuture<List<StepOutcome>> discard(List<UUID> parts) {
     return submit(0, new Step.Discard(parts)).thenCompose(decided -> finish(decided.unfinished()));
+  }
+
+  /** See {@link Staging#partsOf}. */
+  public List<StagedPart> partsOf(PartOwner owner) {
+    ShardAccess first = shards.get(0);
+    first.latest().run();
+    return first.reader().partsOf(owner);
   }
 
   /** See {@link Staging#claim}. */

@@ -6,6 +6,7 @@ import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.FieldStatistics;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
+import io.vicinal.api.PartOwner;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
@@ -14,6 +15,7 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.ShardContents;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.StagedPart;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
@@ -237,6 +239,13 @@ public final class CollectionReader implements ShardReader {
   public long lastCommitted(String writer) {
     try (EngineView view = views.get()) {
       return view.ledger().writers().lastCommitted(writer);
+    }
+  }
+
+  @Override
+  public List<StagedPart> partsOf(PartOwner owner) {
+    try (EngineView view = views.get()) {
+      return view.ledger().partsOf(owner);
     }
   }
 

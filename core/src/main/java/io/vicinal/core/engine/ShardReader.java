@@ -2,12 +2,14 @@ package io.vicinal.core.engine;
 
 import io.vicinal.api.ChangeSelection;
 import io.vicinal.api.CollectionStatistics;
+import io.vicinal.api.PartOwner;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.ShardContents;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.StagedPart;
 import io.vicinal.api.VectorRecord;
 import java.util.List;
 import java.util.Optional;
@@ -52,4 +54,7 @@ public interface ShardReader extends ShardSearcher {
 
   /** The number of the last transaction of a writer, as of now; 0 if there is none. */
   long lastCommitted(String writer);
+
+  /** The staged parts of an owner, as of now; the first shard knows all. */
+  List<StagedPart> partsOf(PartOwner owner);
 }

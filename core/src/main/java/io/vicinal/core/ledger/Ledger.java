@@ -1,6 +1,8 @@
 package io.vicinal.core.ledger;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.PartOwner;
+import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,10 +20,10 @@ import java.util.UUID;
  * manifest, in one step with the records. Immutable.
  *
  * <ol>
- *   <li>A part is registered on the first shard before any other holds a piece of it, and its id is
- *       told to nobody before all hold theirs.
- *   <li>A shard lets go of a part only by a decision. So a part that the first shard holds, and
- *       that no decision names, is whole.
+ *   <li>A part is registered on the first shard before any other holds a piece of it, and its
+ *       receipt is given to nobody before all hold theirs.
+ *   <li>A shard lets go of a part only by a decision. So a part with a receipt that the first shard
+ *       holds, and that no decision names, is whole.
  *   <li>The first shard forgets a decision only when every shard has applied it.
  * </ol>
  *
@@ -83,6 +85,11 @@ public record Ledger(
   /** The pieces of all parts. */
   public List<Piece> pieces() {
     return parts.values().stream().flatMap(part -> part.pieces().stream()).toList();
+  }
+
+  /** The parts of an owner that no decision names. */
+  public List<StagedPart> partsOf(PartOwner owner) {
+    return undecidedParts().keySet().stream().map(StagedPart::new).filter(owner::owns).toList();
   }
 
   /** With other writers. */

@@ -4,6 +4,7 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.ChangeCounts;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.PartOwner;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
@@ -21,6 +22,7 @@ import io.vicinal.protocol.CompactionDocument;
 import io.vicinal.protocol.FederationDocument;
 import io.vicinal.protocol.Json;
 import io.vicinal.protocol.NewAttributes;
+import io.vicinal.protocol.OwnerReference;
 import io.vicinal.protocol.PartsReference;
 import io.vicinal.protocol.PutAcknowledgement;
 import io.vicinal.protocol.RestoreDocument;
@@ -49,6 +51,7 @@ final class FlightActions {
           new ActionType(Actions.LAST_COMMITTED, "Shows the last transaction of a writer."),
           new ActionType(Actions.CLAIM_WRITER, "Takes the id of a writer over."),
           new ActionType(Actions.COMMIT_PARTS, "Applies staged parts, all or none."),
+          new ActionType(Actions.LIST_PARTS, "Shows the staged parts of an owner."),
           new ActionType(Actions.DISCARD_PARTS, "Frees the space of staged parts."),
           new ActionType(Actions.FLUSH, "Seals what a collection has in memory."),
           new ActionType(Actions.COMPACT, "Merges small segments, and drops deleted rows."),
@@ -102,6 +105,7 @@ final class FlightActions {
       case Actions.LAST_COMMITTED -> lastCommitted(Json.read(body, WriterReference.class, "body"));
       case Actions.CLAIM_WRITER -> claim(Json.read(body, WriterReference.class, "body"));
       case Actions.COMMIT_PARTS -> commit(Json.read(body, CommitDocument.class, "body"));
+      case Actions.LIST_PARTS -> parts(Json.read(body, OwnerReference.class, "body"));
       case Actions.DISCARD_PARTS -> discard(Json.read(body, PartsReference.class, "body"));
       case Actions.FLUSH -> {
         CollectionReference reference = reference(body);
@@ -158,11 +162,14 @@ final class FlightActions {
     return PutAcknowledgement.of(0, batches.collection(commit.collection()).commitParts(commit));
   }
 
+  private PartsReference parts(OwnerReference asked) {
+    List<StagedPart> parts =
+        batches.collection(asked.collection()).staging().partsOf(new PartOwner(asked.owner()));
+    return new PartsReference(asked.collection(), parts.stream().map(StagedPart::id).toList());
+  }
+
   private PartsReference discard(PartsReference wanted) {
-    batches
-        .collection(wanted.collection())
-        .staging()
-        .discard(wanted.parts().stream().map(StagedPart::new).toList());
+    batches.collection(wanted.collection()).staging().discard(wanted.toParts());
     return wanted;
   }
 

@@ -1,9 +1,11 @@
 package io.vicinal.server.flight;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.PartOwner;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.cluster.ShardedStaging;
 import io.vicinal.core.bulk.SegmentUpload;
 import io.vicinal.core.engine.OffsetCheck;
 import io.vicinal.protocol.StageAcknowledgement;
@@ -33,6 +35,7 @@ final class StageStream {
   private final StreamListener<PutResult> acknowledgements;
   private final FlightLimits limits;
   private final ScheduledExecutorService timer;
+  private @Nullable PartOwner owner;
   private long batch;
   private boolean isWorking;
 
@@ -51,6 +54,7 @@ final class StageStream {
 
   void run(StageCommand command) {
     target.requireWritable();
+    owner = command.owner() == null ? null : new PartOwner(command.owner());
     switch (command.stage()) {
       case CHANGES -> stageChanges(command.duration());
       case SEGMENT -> stageSegment(command.duration());
@@ -63,7 +67,7 @@ final class StageStream {
     while (next()) {
       Limits.checkRows(batches.root().getRowCount(), limits.maxBatchRows());
       try (VectorSchemaRoot conformed = writes.conform(batches.root(), limits.allocator())) {
-        acknowledge(target.staging().stageBatch(conformed, keepFor).id());
+        acknowledge(staging().stageBatch(conformed, keepFor).id());
       }
     }
   }
@@ -75,7 +79,7 @@ final class StageStream {
             this::beat, HEARTBEAT_SECONDS, HEARTBEAT_SECONDS, TimeUnit.SECONDS);
     StagedPart part;
     try {
-      part = target.staging().stageUpload(this::receive, keepFor);
+      part = staging().stageUpload(this::receive, keepFor);
     } finally {
       setWorking(false);
       heartbeats.cancel(false);
@@ -117,6 +121,10 @@ final class StageStream {
               .nioBuffer(contents.getStartOffset(row), contents.getValueLength(row));
       upload.append(new String(files.get(row), StandardCharsets.UTF_8), content);
     }
+  }
+
+  private ShardedStaging staging() {
+    return owner == null ? target.staging() : target.staging().ownedBy(owner);
   }
 
   private boolean next() {

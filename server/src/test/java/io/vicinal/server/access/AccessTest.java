@@ -12,6 +12,7 @@ import io.vicinal.api.Existing;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.PartOwner;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
@@ -110,6 +111,7 @@ class AccessTest {
       assertThat(database.collection("books").shards()).hasSize(1);
       Staging staging = database.collection("books").staging();
       assertRefused(ErrorCode.FORBIDDEN, () -> staging.claim("w"), "role write");
+      assertRefused(ErrorCode.FORBIDDEN, () -> staging.partsOf(new PartOwner("w")), "role write");
       assertRefused(
           ErrorCode.FORBIDDEN, () -> staging.stage(List.of(), Staging.MAX_KEEP), "role write");
       assertRefused(

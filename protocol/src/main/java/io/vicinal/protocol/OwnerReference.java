@@ -1,0 +1,10 @@
+package io.vicinal.protocol;
+
+/** An owner of staged parts in a collection. */
+public record OwnerReference(String collection, String owner) {
+  /** Refuses a document that lacks one of the two. */
+  public OwnerReference {
+    collection = Required.present(collection, "collection");
+    owner = Required.present(owner, "owner");
+  }
+}
