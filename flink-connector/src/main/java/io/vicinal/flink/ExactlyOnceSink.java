@@ -1,5 +1,7 @@
 package io.vicinal.flink;
 
+import io.vicinal.api.PartOwner;
+import io.vicinal.flink.transaction.Ownership;
 import io.vicinal.flink.transaction.Sequencer;
 import io.vicinal.flink.transaction.StagedBatch;
 import io.vicinal.flink.transaction.StateFormat;
@@ -24,6 +26,7 @@ final class ExactlyOnceSink<IN> extends VicinalSink<IN>
 
   private final SinkOptions options;
   private final TransactionOptions transactions;
+  private final Ownership ownership = Ownership.ofNewSink();
 
   ExactlyOnceSink(
       SinkOptions options,
@@ -37,17 +40,18 @@ final class ExactlyOnceSink<IN> extends VicinalSink<IN>
 
   @Override
   public SinkWriter<IN> createWriter(WriterInitContext context) throws IOException {
+    PartOwner owner = ownership.in(context.getJobInfo().getJobId());
     MutationWriter<IN> writer =
         open(
             TaskServices.of(context),
-            allocator -> new StagingTransport(options, transactions.timeout(), allocator));
+            allocator -> new StagingTransport(options, transactions.timeout(), owner, allocator));
     return new StagingWriter<>(writer, target());
   }
 
   @Override
   public DataStream<CommittableMessage<Transaction>> addPreCommitTopology(
       DataStream<CommittableMessage<StagedBatch>> staged) {
-    return Sequencer.after(staged, target(), options.patience(), transactions);
+    return Sequencer.after(staged, target(), options.patience(), transactions, ownership);
   }
 
   @Override

@@ -1,7 +1,10 @@
 package io.vicinal.flink;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.PartOwner;
+import io.vicinal.client.RemoteStaging;
 import io.vicinal.flink.connection.Link;
+import io.vicinal.flink.transaction.Ownership;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.apache.arrow.memory.BufferAllocator;
@@ -13,26 +16,36 @@ import org.apache.arrow.memory.BufferAllocator;
 final class StagingTransport implements Transport {
   private final SinkOptions options;
   private final Duration keepFor;
+  private final PartOwner owner;
   private final BufferAllocator allocator;
 
-  StagingTransport(SinkOptions options, Duration keepFor, BufferAllocator allocator) {
+  StagingTransport(
+      SinkOptions options, Duration keepFor, PartOwner owner, BufferAllocator allocator) {
     this.options = options;
     this.keepFor = keepFor;
+    this.owner = owner;
     this.allocator = allocator;
   }
 
   @Override
   public Channel connect() {
     return options.connect(
-        allocator, link -> new StagingChannel(link, link.collection().schema(), keepFor));
+        allocator,
+        link ->
+            new StagingChannel(
+                link,
+                link.collection().schema(),
+                Ownership.staging(link.collection(), owner),
+                keepFor));
   }
 
-  private record StagingChannel(Link link, CollectionSchema schema, Duration keepFor)
+  private record StagingChannel(
+      Link link, CollectionSchema schema, RemoteStaging staging, Duration keepFor)
       implements Channel {
     /** One at a time: staging builds no index, and is far from what limits a sink. */
     @Override
     public CompletableFuture<?> append(MutationBatch batch) {
-      batch.markStaged(link.collection().staging().stageBatch(batch.root(), keepFor));
+      batch.markStaged(staging.stageBatch(batch.root(), keepFor));
       return CompletableFuture.completedFuture(null);
     }
 

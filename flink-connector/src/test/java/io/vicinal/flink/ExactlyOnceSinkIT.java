@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
+import org.apache.flink.api.common.functions.MapFunction;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.api.connector.source.util.ratelimit.RateLimiterStrategy;
 import org.apache.flink.configuration.CheckpointingOptions;
@@ -27,6 +28,10 @@ import org.apache.flink.connector.datagen.source.DataGeneratorSource;
 import org.apache.flink.core.execution.CheckpointingMode;
 import org.apache.flink.core.execution.JobClient;
 import org.apache.flink.core.execution.SavepointFormatType;
+import org.apache.flink.runtime.state.FunctionInitializationContext;
+import org.apache.flink.runtime.state.FunctionSnapshotContext;
+import org.apache.flink.streaming.api.checkpoint.CheckpointedFunction;
+import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.test.junit5.MiniClusterExtension;
 import org.junit.jupiter.api.AfterEach;
@@ -45,6 +50,7 @@ final class ExactlyOnceSinkIT {
   private static final Duration LONGEST = Duration.ofMinutes(2);
   private static final int KEYS = 50;
   private static final AtomicBoolean FAILED = new AtomicBoolean();
+  private static final AtomicLong CONVERTED = new AtomicLong();
 
   private Path directory;
   private TestNode node;
@@ -64,13 +70,7 @@ final class ExactlyOnceSinkIT {
   @Test
   void readersSeeOnlyPrefixesOfTheStreamThroughAFailoverAndARestartOfTheNode() throws Exception {
     FAILED.set(false);
-    StreamExecutionEnvironment env = job(sink("job"), 2, new Configuration(), 1_000);
-    env.configure(
-        new Configuration()
-            .set(RestartStrategyOptions.RESTART_STRATEGY, "fixed-delay")
-            .set(RestartStrategyOptions.RESTART_STRATEGY_FIXED_DELAY_ATTEMPTS, 1)
-            .set(RestartStrategyOptions.RESTART_STRATEGY_FIXED_DELAY_DELAY, Duration.ZERO));
-    JobClient running = env.executeAsync();
+    JobClient running = restartingOnce(job(sink("job"), 2, new Configuration(), 1_000));
 
     long seen = watch(0, 1_500);
     node.restart(() -> {});
@@ -78,6 +78,29 @@ final class ExactlyOnceSinkIT {
 
     assertThat(FAILED).isTrue();
     stop(running);
+  }
+
+  @Test
+  void whatWasStagedForACheckpointThatFailedIsGoneAfterTheNext() throws Exception {
+    FAILED.set(false);
+    CONVERTED.set(0);
+    VicinalSinkBuilder<Long> sink =
+        sink("job")
+            .setConverter(
+                n -> {
+                  CONVERTED.accumulateAndGet(n, Math::max);
+                  return KeyedChanges.change(n, KEYS);
+                });
+    DataStream<Long> changes = changes(1, new Configuration(), -1);
+    changes.keyBy(n -> n % KEYS).sinkTo(sink.build());
+    changes.map(new CheckpointSpoiler()).disableChaining();
+    JobClient running = restartingOnce(changes.getExecutionEnvironment());
+
+    await().atMost(LONGEST).untilTrue(FAILED);
+    watch(0, CONVERTED.get() + 1);
+    stop(running);
+
+    assertThat(node.stagedParts()).isZero();
   }
 
   @Test
@@ -191,9 +214,24 @@ final class ExactlyOnceSinkIT {
     return job.stopWithSavepoint(false, folder, SavepointFormatType.CANONICAL).get();
   }
 
-  /** Changes without end; the job fails once at that of a number. */
+  private static JobClient restartingOnce(StreamExecutionEnvironment env) throws Exception {
+    env.configure(
+        new Configuration()
+            .set(RestartStrategyOptions.RESTART_STRATEGY, "fixed-delay")
+            .set(RestartStrategyOptions.RESTART_STRATEGY_FIXED_DELAY_ATTEMPTS, 1)
+            .set(RestartStrategyOptions.RESTART_STRATEGY_FIXED_DELAY_DELAY, Duration.ZERO));
+    return env.executeAsync();
+  }
+
   private static StreamExecutionEnvironment job(
       VicinalSinkBuilder<Long> sink, int parallelism, Configuration settings, long failAt) {
+    DataStream<Long> changes = changes(parallelism, settings, failAt);
+    changes.keyBy(n -> n % KEYS).sinkTo(sink.build()).uid("sink");
+    return changes.getExecutionEnvironment();
+  }
+
+  /** Changes without end; the job fails once at that of a number. */
+  private static DataStream<Long> changes(int parallelism, Configuration settings, long failAt) {
     settings
         .set(CheckpointingOptions.CHECKPOINTING_INTERVAL, Duration.ofMillis(100))
         .set(RestartStrategyOptions.RESTART_STRATEGY, "none")
@@ -211,12 +249,33 @@ final class ExactlyOnceSinkIT {
             Long.MAX_VALUE,
             RateLimiterStrategy.perSecond(1_000),
             Types.LONG);
-    env.fromSource(changes, WatermarkStrategy.noWatermarks(), "changes")
+    return env.fromSource(changes, WatermarkStrategy.noWatermarks(), "changes")
         .uid("changes")
-        .setParallelism(1)
-        .keyBy(n -> n % KEYS)
-        .sinkTo(sink.build())
-        .uid("sink");
-    return env;
+        .setParallelism(1);
+  }
+
+  /** Beside a sink of one writer: fails a checkpoint for which that has handed on batches. */
+  private static final class CheckpointSpoiler
+      implements MapFunction<Long, Long>, CheckpointedFunction {
+    private static final long serialVersionUID = 1L;
+    private long last;
+
+    @Override
+    public Long map(Long n) {
+      last = n;
+      return n;
+    }
+
+    @Override
+    public void initializeState(FunctionInitializationContext context) {}
+
+    @Override
+    public void snapshotState(FunctionSnapshotContext context) {
+      if (last > KEYS && !FAILED.get()) {
+        await().atMost(LONGEST).until(() -> CONVERTED.get() > last);
+        FAILED.set(true);
+        throw new IllegalStateException("injected");
+      }
+    }
   }
 }

@@ -11,10 +11,12 @@ import io.vicinal.server.config.LogFormat;
 import io.vicinal.server.config.LogLevel;
 import io.vicinal.server.config.NodeConfiguration;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -77,6 +79,24 @@ public final class TestNode implements AutoCloseable {
       cursor.forEachRemaining(record -> records.put(record.id().toString(), record));
     }
     return records;
+  }
+
+  /** The staged parts of all collections. */
+  public long stagedParts() {
+    return stagedParts(node.restUri());
+  }
+
+  /** As {@link #stagedParts()}, by the metrics of any node. */
+  public static long stagedParts(String restUri) {
+    try (InputStream metrics = URI.create(restUri + "/metrics").toURL().openStream()) {
+      return new String(metrics.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> line.startsWith("vicinal_collection_staged_parts{"))
+          .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+          .sum();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Stops serving, closes the files, and starts again where it was. */

@@ -3,9 +3,11 @@ package io.vicinal.flink.transaction;
 import static java.util.Objects.requireNonNull;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.StagedPart;
 import io.vicinal.api.VicinalException;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.PatientCalls;
+import io.vicinal.flink.connection.StateSerializer;
 import io.vicinal.flink.connection.Target;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +16,8 @@ import org.apache.flink.api.common.state.ListState;
 import org.apache.flink.api.common.state.ListStateDescriptor;
 import org.apache.flink.api.common.typeutils.base.array.BytePrimitiveArraySerializer;
 import org.apache.flink.core.execution.CheckpointingMode;
+import org.apache.flink.runtime.checkpoint.CheckpointOptions;
+import org.apache.flink.runtime.state.CheckpointStreamFactory;
 import org.apache.flink.runtime.state.StateInitializationContext;
 import org.apache.flink.runtime.state.StateSnapshotContext;
 import org.apache.flink.streaming.api.connector.sink2.CommittableMessage;
@@ -25,6 +29,7 @@ import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
 import org.apache.flink.streaming.api.environment.CheckpointConfig;
 import org.apache.flink.streaming.api.operators.AbstractStreamOperator;
 import org.apache.flink.streaming.api.operators.OneInputStreamOperator;
+import org.apache.flink.streaming.api.operators.OperatorSnapshotFutures;
 import org.apache.flink.streaming.api.operators.util.SimpleVersionedListState;
 import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
 import org.jspecify.annotations.Nullable;
@@ -45,15 +50,19 @@ public final class Sequencer extends AbstractStreamOperator<CommittableMessage<T
   private final Target target;
   private final Patience patience;
   private final TransactionOptions options;
+  private final Ownership ownership;
   private transient @Nullable ListState<ChainEnd> state;
+  private transient @Nullable ListState<StagedPart> unswept;
+  private transient @Nullable Sweep sweep;
   private transient @Nullable List<StagedBatch> arrived;
   private transient long last;
   private transient long lastCheckpoint;
 
-  Sequencer(Target target, Patience patience, TransactionOptions options) {
+  Sequencer(Target target, Patience patience, TransactionOptions options, Ownership ownership) {
     this.target = target;
     this.patience = patience;
     this.options = options;
+    this.ownership = ownership;
   }
 
   /**
@@ -66,7 +75,8 @@ public final class Sequencer extends AbstractStreamOperator<CommittableMessage<T
       DataStream<CommittableMessage<StagedBatch>> staged,
       Target target,
       Patience patience,
-      TransactionOptions options) {
+      TransactionOptions options,
+      Ownership ownership) {
     check(staged.getExecutionEnvironment().getCheckpointConfig(), options.timeout());
     SingleOutputStreamOperator<CommittableMessage<Transaction>> transactions =
         staged
@@ -74,7 +84,7 @@ public final class Sequencer extends AbstractStreamOperator<CommittableMessage<T
             .transform(
                 NAME,
                 CommittableMessageTypeInfo.of(() -> StateFormat.TRANSACTION),
-                new Sequencer(target, patience, options))
+                new Sequencer(target, patience, options, ownership))
             .setParallelism(1)
             .setMaxParallelism(1);
     // Flink refuses a uid within a sink that has none, and derives none from that of a sink.
@@ -110,14 +120,21 @@ public final class Sequencer extends AbstractStreamOperator<CommittableMessage<T
   @Override
   public void initializeState(StateInitializationContext context) throws Exception {
     super.initializeState(context);
-    ListStateDescriptor<byte[]> name =
-        new ListStateDescriptor<>("chain-end", BytePrimitiveArraySerializer.INSTANCE);
-    state =
-        new SimpleVersionedListState<>(
-            context.getOperatorStateStore().getListState(name), StateFormat.CHAIN_END);
+    state = listState(context, "chain-end", StateFormat.CHAIN_END);
+    unswept = listState(context, "unswept-parts", StateFormat.PART);
     arrived = new ArrayList<>();
     lastCheckpoint = context.getRestoredCheckpointId().orElse(0);
     last = resume(state.get());
+    sweep = new Sweep(target, patience, ownership.in(getRuntimeContext().getJobInfo().getJobId()));
+    sweep.begin(unswept.get());
+  }
+
+  private static <T> ListState<T> listState(
+      StateInitializationContext context, String name, StateSerializer<T> format) throws Exception {
+    ListStateDescriptor<byte[]> bytes =
+        new ListStateDescriptor<>(name, BytePrimitiveArraySerializer.INSTANCE);
+    return new SimpleVersionedListState<>(
+        context.getOperatorStateStore().getListState(bytes), format);
   }
 
   /** The number that the next transaction follows. */
@@ -147,6 +164,7 @@ public final class Sequencer extends AbstractStreamOperator<CommittableMessage<T
   public void processElement(StreamRecord<CommittableMessage<StagedBatch>> element) {
     if (element.getValue() instanceof CommittableWithLineage<StagedBatch> staged) {
       requireNonNull(arrived).add(staged.getCommittable());
+      requireNonNull(sweep).keep(staged.getCommittable().part());
     }
   }
 
@@ -161,10 +179,28 @@ public final class Sequencer extends AbstractStreamOperator<CommittableMessage<T
     emit(lastCheckpoint + 1);
   }
 
+  /** Only here is an operator told whether it takes part in a savepoint. */
+  @Override
+  public OperatorSnapshotFutures snapshotState(
+      long checkpoint, long timestamp, CheckpointOptions kind, CheckpointStreamFactory streams)
+      throws Exception {
+    if (kind.getCheckpointType().isSavepoint()) {
+      requireNonNull(sweep).markSavepoint(options.timeout());
+    }
+    return super.snapshotState(checkpoint, timestamp, kind, streams);
+  }
+
   @Override
   public void snapshotState(StateSnapshotContext context) throws Exception {
     super.snapshotState(context);
     requireNonNull(state).update(List.of(new ChainEnd(options.writer(), last)));
+    requireNonNull(unswept).update(requireNonNull(sweep).atBarrier(context.getCheckpointId()));
+  }
+
+  @Override
+  public void notifyCheckpointComplete(long checkpoint) throws Exception {
+    super.notifyCheckpointComplete(checkpoint);
+    requireNonNull(sweep).completed(checkpoint);
   }
 
   private void emit(long checkpoint) {

@@ -13,7 +13,8 @@ import java.util.UUID;
  * The bytes of what the sink sends between its operators and keeps in checkpoints. Version 1:
  *
  * <pre>
- * batch       = part:uuid(16) changes:int32 bytes:int64 firstMillis:int64
+ * part        = id:uuid(16)
+ * batch       = part changes:int32 bytes:int64 firstMillis:int64
  * transaction = writer:utf previous:int64 checkpoint:int64 count:int32 batch{count}
  * chain end   = writer:utf number:int64
  * </pre>
@@ -35,19 +36,29 @@ public final class StateFormat {
       new StateSerializer<>(
           VERSION, StateFormat::write, in -> new ChainEnd(in.readUTF(), in.readLong()));
 
+  static final StateSerializer<StagedPart> PART =
+      new StateSerializer<>(VERSION, StateFormat::write, StateFormat::readPart);
+
   private StateFormat() {}
 
+  private static void write(StagedPart part, DataOutput out) throws IOException {
+    out.writeLong(part.id().getMostSignificantBits());
+    out.writeLong(part.id().getLeastSignificantBits());
+  }
+
+  private static StagedPart readPart(DataInput in) throws IOException {
+    return new StagedPart(new UUID(in.readLong(), in.readLong()));
+  }
+
   private static void write(StagedBatch batch, DataOutput out) throws IOException {
-    out.writeLong(batch.part().id().getMostSignificantBits());
-    out.writeLong(batch.part().id().getLeastSignificantBits());
+    write(batch.part(), out);
     out.writeInt(batch.changes());
     out.writeLong(batch.bytes());
     out.writeLong(batch.firstMillis());
   }
 
   private static StagedBatch readBatch(DataInput in) throws IOException {
-    StagedPart part = new StagedPart(new UUID(in.readLong(), in.readLong()));
-    return new StagedBatch(part, in.readInt(), in.readLong(), in.readLong());
+    return new StagedBatch(readPart(in), in.readInt(), in.readLong(), in.readLong());
   }
 
   private static void write(Transaction transaction, DataOutput out) throws IOException {

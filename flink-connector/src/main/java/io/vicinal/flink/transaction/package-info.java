@@ -12,9 +12,12 @@
  *   <li>It is committed only while the collection's last one is the one that it follows. So none is
  *       missed or applied twice, and of two jobs with one id at most one goes on.
  *   <li>A job does not start from a state that the collection has gone beyond.
+ *   <li>No part is discarded that a completed checkpoint or savepoint has yet to commit; in doubt
+ *       it stays until its time is over. {@code Sweep} has the argument, which needs a writer to
+ *       hand on at each barrier all that it has begun to stage.
  * </ol>
  *
- * <p>Decision 0073 says why.
+ * <p>Decisions 0073 and 0084 say why.
  */
 @NullMarked
 package io.vicinal.flink.transaction;

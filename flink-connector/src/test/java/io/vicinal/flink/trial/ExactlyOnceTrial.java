@@ -153,7 +153,8 @@ final class ExactlyOnceTrial {
             .map(process -> process + " " + Collections.frequency(victims, process))
             .collect(joining(", "));
     return new Outcome(
-        "%d kills (%s), %d savepoints, %d changes in %d transactions, %d different scans, seed %d"
+        ("%d kills (%s), %d savepoints, %d changes in %d transactions, %d different scans,"
+                + " %d parts left staged, seed %d")
             .formatted(
                 victims.size(),
                 each,
@@ -161,6 +162,7 @@ final class ExactlyOnceTrial {
                 history.length(),
                 chain.links(),
                 scans.size(),
+                pipeline.stagedParts(),
                 seed.value()),
         findings);
   }

@@ -22,6 +22,7 @@ final class Pipeline implements AutoCloseable {
   private final FlinkProcesses flink;
   private final int brokerPort = TestNode.freePort();
   private final int nodePort = TestNode.freePort();
+  private final int restPort = TestNode.freePort();
   private final ServerProcess broker;
   private final ServerProcess node;
 
@@ -83,6 +84,10 @@ final class Pipeline implements AutoCloseable {
     return "grpc://127.0.0.1:" + nodePort;
   }
 
+  long stagedParts() {
+    return TestNode.stagedParts("http://127.0.0.1:" + restPort);
+  }
+
   String bootstrapServers() {
     return "127.0.0.1:" + brokerPort;
   }
@@ -134,7 +139,7 @@ final class Pipeline implements AutoCloseable {
             "io.vicinal.server.cli.Vicinal",
             "server",
             "--data=" + directory.resolve("node"),
-            "--port=0",
+            "--port=" + restPort,
             "--flight-port=" + nodePort));
   }
 
