@@ -122,7 +122,7 @@ final class MutationBatch implements AutoCloseable {
     sentNanos = nanos;
   }
 
-  /** Written by the sender, before the batch is acknowledged. */
+  /** Written by its channel, before the batch is acknowledged. */
   void markStaged(StagedPart receipt) {
     part = receipt;
   }

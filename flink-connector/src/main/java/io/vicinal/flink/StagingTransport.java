@@ -1,12 +1,10 @@
 package io.vicinal.flink;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.PartOwner;
 import io.vicinal.client.RemoteStaging;
 import io.vicinal.flink.connection.Link;
 import io.vicinal.flink.transaction.Ownership;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import org.apache.arrow.memory.BufferAllocator;
 
 /**
@@ -29,33 +27,14 @@ final class StagingTransport implements Transport {
 
   @Override
   public Channel connect() {
-    return options.connect(
-        allocator,
-        link ->
-            new StagingChannel(
-                link,
-                link.collection().schema(),
-                Ownership.staging(link.collection(), owner),
-                keepFor));
+    return options.connect(allocator, this::channel);
   }
 
-  private record StagingChannel(
-      Link link, CollectionSchema schema, RemoteStaging staging, Duration keepFor)
-      implements Channel {
-    /** One at a time: staging builds no index, and is far from what limits a sink. */
-    @Override
-    public CompletableFuture<?> append(MutationBatch batch) {
-      batch.markStaged(staging.stageBatch(batch.root(), keepFor));
-      return CompletableFuture.completedFuture(null);
-    }
-
-    /** There is no stream between batches, and the sender's interrupt ends that of one. */
-    @Override
-    public void abort() {}
-
-    @Override
-    public void close() {
-      link.close();
-    }
+  private Channel channel(Link link) {
+    RemoteStaging staging = Ownership.staging(link.collection(), owner);
+    return new StagingChannel(
+        link.collection().schema(),
+        batch -> staging.stageBatch(batch.root(), keepFor),
+        link::close);
   }
 }
