@@ -42,6 +42,7 @@ def parser():
     add("--rate-seconds", type=positive, default=6, metavar="N", help="of each rate; default 6")
     add("--interval-ms", type=positive, default=1000, metavar="N",
         help="between checkpoints, and the sink's flush interval; default 1000")
+    add("--in-flight", type=positive, default=4, metavar="N", help="batches without acknowledgement; default 4")
     add("--json", action="store_true", help="print the figures as one line of JSON, in place of the tables")
     options.add_out(add, "stream.md goes")
     return made
@@ -155,7 +156,8 @@ def main():
     os.environ.setdefault("VICINAL_JAVA_OPTS", "-Xmx4g")
     folder = kernels.WORK / "stream"
     with processes.cluster(1, folder) as (node,), contextlib.closing(processes.Client(
-            java, [f"-Djava.io.tmpdir={folder}", MAIN, f"grpc://127.0.0.1:{node.flight}", settings.interval_ms],
+            java, [f"-Djava.io.tmpdir={folder}", MAIN, f"grpc://127.0.0.1:{node.flight}", settings.interval_ms,
+                   settings.in_flight],
             folder / "client.log")) as client:
         found = measure(client, settings)
     (kernels.WORK / "stream.json").write_text(json.dumps(found) + "\n", encoding="utf-8")

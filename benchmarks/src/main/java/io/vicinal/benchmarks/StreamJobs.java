@@ -33,7 +33,6 @@ import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 final class StreamJobs implements AutoCloseable {
   static final String VECTOR = "v";
   static final int BATCH_ROWS = 1000;
-  static final int IN_FLIGHT = 4;
   static final Duration PATIENCE = Duration.ofMinutes(5);
 
   /** When the present job made its first record. Functions are serialized, so it is static. */
@@ -42,19 +41,21 @@ final class StreamJobs implements AutoCloseable {
   private final MiniCluster cluster;
   private final String uri;
   private final Duration interval;
+  private final int inFlight;
 
-  private StreamJobs(MiniCluster cluster, String uri, Duration interval) {
+  private StreamJobs(MiniCluster cluster, String uri, Duration interval, int inFlight) {
     this.cluster = cluster;
     this.uri = uri;
     this.interval = interval;
+    this.inFlight = inFlight;
   }
 
   /** Starts Flink, for jobs that flush and make a checkpoint at an interval. */
-  static StreamJobs start(String uri, Duration interval) throws Exception {
+  static StreamJobs start(String uri, Duration interval, int inFlight) throws Exception {
     MiniCluster cluster =
         new MiniCluster(new MiniClusterConfiguration.Builder().withRandomPorts().build());
     cluster.start();
-    return new StreamJobs(cluster, uri, interval);
+    return new StreamJobs(cluster, uri, interval, inFlight);
   }
 
   static Tuple2<Long, float[]> element(int dimension, long number) {
@@ -77,7 +78,7 @@ final class StreamJobs implements AutoCloseable {
         .setBatchRows(BATCH_ROWS)
         // No limit that a batch of so many rows reaches at a usual dimension.
         .setBatchBytes(32 << 20)
-        .setMaxInFlight(IN_FLIGHT)
+        .setMaxInFlight(inFlight)
         .setFlushInterval(interval)
         .setRequestTimeout(PATIENCE)
         .build();

@@ -45,17 +45,21 @@ public final class StreamLoad {
     this.jobs = jobs;
   }
 
-  /** Takes the node's address, and the milliseconds between checkpoints and between flushes. */
+  /**
+   * Takes the node's address, the milliseconds between checkpoints and between flushes, and the
+   * batches in flight.
+   */
   public static void main(String[] arguments) throws Exception {
+    int inFlight = Integer.parseInt(arguments[2]);
     ConnectionOptions node =
         ConnectionOptions.of(arguments[0])
-            .withMaxInFlight(StreamJobs.IN_FLIGHT)
+            .withMaxInFlight(inFlight)
             .withRequestTimeout(StreamJobs.PATIENCE);
     Duration interval = Duration.ofMillis(Long.parseLong(arguments[1]));
     BufferedReader commands =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     try (RemoteDatabase database = RemoteDatabase.connect(node);
-        StreamJobs jobs = StreamJobs.start(arguments[0], interval)) {
+        StreamJobs jobs = StreamJobs.start(arguments[0], interval, inFlight)) {
       StreamLoad load = new StreamLoad(database, jobs);
       for (String line = commands.readLine(); line != null; line = commands.readLine()) {
         System.out.println(load.run(List.of(line.split(" ", -1))));
