@@ -11,7 +11,6 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.hnsw.HnswIndex;
 import io.vicinal.core.hnsw.IndexFaults;
-import io.vicinal.core.hnsw.IndexSize;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.segment.RowChunk;
@@ -81,7 +80,7 @@ final class SegmentVerification {
     return segment.memory().total()
         + schema.vectorFields().stream()
             .filter(field -> field.storage() == Storage.MEMORY)
-            .mapToLong(field -> IndexSize.ofVectors(field.dimension(), segment.rows().count()))
+            .mapToLong(field -> HnswIndex.vectorBytes(field.dimension(), segment.rows().count()))
             .sum();
   }
 

@@ -63,6 +63,11 @@ record ChunkLayout(int width, int shift) {
     return ORIGIN + (width << shift);
   }
 
+  /** The length that a chunk's array needs in a table of so many rows. */
+  int chunkLength(int chunk, int rows) {
+    return ORIGIN + width * Math.min(rows(), rows - (chunk << shift));
+  }
+
   /** Chunks that {@code rows} rows fill. */
   int chunks(int rows) {
     return (int) (((long) rows + (1L << shift) - 1) >>> shift);

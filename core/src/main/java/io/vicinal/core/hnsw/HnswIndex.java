@@ -139,21 +139,13 @@ public final class HnswIndex {
       int rows,
       VectorSource source) {
     MetricDistance metric = MetricDistance.of(field.metric());
-    return switch (field.storage()) {
-      case MEMORY -> {
-        VectorStorage vectors = new VectorStorage(metric, field.dimension(), rows);
-        for (int row = 0; row < rows; row++) {
-          vectors.append(source, row);
-        }
-        HnswGraph graph = HnswGraphFile.read(directory, file, owner, vectors);
-        yield new HnswIndex(vectors.trimmed(), graph.trimmed(), null);
-      }
-      case MAPPED -> {
-        IndexVectors vectors = MappedVectors.of(metric, field.dimension(), rows, source);
-        HnswGraph graph = HnswGraphFile.read(directory, file, owner, vectors);
-        yield new HnswIndex(vectors, graph.trimmed(), null);
-      }
-    };
+    IndexVectors vectors =
+        switch (field.storage()) {
+          case MEMORY -> VectorStorage.of(metric, field.dimension(), rows, source);
+          case MAPPED -> MappedVectors.of(metric, field.dimension(), rows, source);
+        };
+    HnswGraph graph = HnswGraphFile.read(directory, file, owner, vectors);
+    return new HnswIndex(vectors, graph.trimmed(), null);
   }
 
   /**
@@ -212,6 +204,11 @@ public final class HnswIndex {
   /** Rows added, including those whose insertion is under way. */
   public int size() {
     return vectors.size();
+  }
+
+  /** The bytes that so many vectors take in memory, with their padding. */
+  public static long vectorBytes(int dimension, int rows) {
+    return (long) rows * IndexVectors.width(dimension) * Float.BYTES;
   }
 
   /** The memory that vectors, codes and graph take, room for more rows included. */

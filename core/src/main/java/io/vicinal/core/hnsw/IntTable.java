@@ -41,7 +41,7 @@ final class IntTable {
     int[][] kept = Arrays.copyOf(chunks, layout.chunks(rows));
     if (rows > 0) {
       int last = kept.length - 1;
-      kept[last] = Arrays.copyOf(kept[last], layout.offset(rows - 1) + width());
+      kept[last] = Arrays.copyOf(kept[last], layout.chunkLength(last, rows));
     }
     return new IntTable(layout, kept);
   }

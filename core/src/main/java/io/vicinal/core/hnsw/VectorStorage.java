@@ -32,10 +32,20 @@ final class VectorStorage extends IndexVectors {
     this.complete = true;
     this.size = all.size;
     this.chunks = all.chunks.clone();
-    if (size > 0) {
-      int last = chunks.length - 1;
-      chunks[last] = Arrays.copyOf(chunks[last], layout.offset(size - 1) + layout.width());
+    int last = chunks.length - 1;
+    if (size > 0 && chunks[last].length > layout.chunkLength(last, size)) {
+      chunks[last] = Arrays.copyOf(chunks[last], layout.chunkLength(last, size));
     }
+  }
+
+  /** The first rows of a source, which never take more of the heap than they need. */
+  static VectorStorage of(MetricDistance metric, int dimension, int rows, VectorSource source) {
+    VectorStorage all = new VectorStorage(metric, dimension, rows);
+    float[][] exact = new float[all.layout.chunks(rows)][];
+    Arrays.setAll(exact, chunk -> new float[all.layout.chunkLength(chunk, rows)]);
+    all.chunks = exact;
+    all.appendAll(source, rows);
+    return all.trimmed();
   }
 
   /**
