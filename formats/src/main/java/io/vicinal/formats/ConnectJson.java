@@ -57,15 +57,21 @@ final class ConnectJson {
 
   /** Only elements of a named type are read here: others may be the components of a vector. */
   private static Object array(@Nullable Object items, Object value) {
-    if (!(items instanceof Map<?, ?> schema && schema.containsKey("name"))
-        || !(value instanceof JsonArray array)
-        || "struct".equals(schema.get("type"))
-        || "array".equals(schema.get("type"))) {
+    if (!(items instanceof Map<?, ?> schema && isNamedScalar(schema))
+        || !(value instanceof JsonArray array)) {
       return value;
     }
     List<@Nullable Object> elements = new ArrayList<>();
     array.elements().forEach(element -> elements.add(typed(schema, element)));
     return elements;
+  }
+
+  private static boolean isNamedScalar(Map<?, ?> schema) {
+    return switch (String.valueOf(schema.get("type"))) {
+      case "struct" -> NamedTypes.VARIABLE_SCALE_DECIMAL.equals(schema.get("name"));
+      case "array" -> false;
+      default -> schema.containsKey("name");
+    };
   }
 
   private static Object bytes(Map<?, ?> schema, Object value) {

@@ -59,6 +59,9 @@ final class DebeziumEnvelopes {
               + id.id()
               + "; expected a delete and an insert, which Debezium sends for a table with a key");
     }
+    if (before.isEmpty()) {
+      requireVectors(row);
+    }
     List<?> lacking = lacking(row);
     if (lacking.isEmpty()) {
       return mapping.change(id, row, mode);
@@ -66,6 +69,21 @@ final class DebeziumEnvelopes {
     Map<?, ?> rest = new LinkedHashMap<>(row);
     lacking.forEach(rest::remove);
     return mapping.change(id, rest, WriteMode.PATCH);
+  }
+
+  /**
+   * Debezium has no placeholder for vectors: a large one that the update left alone comes as null,
+   * as does one that it removed. A table that logs the row before logs every value.
+   */
+  private void requireVectors(Map<?, ?> row) {
+    for (Object field : row.keySet()) {
+      if (mapping.takesAsVector(field) && row.get(field) == null) {
+        throw Refusal.of(
+            ("an update with null in '%s', which may be a vector that it left alone; expected the"
+                    + " row before, too, which REPLICA IDENTITY FULL gives")
+                .formatted(field));
+      }
+    }
   }
 
   private List<?> lacking(Map<?, ?> row) {

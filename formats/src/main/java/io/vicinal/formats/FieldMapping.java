@@ -59,6 +59,11 @@ final class FieldMapping {
     return targets.containsKey(field);
   }
 
+  /** Whether it goes to a dense or sparse vector. */
+  boolean takesAsVector(Object field) {
+    return takes(field) && !attributeTypes.containsKey(targets.get(field));
+  }
+
   /**
    * The fields of a message in JSON, whose strings are JSON values where those of other formats are
    * JSON texts.

@@ -13,6 +13,7 @@ import java.util.Map;
 /** What the logical types of Avro, Kafka Connect and Debezium mean. Thread safe. */
 public final class NamedTypes {
   static final String DECIMAL = "org.apache.kafka.connect.data.Decimal";
+  static final String VARIABLE_SCALE_DECIMAL = "io.debezium.data.VariableScaleDecimal";
 
   /** About 1,000 digits, as in JSON: the time to print a number grows faster than its length. */
   private static final int MAX_DECIMAL_BYTES = 416;
@@ -41,7 +42,7 @@ public final class NamedTypes {
           instant(value, ChronoUnit.NANOS);
       case "org.apache.kafka.connect.data.Time" ->
           value instanceof Date time ? time.toInstant().toEpochMilli() : value;
-      case "io.debezium.data.VariableScaleDecimal" -> variableScaleDecimal(value);
+      case VARIABLE_SCALE_DECIMAL -> variableScaleDecimal(value);
       default -> value;
     };
   }

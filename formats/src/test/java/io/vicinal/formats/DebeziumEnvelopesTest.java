@@ -145,6 +145,14 @@ class DebeziumEnvelopesTest {
   }
 
   @Test
+  void believesANullForASparseVectorIfTheRowBeforeIsThere() {
+    String row = "{'doc_id': 7, 'v': [1, 2.5], 'words': null}";
+    String update = "{'op': 'u', 'before': %s, 'after': %s}".formatted(row, row);
+
+    assertThat(decoder.decode(json(KEY, update))).isEqualTo(upsert(Map.of()));
+  }
+
+  @Test
   void knowsThePlaceholderInArraysOfDaysAndTimestamps() {
     UnavailableValue unavailable = new UnavailableValue("ab");
 
