@@ -6,16 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.protocol.CreatedKey;
-import io.vicinal.protocol.Json;
-import io.vicinal.protocol.NewKey;
 import io.vicinal.server.Node;
 import io.vicinal.spark.connection.Connections;
-import java.io.IOException;
+import io.vicinal.testkit.NodeKeys;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -34,13 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(SparkFixture.Extension.class)
 final class LostNodeTest {
   /** Static, since tasks get a copy of all else. */
-  private static final AtomicReference<Mishap> MISHAP = new AtomicReference<>();
+  private static final AtomicReference<Runnable> MISHAP = new AtomicReference<>();
 
   private final SparkFixture spark;
-
-  private interface Mishap {
-    void happen() throws Exception;
-  }
 
   LostNodeTest(SparkFixture spark) {
     this.spark = spark;
@@ -75,18 +65,17 @@ final class LostNodeTest {
   }
 
   @Test
-  void aKeyThatIsRevokedFailsTheJobAndEveryStatementAfterIt(@TempDir Path data) throws Exception {
+  void aKeyThatIsRevokedFailsTheJobAndEveryStatementAfterIt(@TempDir Path data) {
     try (Node node = Node.start(SparkFixture.configuration(data))) {
-      String admin = createKey(node, "", new NewKey("admin", "admin", null));
-      String loader = createKey(node, admin, new NewKey("loader", "write", null));
-      spark.catalog("admin", node.flightUri(), Map.of("api-key", admin));
+      NodeKeys keys = NodeKeys.introduce(node.restUri());
+      String loader = keys.create("loader", "write");
+      spark.catalog("admin", node.flightUri(), Map.of("api-key", keys.admin()));
       spark.catalog("loader", node.flightUri(), Map.of("api-key", loader));
       spark.catalog("late", node.flightUri(), Map.of("api-key", loader, "request-attempts", "1"));
       spark.catalog("keyless", node.flightUri(), Map.of());
       create("admin.t");
 
-      assertThatThrownBy(
-              () -> insert("loader.t", () -> send(request(node, admin, "/loader").DELETE())))
+      assertThatThrownBy(() -> insert("loader.t", () -> keys.revoke("loader")))
           .hasMessageContaining("expected one that was made and not revoked")
           .hasMessageNotContaining(loader)
           .cause()
@@ -113,12 +102,12 @@ final class LostNodeTest {
   }
 
   /** Of three tasks two run at once, so one has staged its rows when the last meets the mishap. */
-  private void insert(String table, Mishap mishap) {
+  private void insert(String table, Runnable mishap) {
     MISHAP.set(mishap);
     UDF1<Long, Long> unlucky =
         id -> {
           if (id == 89) {
-            Objects.requireNonNull(MISHAP.get()).happen();
+            Objects.requireNonNull(MISHAP.get()).run();
           }
           return id;
         };
@@ -128,26 +117,5 @@ final class LostNodeTest {
 
   private long count(String table) {
     return spark.session().table(table).count();
-  }
-
-  private static String createKey(Node node, String asking, NewKey wanted) throws Exception {
-    byte[] answer =
-        send(
-            request(node, asking, "")
-                .POST(HttpRequest.BodyPublishers.ofByteArray(Json.write(wanted))));
-    return Json.read(answer, CreatedKey.class, "answer").key();
-  }
-
-  private static HttpRequest.Builder request(Node node, String key, String path) {
-    return HttpRequest.newBuilder(URI.create(node.restUri() + "/v1/keys" + path))
-        .header("Content-Type", "application/json")
-        .header("Authorization", "Bearer " + key);
-  }
-
-  private static byte[] send(HttpRequest.Builder request) throws IOException, InterruptedException {
-    HttpResponse<byte[]> answer =
-        HttpClient.newHttpClient().send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
-    assertThat(answer.statusCode()).isBetween(200, 201);
-    return answer.body();
   }
 }

@@ -9,9 +9,12 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 
 /**
  * A certificate, made by the JDK's keytool.
@@ -41,6 +44,28 @@ public record TestCertificate(Path certificate, Path key) {
     String self = certificate.getFileName().toString().replace(".pem", "");
     Path store = certificate.resolveSibling(self + ".p12");
     return create(store, name, host, List.of("-signer", self));
+  }
+
+  /** The Flight address of a node of this machine that has this certificate. */
+  public String flightUri(int port) {
+    return "grpc+tls://localhost:" + port + "?authorities=" + certificate;
+  }
+
+  /** For a client that believes this certificate, and no other. */
+  SSLContext trustedByClient() {
+    try (InputStream in = Files.newInputStream(certificate)) {
+      KeyStore trusted = KeyStore.getInstance("PKCS12");
+      trusted.load(null, null);
+      trusted.setCertificateEntry(
+          "node", CertificateFactory.getInstance("X.509").generateCertificate(in));
+      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+      trust.init(trusted);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, trust.getTrustManagers(), null);
+      return context;
+    } catch (IOException | GeneralSecurityException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   private static TestCertificate create(Path store, String name, String host, List<String> more) {
