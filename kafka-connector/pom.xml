@@ -73,6 +73,11 @@
     </dependency>
     <dependency>
       <groupId>io.vicinal</groupId>
+      <artifactId>vicinal-test-kit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.vicinal</groupId>
       <artifactId>vicinal-examples-broker</artifactId>
       <scope>test</scope>
     </dependency>

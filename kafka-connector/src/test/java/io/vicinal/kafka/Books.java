@@ -64,7 +64,7 @@ public record Books(Platform platform, String name) {
   }
 
   void createCollection() {
-    platform.database().createCollection(CollectionSpec.of(name, SCHEMA));
+    platform.database().createCollection(new CollectionSpec(name, SCHEMA, platform.shards()));
   }
 
   void deleteTopic() {
@@ -85,6 +85,13 @@ public record Books(Platform platform, String name) {
   /** Appends a message, and returns when the broker has it. */
   public void publish(int partition, String key, @Nullable String value) {
     done(platform.producer().send(new ProducerRecord<>(name, partition, key, value)));
+  }
+
+  /** Appends a message for each of some keys, which are their numbers, over two partitions. */
+  public void publishNumbered(int from, int to) {
+    for (int i = from; i < to; i++) {
+      publish(i % 2, Integer.toString(i), json("numbered"));
+    }
   }
 
   /** The first messages of the first partition, when they are there. */

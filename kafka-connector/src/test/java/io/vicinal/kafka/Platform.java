@@ -1,11 +1,14 @@
 package io.vicinal.kafka;
 
+import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.examples.broker.KafkaBroker;
 import io.vicinal.server.Node;
 import io.vicinal.server.config.LogFormat;
 import io.vicinal.server.config.LogLevel;
 import io.vicinal.server.config.NodeConfiguration;
+import io.vicinal.testkit.NodeKeys;
+import io.vicinal.testkit.TestCertificate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -15,12 +18,15 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.support.TypeBasedParameterResolver;
@@ -33,11 +39,23 @@ public final class Platform implements AutoCloseable {
 
     @Override
     public Platform resolveParameter(ParameterContext parameter, ExtensionContext context) {
-      return context
-          .getRoot()
-          .getStore(ExtensionContext.Namespace.GLOBAL)
-          .getOrComputeIfAbsent(Platform.class, key -> start(), Platform.class);
+      return shared(context, Kind.PLAIN);
     }
+  }
+
+  /** Gives them one whose node has TLS, asks for keys, and has collections of several shards. */
+  public static final class Secured extends TypeBasedParameterResolver<Platform> {
+    public Secured() {}
+
+    @Override
+    public Platform resolveParameter(ParameterContext parameter, ExtensionContext context) {
+      return shared(context, Kind.SECURED);
+    }
+  }
+
+  private enum Kind {
+    PLAIN,
+    SECURED
   }
 
   private final Path directory;
@@ -45,23 +63,47 @@ public final class Platform implements AutoCloseable {
   private final Admin admin;
   private final Producer<String, String> producer;
   private final AtomicInteger names = new AtomicInteger();
+  private final NodeConfiguration.Tls tls;
+  private final @Nullable NodeKeys keys;
   private final String uri;
+  private final int shards;
   private Node node;
   private RemoteDatabase database;
 
-  private Platform(Path directory) {
+  private Platform(Path directory, Kind kind) {
     this.directory = directory;
     this.broker = KafkaBroker.start(directory.resolve("broker"), KafkaBroker.ANY_PORT);
     this.admin = Admin.create(client());
     this.producer = producer(Map.of("linger.ms", 0));
-    this.node = serve(directory, 0);
-    this.uri = node.flightUri();
-    this.database = RemoteDatabase.connect(uri);
+    if (kind == Kind.SECURED) {
+      TestCertificate identity = TestCertificate.create(directory, "node");
+      this.tls =
+          new NodeConfiguration.Tls(
+              Optional.of(identity.certificate()), Optional.of(identity.key()), Optional.empty());
+      this.node = serve(0);
+      this.keys = NodeKeys.introduce(node.restUri(), identity);
+      this.uri = identity.flightUri(URI.create(node.flightUri()).getPort());
+      this.shards = 3;
+    } else {
+      this.tls = NodeConfiguration.Tls.NONE;
+      this.node = serve(0);
+      this.keys = null;
+      this.uri = node.flightUri();
+      this.shards = 1;
+    }
+    this.database = connect();
   }
 
-  private static Platform start() {
+  private static Platform shared(ExtensionContext context, Kind kind) {
+    return context
+        .getRoot()
+        .getStore(ExtensionContext.Namespace.GLOBAL)
+        .getOrComputeIfAbsent(kind, Platform::start, Platform.class);
+  }
+
+  private static Platform start(Kind kind) {
     try {
-      return new Platform(Files.createTempDirectory("vicinal-kafka"));
+      return new Platform(Files.createTempDirectory("vicinal-kafka"), kind);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -92,6 +134,14 @@ public final class Platform implements AutoCloseable {
 
   public String uri() {
     return uri;
+  }
+
+  public NodeKeys keys() {
+    return Objects.requireNonNull(keys, "the platform is not secured");
+  }
+
+  int shards() {
+    return shards;
   }
 
   /** The properties of a client of the broker. */
@@ -125,18 +175,23 @@ public final class Platform implements AutoCloseable {
     try {
       meanwhile.run();
     } finally {
-      node = serve(directory, URI.create(uri).getPort());
-      database = RemoteDatabase.connect(uri);
+      node = serve(URI.create(uri).getPort());
+      database = connect();
     }
   }
 
-  private static Node serve(Path directory, int port) {
+  private RemoteDatabase connect() {
+    ConnectionOptions anonymous = ConnectionOptions.of(uri);
+    return RemoteDatabase.connect(keys == null ? anonymous : anonymous.withApiKey(keys.admin()));
+  }
+
+  private Node serve(int port) {
     return Node.start(
         new NodeConfiguration(
             directory.resolve("node"),
             NodeConfiguration.Keys.NONE,
             NodeConfiguration.Access.BY_KEYS,
-            NodeConfiguration.Tls.NONE,
+            tls,
             NodeConfiguration.Backups.NONE,
             new NodeConfiguration.Engine(Long.MAX_VALUE, 1 << 20, 1 << 20, 0),
             new NodeConfiguration.Rest("127.0.0.1", 0, 1 << 20, 1000),

@@ -3,6 +3,7 @@ package io.vicinal.kafka.cli;
 import static io.vicinal.kafka.Books.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.api.RecordId;
 import io.vicinal.kafka.Books;
 import io.vicinal.kafka.Platform;
 import java.io.IOException;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packaged command, as {@code bin/vicinal} starts it. */
-@ExtendWith(Platform.Shared.class)
+@ExtendWith(Platform.Secured.class)
 class LauncherIT {
   @Test
   void commitsWhatItHasReadAtSigterm(Platform platform, @TempDir Path folder)
@@ -25,16 +26,15 @@ class LauncherIT {
     Books bad = platform.topic(1);
     books.publish(0, "a", Books.json("first"));
     books.publish(0, "b", "its dead letter tells that both were read");
-    List<String> command = new ArrayList<>(List.of("../bin/vicinal", "ingest", "kafka"));
-    command.addAll(
-        RunningCommand.arguments(
-            books, "--batch-interval=PT1H", "--dead-letter-topic=" + bad.name()));
     Path log = folder.resolve("log");
-    ProcessBuilder builder =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
-    builder.environment().put("VICINAL_JAVA_OPTS", "-Xmx256m -XX:TieredStopAtLevel=1");
 
-    Process process = builder.start();
+    Process process =
+        start(
+            books,
+            platform.keys().admin(),
+            log,
+            "--batch-interval=PT1H",
+            "--dead-letter-topic=" + bad.name());
     try {
       eventually().until(() -> !process.isAlive() || Files.readString(log).contains("offset 0"));
       assertThat(process.isAlive()).as(Files.readString(log)).isTrue();
@@ -48,5 +48,46 @@ class LauncherIT {
 
     assertThat(books.titles()).isEqualTo(Map.of("a", "first"));
     assertThat(books.mirrored(RunningCommand.group(books), 0)).isEqualTo(2);
+  }
+
+  @Test
+  void stopsWhenItsKeyIsRevokedAndGoesOnWithAnother(Platform platform, @TempDir Path folder)
+      throws IOException, InterruptedException {
+    Books books = platform.books(2);
+    books.publishNumbered(0, 10);
+    String revoked = platform.keys().create("first-command", "write");
+    Path log = folder.resolve("log");
+
+    Process process = start(books, revoked, log);
+    try {
+      eventually().until(() -> !process.isAlive() || books.records().size() == 10);
+      platform.keys().revoke("first-command");
+      books.publishNumbered(10, 20);
+      assertThat(process.waitFor()).as(Files.readString(log)).isEqualTo(1);
+    } finally {
+      process.destroyForcibly();
+    }
+    assertThat(Files.readString(log))
+        .contains("expected one that was made and not revoked")
+        .doesNotContain(revoked);
+    assertThat(books.records()).hasSize(10);
+
+    // It would come back if its message were applied again.
+    books.collection().delete(List.of(RecordId.of("9")));
+    String key = platform.keys().create("second-command", "write");
+    assertThat(RunningCommand.on(books, "--api-key=" + key, "--until-end").status()).isZero();
+
+    assertThat(books.records()).hasSize(19).doesNotContainKey("9");
+  }
+
+  private static Process start(Books books, String key, Path log, String... more)
+      throws IOException {
+    List<String> command = new ArrayList<>(List.of("../bin/vicinal", "ingest", "kafka"));
+    command.addAll(RunningCommand.arguments(books, more));
+    ProcessBuilder builder =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
+    builder.environment().put("VICINAL_JAVA_OPTS", "-Xmx256m -XX:TieredStopAtLevel=1");
+    builder.environment().put("VICINAL_API_KEY", key);
+    return builder.start();
   }
 }

@@ -4,6 +4,7 @@ import static io.vicinal.kafka.Books.eventually;
 import static io.vicinal.kafka.Books.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.api.RecordId;
 import io.vicinal.kafka.Books;
 import io.vicinal.kafka.Platform;
 import java.io.File;
@@ -15,12 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packaged plugin in a standalone worker, which is a process that has nothing else of ours. */
-@ExtendWith(Platform.Shared.class)
+@ExtendWith(Platform.Secured.class)
 class PluginIT {
   private static final Path PLUGINS = Path.of("target", "vicinal-kafka-plugin").toAbsolutePath();
 
@@ -46,7 +48,8 @@ class PluginIT {
     books.publish(1, "c", json("first"));
     books.publish(1, "c", null);
 
-    Process worker = start(workerProperties(), connectorProperties(books, bad));
+    Process worker =
+        start(workerProperties(), connectorProperties(books, bad, platform.keys().admin()));
     try {
       eventually().until(() -> hasFailed(worker) || isMirrored(books));
       assertThat(isMirrored(books)).as(log()).isTrue();
@@ -55,12 +58,60 @@ class PluginIT {
     }
 
     assertThat(books.titles()).isEqualTo(Map.of("a", "second"));
-    assertThat(books.stored(FakeWorker.GROUP, 0)).isEqualTo(3);
+    assertThat(books.stored(group(books), 0)).isEqualTo(3);
     assertThat(bad.messages(1)).extracting(ConsumerRecord::key).containsExactly("b");
   }
 
+  @Test
+  @Tag("slow") // LauncherIT does this to the command, which is the same inside.
+  void failsWhenItsKeyIsRevokedAndGoesOnWithAnother() throws IOException, InterruptedException {
+    Books books = platform.books(2);
+    Books bad = platform.topic(1);
+    books.publishNumbered(0, 10);
+    String revoked = platform.keys().create("first-sink", "write");
+
+    Process first = start(workerProperties(), connectorProperties(books, bad, revoked));
+    try {
+      awaitRecord(books, "8", first);
+      awaitRecord(books, "9", first);
+      platform.keys().revoke("first-sink");
+      books.publishNumbered(10, 20);
+      eventually().until(() -> hasFailed(first));
+    } finally {
+      // In order, so that the group does not wait for its member.
+      first.destroy();
+      first.waitFor();
+    }
+    assertThat(log())
+        .contains("expected one that was made and not revoked")
+        .doesNotContain(revoked);
+    assertThat(books.records()).hasSize(10);
+
+    // It would come back if its message were applied again.
+    books.collection().delete(List.of(RecordId.of("9")));
+    String key = platform.keys().create("second-sink", "write");
+    Process second = start(workerProperties(), connectorProperties(books, bad, key));
+    try {
+      awaitRecord(books, "18", second);
+      awaitRecord(books, "19", second);
+    } finally {
+      second.destroyForcibly().waitFor();
+    }
+
+    assertThat(books.records()).hasSize(19).doesNotContainKey("9");
+  }
+
+  private void awaitRecord(Books books, String id, Process worker) throws IOException {
+    eventually().until(() -> hasFailed(worker) || books.records().containsKey(id));
+    assertThat(books.records()).as(log()).containsKey(id);
+  }
+
   private static boolean isMirrored(Books books) {
-    return books.mirrored(FakeWorker.GROUP, 0) == 3 && books.mirrored(FakeWorker.GROUP, 1) == 2;
+    return books.mirrored(group(books), 0) == 3 && books.mirrored(group(books), 1) == 2;
+  }
+
+  private static String group(Books books) {
+    return "connect-" + books.name();
   }
 
   private boolean hasFailed(Process worker) throws IOException {
@@ -82,18 +133,30 @@ class PluginIT {
             "value.converter.schemas.enable", "false"));
   }
 
-  private Path connectorProperties(Books books, Books bad) throws IOException {
+  private Path connectorProperties(Books books, Books bad, String key) throws IOException {
     Map<String, String> properties = FakeWorker.properties(books);
     properties.putAll(
         Map.of(
-            "connector.class", VicinalSinkConnector.class.getName(),
-            "topics", books.name(),
-            "errors.tolerance", "all",
-            "errors.deadletterqueue.topic.name", bad.name(),
-            "transforms", "route",
-            "transforms.route.type", "org.apache.kafka.connect.transforms.RegexRouter",
-            "transforms.route.regex", ".+",
-            "transforms.route.replacement", "elsewhere"));
+            "name",
+            books.name(),
+            "connector.class",
+            VicinalSinkConnector.class.getName(),
+            "topics",
+            books.name(),
+            "vicinal.api.key",
+            key,
+            "errors.tolerance",
+            "all",
+            "errors.deadletterqueue.topic.name",
+            bad.name(),
+            "transforms",
+            "route",
+            "transforms.route.type",
+            "org.apache.kafka.connect.transforms.RegexRouter",
+            "transforms.route.regex",
+            ".+",
+            "transforms.route.replacement",
+            "elsewhere"));
     return write("sink.properties", properties);
   }
 
