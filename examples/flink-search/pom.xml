@@ -39,6 +39,11 @@
     </dependency>
     <dependency>
       <groupId>io.vicinal</groupId>
+      <artifactId>vicinal-test-kit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.vicinal</groupId>
       <artifactId>vicinal-server</artifactId>
       <scope>test</scope>
     </dependency>

@@ -1,11 +1,14 @@
 package io.vicinal.flink;
 
+import static org.apache.flink.runtime.testutils.CommonTestUtils.getLatestCompletedCheckpointPath;
+import static org.apache.flink.util.ExceptionUtils.stringifyException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.TransactionId;
+import io.vicinal.testkit.NodeKeys;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +23,7 @@ import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.api.connector.source.util.ratelimit.RateLimiterStrategy;
 import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.configuration.Configuration;
+import org.apache.flink.configuration.ExternalizedCheckpointRetention;
 import org.apache.flink.configuration.PipelineOptions;
 import org.apache.flink.configuration.RestartStrategyOptions;
 import org.apache.flink.configuration.StateRecoveryOptions;
@@ -28,11 +32,13 @@ import org.apache.flink.connector.datagen.source.DataGeneratorSource;
 import org.apache.flink.core.execution.CheckpointingMode;
 import org.apache.flink.core.execution.JobClient;
 import org.apache.flink.core.execution.SavepointFormatType;
+import org.apache.flink.runtime.minicluster.MiniCluster;
 import org.apache.flink.runtime.state.FunctionInitializationContext;
 import org.apache.flink.runtime.state.FunctionSnapshotContext;
 import org.apache.flink.streaming.api.checkpoint.CheckpointedFunction;
 import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+import org.apache.flink.test.junit5.InjectMiniCluster;
 import org.apache.flink.test.junit5.MiniClusterExtension;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -124,6 +130,30 @@ final class ExactlyOnceSinkIT {
   }
 
   @Test
+  void failsWhenItsKeyIsRevokedAndGoesOnFromItsLastCheckpointWithAnother(
+      @InjectMiniCluster MiniCluster flink) throws Exception {
+    NodeKeys keys = node.askForKeys();
+    String revoked = keys.create("first", "write");
+    Path checkpoints = directory.resolve("checkpoints");
+    JobClient first =
+        job(sink("job").setApiKey(revoked), 2, retainingIn(checkpoints), -1).executeAsync();
+    watch(0, 100);
+
+    keys.revoke("first");
+
+    assertThatThrownBy(() -> first.getJobExecutionResult().get())
+        .hasStackTraceContaining("expected one that was made and not revoked")
+        .satisfies(e -> assertThat(stringifyException(e)).doesNotContain(revoked));
+    long reached = position();
+    String last = getLatestCompletedCheckpointPath(first.getJobID(), flink).orElseThrow();
+    JobClient second =
+        job(sink("job").setApiKey(keys.create("second", "write")), 2, from(last), -1)
+            .executeAsync();
+    watch(reached, reached + 500);
+    stop(second);
+  }
+
+  @Test
   void goesOnFromTheSavepointOfRelease010() throws Exception {
     Path facts = GOLDEN.resolve("transaction-and-position.txt");
     if (System.getProperty("vicinal.golden", "").equals("write")) {
@@ -203,6 +233,14 @@ final class ExactlyOnceSinkIT {
         .setBatchRows(20)
         .setDeliveryGuarantee(DeliveryGuarantee.EXACTLY_ONCE)
         .setTransactionalId(id);
+  }
+
+  private static Configuration retainingIn(Path checkpoints) {
+    return new Configuration()
+        .set(CheckpointingOptions.CHECKPOINTS_DIRECTORY, checkpoints.toUri().toString())
+        .set(
+            CheckpointingOptions.EXTERNALIZED_CHECKPOINT_RETENTION,
+            ExternalizedCheckpointRetention.DELETE_ON_CANCELLATION);
   }
 
   private static Configuration from(String savepoint) {

@@ -4,12 +4,15 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.server.Node;
 import io.vicinal.server.config.LogFormat;
 import io.vicinal.server.config.LogLevel;
 import io.vicinal.server.config.NodeConfiguration;
+import io.vicinal.testkit.NodeKeys;
+import io.vicinal.testkit.TestCertificate;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -20,26 +23,48 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** A node in this process, on a directory; it can stop and start again on the same port. */
 public final class TestNode implements AutoCloseable {
   private final Path directory;
+  private final Optional<TestCertificate> identity;
+  private Optional<String> key = Optional.empty();
   private Node node;
   private RemoteDatabase database;
 
-  private TestNode(Path directory) {
+  private TestNode(Path directory, Optional<TestCertificate> identity) {
     this.directory = directory;
-    this.node = serve(directory, 0);
-    this.database = RemoteDatabase.connect(node.flightUri());
+    this.identity = identity;
+    this.node = serve(0);
+    this.database = connect();
   }
 
   public static TestNode start(Path directory) {
-    return new TestNode(directory);
+    return new TestNode(directory, Optional.empty());
+  }
+
+  /** One whose certificate, which its address names, is in the folder beside its data. */
+  public static TestNode withTls(Path folder) {
+    return new TestNode(
+        folder.resolve("node"), Optional.of(TestCertificate.create(folder, "node")));
   }
 
   public String uri() {
-    return node.flightUri();
+    return identity.map(own -> own.flightUri(port())).orElse(node.flightUri());
+  }
+
+  /** Gives the node its first key, which {@link #database} has from now on. */
+  public NodeKeys askForKeys() {
+    NodeKeys keys =
+        identity
+            .map(own -> NodeKeys.introduce(node.restUri(), own))
+            .orElseGet(() -> NodeKeys.introduce(node.restUri()));
+    key = Optional.of(keys.admin());
+    database.close();
+    database = connect();
+    return keys;
   }
 
   /** A port that was free a moment ago. */
@@ -101,20 +126,36 @@ public final class TestNode implements AutoCloseable {
 
   /** Stops serving, closes the files, and starts again where it was. */
   public void restart(Runnable meanwhile) {
-    int port = URI.create(uri()).getPort();
+    int port = port();
     close();
     meanwhile.run();
-    node = serve(directory, port);
-    database = RemoteDatabase.connect(node.flightUri());
+    node = serve(port);
+    database = connect();
   }
 
-  private static Node serve(Path directory, int port) {
+  private int port() {
+    return URI.create(node.flightUri()).getPort();
+  }
+
+  private RemoteDatabase connect() {
+    ConnectionOptions anonymous = ConnectionOptions.of(uri());
+    return RemoteDatabase.connect(key.map(anonymous::withApiKey).orElse(anonymous));
+  }
+
+  private Node serve(int port) {
     return Node.start(
         new NodeConfiguration(
             directory,
             NodeConfiguration.Keys.NONE,
             NodeConfiguration.Access.BY_KEYS,
-            NodeConfiguration.Tls.NONE,
+            identity
+                .map(
+                    own ->
+                        new NodeConfiguration.Tls(
+                            Optional.of(own.certificate()),
+                            Optional.of(own.key()),
+                            Optional.empty()))
+                .orElse(NodeConfiguration.Tls.NONE),
             NodeConfiguration.Backups.NONE,
             new NodeConfiguration.Engine(Long.MAX_VALUE, 1 << 20, 1 << 20, 0),
             new NodeConfiguration.Rest("127.0.0.1", 0, 1 << 20, 1000),

@@ -16,16 +16,16 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Finds the jars that processes are given, and makes those of jobs. */
-final class Jars {
+public final class Jars {
   private Jars() {}
 
   /** The jar in which a class of the class path is. */
-  static Path of(Class<?> type) {
+  public static Path of(Class<?> type) {
     return Path.of(URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString()));
   }
 
   /** The jar that Maven has made of a module. */
-  static Path packaged(Path module) throws IOException {
+  public static Path packaged(Path module) throws IOException {
     try (var jars = Files.newDirectoryStream(module.resolve("target"), "vicinal-*.jar")) {
       for (Path jar : jars) {
         if (!jar.toString().endsWith("-tests.jar")) {
@@ -36,7 +36,7 @@ final class Jars {
     throw new IOException("no jar in " + module.resolve("target") + "; expected it packaged");
   }
 
-  static String classPath(List<Path> first, Path last) {
+  public static String classPath(List<Path> first, Path last) {
     return Stream.concat(first.stream(), Stream.of(last))
         .map(Path::toString)
         .collect(joining(File.pathSeparator));
