@@ -3,6 +3,7 @@ package io.vicinal.cluster;
 import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.RecordId;
@@ -87,6 +88,35 @@ class ShardedDatabaseTest {
       try (ShardedDatabase database = ShardedDatabase.open(path, next)) {
         assertThat(Points.all(database.collection("patients"))).hasSize(20);
         assertThat(Points.all(database.collection("patients@s"))).hasSize(10);
+      }
+    }
+  }
+
+  /** The shards begin new logs, and take the files of the former ones along. */
+  @Test
+  void keepsAddedAttributesWhenItIsEncrypted(@TempDir Path path) throws IOException {
+    ShardedOptions encrypted = OPTIONS.withEncryption(TestKeys.under(1));
+    try (ShardedDatabase database = ShardedDatabase.open(path, encrypted)) {
+      ShardedCollection patients =
+          database.createCollection(new CollectionSpec("patients", Secrets.spec().schema(), 2));
+      patients.upsert(Secrets.records(0, 10));
+      patients.createSnapshot("s", Optional.empty());
+      patients.upsert(Secrets.records(10, 20));
+      database.addAttributes("patients", Secrets.added()).upsert(Secrets.treated(20, 25));
+      patients.flush();
+      patients.upsert(Secrets.treated(25, 30));
+    }
+
+    assertThat(Secrets.foundIn(path)).isEmpty();
+    ShardedOptions changed = OPTIONS.withEncryption(TestKeys.under(2).insteadOf(TestKeys.key(1)));
+    for (ShardedOptions next : List.of(changed, OPTIONS.withEncryption(TestKeys.under(2)))) {
+      try (ShardedDatabase database = ShardedDatabase.open(path, next)) {
+        assertThat(Points.all(database.collection("patients")).values())
+            .hasSize(30)
+            .containsAll(Secrets.records(0, 20))
+            .containsAll(Secrets.treated(20, 30));
+        assertThat(Points.all(database.collection("patients@s")).values())
+            .containsExactlyInAnyOrderElementsOf(Secrets.records(0, 10));
       }
     }
   }

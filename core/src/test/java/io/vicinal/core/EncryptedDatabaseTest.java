@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.core.catalog.DataDirectory;
 import io.vicinal.core.encryption.Encryption;
@@ -13,6 +14,7 @@ import io.vicinal.core.encryption.TestKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +45,27 @@ class EncryptedDatabaseTest {
         .containsExactlyInAnyOrder("embedding", "diagnosis", "Jane Doe", "broken heart", "vector");
     assertThat(found.get("catalog.json")).contains("patients", "diagnosis");
     assertThat(found.keySet()).anyMatch(file -> file.endsWith(".wal"));
+  }
+
+  @Test
+  void keepsAddedAttributesAndGivesNothingOfThemAway() throws IOException {
+    live(TestKeys.under(1));
+    try (EmbeddedDatabase database = open(TestKeys.under(1))) {
+      VectorCollection patients = database.addAttributes("patients", Secrets.added());
+      patients.upsert(Secrets.treated(20, 25));
+      patients.flush();
+      patients.upsert(Secrets.treated(25, 30));
+    }
+
+    assertThat(Secrets.foundIn(directory)).isEmpty();
+    List<VectorRecord> expected = new ArrayList<>(Secrets.records(0, 20));
+    expected.addAll(Secrets.treated(20, 30));
+    List<RecordId> ids = expected.stream().map(VectorRecord::id).toList();
+    try (EmbeddedDatabase database = open(TestKeys.under(1))) {
+      assertThat(database.collection("patients").get(ids, Projection.ALL)).isEqualTo(expected);
+      assertThat(database.collection("patients@s").get(ids, Projection.ALL))
+          .isEqualTo(Secrets.records(0, 10));
+    }
   }
 
   @Test

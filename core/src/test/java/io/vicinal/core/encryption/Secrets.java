@@ -27,6 +27,15 @@ import java.util.stream.Stream;
 /** A collection of which everything can be recognised on a disk, and a search for it there. */
 public final class Secrets {
   private static final float[] VECTOR = {1.2345678f, -9.876543f, 0.31415927f, 2.7182817f};
+  private static final List<String> WORDS =
+      List.of(
+          "patients",
+          "embedding",
+          "diagnosis",
+          "Jane Doe",
+          "broken heart",
+          "therapy",
+          "long walks");
 
   private Secrets() {}
 
@@ -52,6 +61,18 @@ public final class Secrets {
         .toList();
   }
 
+  /** An attribute that the collection may get later. */
+  public static List<Attribute> added() {
+    return List.of(new Attribute("therapy", ScalarType.STRING));
+  }
+
+  /** Records with a value in {@linkplain #added that attribute}. */
+  public static List<VectorRecord> treated(int from, int to) {
+    return records(from, to).stream()
+        .map(record -> record.withAttributes(Map.of("therapy", "long walks")))
+        .toList();
+  }
+
   /** What each file below a directory gives away; files that give nothing away are left out. */
   public static Map<String, Set<String>> foundIn(Path directory) throws IOException {
     Map<String, Set<String>> found = new TreeMap<>();
@@ -70,7 +91,7 @@ public final class Secrets {
     // In this charset a byte is a character, and a search for text one for bytes.
     String content = new String(bytes, StandardCharsets.ISO_8859_1);
     Set<String> found = new TreeSet<>();
-    for (String word : List.of("patients", "embedding", "diagnosis", "Jane Doe", "broken heart")) {
+    for (String word : WORDS) {
       if (content.contains(word)) {
         found.add(word);
       }
