@@ -23,9 +23,9 @@ import org.slf4j.LoggerFactory;
  * class while holding it.
  *
  * <p>A batch is in exactly one of {@link #waiting}, {@link #sent} and {@link #acknowledged}. When a
- * channel breaks, everything in {@code sent} goes back to the head of {@code waiting}: because the
- * node applies a channel's batches one after the other and acknowledges them in that order, what is
- * sent again then begins with the oldest batch that may be missing, and no batch overtakes another.
+ * channel breaks, everything in {@code sent} goes back to the head of {@code waiting}: because a
+ * channel's batches take effect in their order and are acknowledged in it, what is sent again then
+ * begins with the oldest batch that may be missing, and no batch overtakes another.
  */
 final class Delivery implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);

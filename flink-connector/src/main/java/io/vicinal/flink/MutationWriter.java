@@ -184,7 +184,10 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     takeAcknowledged();
   }
 
-  /** The batches that were staged since the last call, in their order. */
+  /**
+   * The batches that were staged since the last call, in their order; after {@link #close} also
+   * those that were in flight.
+   */
   List<StagedBatch> takeStaged() {
     List<StagedBatch> taken = List.copyOf(staged);
     staged.clear();
@@ -198,6 +201,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     }
     closed = true;
     delivery.close();
+    all.forEach(batch -> batch.staged().ifPresent(staged::add));
     all.forEach(MutationBatch::close);
     closeAllocator(allocator);
     try {

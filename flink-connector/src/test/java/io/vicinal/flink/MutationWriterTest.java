@@ -13,6 +13,7 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.StagedPart;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
@@ -20,14 +21,18 @@ import io.vicinal.client.MutationSize;
 import io.vicinal.flink.batch.Batching;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.Target;
+import io.vicinal.flink.transaction.StagedBatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import org.apache.arrow.memory.RootAllocator;
 import org.apache.flink.api.connector.sink2.SinkWriter;
 import org.junit.jupiter.api.AfterEach;
@@ -65,13 +70,17 @@ final class MutationWriterTest {
   }
 
   private MutationWriter<Long> open() throws Exception {
+    return open(node);
+  }
+
+  private MutationWriter<Long> open(Transport transport) throws Exception {
     SinkOptions options =
         new SinkOptions(new Target("grpc://node:1", null, "docs", null), batching, patience);
     MutationWriter<Long> writer =
         MutationWriter.open(
             new WriterParts<>(options, converter, invalidRecords, allocator),
             task.services(),
-            node);
+            transport);
     writers.add(writer);
     return writer;
   }
@@ -112,6 +121,24 @@ final class MutationWriterTest {
           }
         },
         taskThread);
+  }
+
+  @Test
+  void handsOutAfterItsEndWhatWasStagedAndNotTaken() throws Exception {
+    StagedPart part = new StagedPart(new UUID(1, 2));
+    Semaphore calls = new Semaphore(0);
+    Function<MutationBatch, StagedPart> stage =
+        batch -> {
+          calls.release();
+          return part;
+        };
+    MutationWriter<Long> writer = open(() -> new StagingChannel(SCHEMA, stage, () -> {}));
+    write(writer, 1, 3);
+    calls.acquire();
+
+    writer.close();
+
+    assertThat(writer.takeStaged()).extracting(StagedBatch::part).containsExactly(part);
   }
 
   @Test
