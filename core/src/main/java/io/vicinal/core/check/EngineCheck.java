@@ -121,7 +121,7 @@ public final class EngineCheck {
 
   private void checkPiece(Piece piece) {
     examination.count(directory, piece.file());
-    examination.verify(path(piece.file()), REMEDY, () -> piece.read(directory));
+    examination.verify(path(piece.file()), REMEDY, () -> piece.verify(directory));
   }
 
   /** What snapshots are manifests of; they are as old as any. */

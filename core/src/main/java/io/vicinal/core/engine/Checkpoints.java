@@ -85,7 +85,7 @@ final class Checkpoints {
       BufferAllocator allocator,
       IndexBuilders readers) {
     Manifest manifest = manifests.current();
-    manifest.ledger().pieces().forEach(piece -> piece.read(directory));
+    manifest.ledger().pieces().forEach(piece -> piece.verify(directory));
     int count = manifest.segments().size();
     @Nullable SegmentView[] segments = new SegmentView[count];
     try {

@@ -55,6 +55,11 @@ public record Piece(long entry, Optional<String> segmentFile, FileChecksum check
     return bytes.flip();
   }
 
+  /** As {@link #read}, without keeping them. */
+  public void verify(StorageDirectory directory) {
+    transferTo(bytes -> {}, directory);
+  }
+
   /**
    * Hands out the bytes as {@link ChecksummedInput#transferTo} does. They are proved only when this
    * returns.
