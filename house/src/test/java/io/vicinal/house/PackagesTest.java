@@ -57,7 +57,7 @@ class PackagesTest {
           "io.netty");
 
   private static final Set<String> WITHOUT_NETWORK =
-      Set.of("api", "arrow", "core", "simd", "protocol", "embedding", "test-kit");
+      Set.of("api", "arrow", "core", "simd", "protocol", "embedding");
 
   /** Modules with a cycle of packages that stays, and why. */
   private static final Map<String, String> CYCLES =
