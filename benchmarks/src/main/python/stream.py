@@ -19,8 +19,10 @@ INDEXES = ("default", "cheapest")
 GUARANTEES = ("at-least-once", "exactly-once")
 WAYS = ("raw", *GUARANTEES)
 BATCH = 1000
+WARM_SECONDS = 4
+DISCARDING_SECONDS = 2
 # Parts of the throughput that are tried as the highest rate, until one is held.
-PARTS = (0.8, 0.6, 0.4)
+PARTS = (0.8, 0.6, 0.4, 0.25)
 # The part of the passing time by which ages may grow at a rate that is held.
 GROWTH = 0.05
 
@@ -35,6 +37,7 @@ def parser():
     add = made.add_argument
     add("--dimensions", type=commandline.numbers, default=[128, 384, 768], metavar="LIST",
         help="default 128,384,768; freshness is measured at the least")
+    add("--index", choices=INDEXES, help="only this one; default both")
     add("--rounds", type=positive, default=3, metavar="N", help="turns of each way; default 3")
     add("--turn-ms", type=positive, default=2000, metavar="N", help="about so long a turn takes; default 2000")
     add("--rates", type=commandline.numbers, default=[1000, 10_000], metavar="LIST",
@@ -71,8 +74,8 @@ def throughput(client, index, dimension, settings):
     return {"index": index, "dimension": dimension, "records": records, **found}
 
 
-def discarding(client, dimension, settings):
-    records = size(client, "discarding", INDEXES[0], dimension, settings.turn_ms / 2000)
+def discarding(client, dimension):
+    records = size(client, "discarding", INDEXES[0], dimension, DISCARDING_SECONDS)
     return speed(client, "discarding", INDEXES[0], dimension, records)
 
 
@@ -109,11 +112,12 @@ def highest(tried):
 
 def measure(client, settings):
     least = settings.dimensions[0]
+    indexes = [settings.index] if settings.index else INDEXES
     say("warming up")
-    for index, way in itertools.product(INDEXES, WAYS):
-        size(client, way, index, least, settings.turn_ms / 1000)
-    cells = [throughput(client, index, dimension, settings) for index in INDEXES for dimension in settings.dimensions]
-    discarded = {dimension: discarding(client, dimension, settings) for dimension in settings.dimensions}
+    for index, way in itertools.product(indexes, WAYS):
+        size(client, way, index, least, WARM_SECONDS)
+    cells = [throughput(client, index, dimension, settings) for index in indexes for dimension in settings.dimensions]
+    discarded = {dimension: discarding(client, dimension) for dimension in settings.dimensions}
     return {"throughput": [cell | {"discarding": discarded[cell["dimension"]]} for cell in cells],
             "freshness": [freshness(client, cell, way, settings)
                           for cell in cells if cell["dimension"] == least for way in GUARANTEES]}
