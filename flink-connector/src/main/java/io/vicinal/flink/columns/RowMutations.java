@@ -50,6 +50,7 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
 
   private final TableColumns table;
   private final WriteMode mode;
+  private final Set<String> unlisted;
   private transient @Nullable Binding binding;
 
   /** Columns by their duty in the collection. */
@@ -63,10 +64,16 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
       RowData.FieldGetter getter,
       ArrayData.@Nullable ElementGetter elements) {}
 
-  /** For the rows of a table. */
-  public RowMutations(TableColumns table, WriteMode mode) {
+  /**
+   * For the rows of a table.
+   *
+   * @param unlisted the columns that the statement leaves out and Flink fills with nulls; a patch
+   *     leaves their fields alone
+   */
+  public RowMutations(TableColumns table, WriteMode mode, Set<String> unlisted) {
     this.table = table;
     this.mode = mode;
+    this.unlisted = Set.copyOf(unlisted);
   }
 
   @Override
@@ -80,14 +87,17 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
     List<BoundColumn> attributes = new ArrayList<>();
     for (int i = 0; i < table.columns().size(); i++) {
       Column column = table.columns().get(i);
+      if (i == table.key() || (mode == WriteMode.PATCH && unlisted.contains(column.name()))) {
+        continue;
+      }
       RowData.FieldGetter getter = RowData.createFieldGetter(column.type(), i);
       Optional<VectorField> vector = schema.findVectorField(column.name());
-      if (vector.isPresent() && i != table.key()) {
+      if (vector.isPresent()) {
         sources.add(
             new RowUpserts.Source(
                 i, column.name(), true, new DirectColumn.Components(vector.get())));
         vectors.add(new BoundColumn(column.name(), null, getter, null));
-      } else if (i != table.key()) {
+      } else {
         AttributeType type = schema.attribute(column.name()).type();
         BoundColumn bound = new BoundColumn(column.name(), type, getter, elements(column));
         attributes.add(bound);
@@ -137,7 +147,7 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
     return new Mutation.Patch(record, nulls, Condition.NONE);
   }
 
-  /** A table of patches owns its attributes, and not the record. */
+  /** A statement of patches owns its attributes, and not the record. */
   private Mutation retraction(RecordId id, Binding bound) {
     if (mode == WriteMode.UPSERT) {
       return new Mutation.Delete(id);

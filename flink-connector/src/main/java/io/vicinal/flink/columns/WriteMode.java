@@ -5,8 +5,8 @@ public enum WriteMode {
   /** Replaces all of it, or inserts it. */
   UPSERT,
   /**
-   * Changes the fields that are columns, if there is a record; a null removes an attribute. A row
-   * that is retracted removes the attributes, and leaves the record with its vectors.
+   * Changes the fields of the columns written, if there is a record; a null removes an attribute. A
+   * row that is retracted removes the attributes, and leaves the record with its vectors.
    */
   PATCH
 }

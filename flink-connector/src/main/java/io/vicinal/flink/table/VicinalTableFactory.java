@@ -5,11 +5,6 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteDatabase;
-import io.vicinal.flink.InvalidRecordHandler;
-import io.vicinal.flink.VicinalSink;
-import io.vicinal.flink.VicinalSinkBuilder;
-import io.vicinal.flink.columns.PlainRows;
-import io.vicinal.flink.columns.RowMutations;
 import io.vicinal.flink.columns.TableColumns;
 import io.vicinal.flink.columns.TableColumns.Column;
 import io.vicinal.flink.columns.VectorOptions;
@@ -24,14 +19,12 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ReadableConfig;
-import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.catalog.ResolvedCatalogTable;
 import org.apache.flink.table.catalog.ResolvedSchema;
 import org.apache.flink.table.catalog.UniqueConstraint;
 import org.apache.flink.table.connector.sink.DynamicTableSink;
 import org.apache.flink.table.connector.source.DynamicTableSource;
-import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.factories.DynamicTableSinkFactory;
 import org.apache.flink.table.factories.DynamicTableSourceFactory;
 import org.apache.flink.table.factories.FactoryUtil;
@@ -111,59 +104,11 @@ public final class VicinalTableFactory
     TableColumns table = columns(context.getCatalogTable());
     CollectionSchema absent =
         options.get(VicinalTableOptions.CREATE_COLLECTION) ? table.newSchema() : null;
-    VicinalSink<RowData> sink = sink(options, table, absent);
     ConnectorClassLoader.call(() -> schemaNow(target(options, absent)))
         .ifPresent(
             schema -> table.checkWritten(schema, options.get(VicinalTableOptions.WRITE_MODE)));
-    return new VicinalTableSink(
-        sink,
-        options.get(VicinalTableOptions.COLLECTION),
-        options.getOptional(VicinalTableOptions.PARALLELISM));
-  }
-
-  private static VicinalSink<RowData> sink(
-      ReadableConfig options, TableColumns table, @Nullable CollectionSchema absent) {
-    VicinalSinkBuilder<RowData> builder =
-        VicinalTableOptions.<RowData>sinkBuilder(options)
-            .setCollection(options.get(VicinalTableOptions.COLLECTION))
-            .setConverter(new RowMutations(table, options.get(VicinalTableOptions.WRITE_MODE)))
-            .setInvalidRecordHandler(invalidRecords(options, table))
-            .setDeliveryGuarantee(options.get(VicinalTableOptions.DELIVERY_GUARANTEE))
-            .setTransactionTimeout(options.get(VicinalTableOptions.TRANSACTION_TIMEOUT))
-            .setTransactionBytes(options.get(VicinalTableOptions.TRANSACTION_BYTES).getBytes());
-    if (options.get(VicinalTableOptions.DELIVERY_GUARANTEE) == DeliveryGuarantee.EXACTLY_ONCE) {
-      builder.setTransactionalId(
-          required(options, VicinalTableOptions.TRANSACTIONAL_ID, "exactly-once"));
-    }
-    if (absent != null) {
-      builder.setCreateCollection(absent);
-    }
-    try {
-      return builder.build();
-    } catch (VicinalException e) {
-      throw new ValidationException(e.getMessage(), e);
-    }
-  }
-
-  private static InvalidRecordHandler<RowData> invalidRecords(
-      ReadableConfig options, TableColumns table) {
-    return switch (options.get(VicinalTableOptions.INVALID_RECORDS)) {
-      case FAIL -> InvalidRecordHandler.fail();
-      case SKIP -> InvalidRecordHandler.skip();
-      case DEAD_LETTER ->
-          InvalidRecordHandler.toFiles(
-              required(options, VicinalTableOptions.DEAD_LETTER_PATH, "dead-letter"),
-              new PlainRows(table));
-    };
-  }
-
-  private static String required(ReadableConfig options, ConfigOption<String> option, String by) {
-    return options
-        .getOptional(option)
-        .orElseThrow(
-            () ->
-                new ValidationException(
-                    "'%s' without '%s'; expected that option, too".formatted(by, option.key())));
+    List<String> declared = context.getCatalogTable().getResolvedSchema().getColumnNames();
+    return new VicinalTableSink(options, table, declared, absent);
   }
 
   static TableColumns columns(ResolvedCatalogTable table) {

@@ -1,23 +1,52 @@
 package io.vicinal.flink.table;
 
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.VicinalException;
+import io.vicinal.flink.InvalidRecordHandler;
 import io.vicinal.flink.VicinalSink;
-import java.util.Optional;
+import io.vicinal.flink.VicinalSinkBuilder;
+import io.vicinal.flink.columns.PlainRows;
+import io.vicinal.flink.columns.RowMutations;
+import io.vicinal.flink.columns.TableColumns;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.apache.flink.configuration.ConfigOption;
+import org.apache.flink.configuration.ReadableConfig;
+import org.apache.flink.connector.base.DeliveryGuarantee;
+import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.connector.sink.DynamicTableSink;
 import org.apache.flink.table.connector.sink.SinkV2Provider;
+import org.apache.flink.table.connector.sink.abilities.SupportsTargetColumnWriting;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.types.RowKind;
+import org.jspecify.annotations.Nullable;
 
 /** A collection as the target of {@code INSERT INTO}: it takes upserts and deletes by key. */
-final class VicinalTableSink implements DynamicTableSink {
-  private final VicinalSink<RowData> sink;
-  private final String collection;
-  private final Optional<Integer> parallelism;
+final class VicinalTableSink implements DynamicTableSink, SupportsTargetColumnWriting {
+  private final ReadableConfig options;
+  private final TableColumns table;
+  private final List<String> declared;
+  private final @Nullable CollectionSchema absent;
+  private Set<String> unlisted = Set.of();
 
-  VicinalTableSink(VicinalSink<RowData> sink, String collection, Optional<Integer> parallelism) {
-    this.sink = sink;
-    this.collection = collection;
-    this.parallelism = parallelism;
+  /**
+   * For a statement that writes all columns.
+   *
+   * @param declared the names of all columns in their order, computed and metadata ones included
+   * @param absent the schema of the collection, if it is to be created where there is none
+   */
+  VicinalTableSink(
+      ReadableConfig options,
+      TableColumns table,
+      List<String> declared,
+      @Nullable CollectionSchema absent) {
+    this.options = options;
+    this.table = table;
+    this.declared = declared;
+    this.absent = absent;
   }
 
   /**
@@ -39,20 +68,75 @@ final class VicinalTableSink implements DynamicTableSink {
         .build();
   }
 
+  /**
+   * The key is among them, as Flink leaves out no column that is NOT NULL. And it merges the sinks
+   * of a statement set only where their lists are the same.
+   */
+  @Override
+  public boolean applyTargetColumns(int[][] listed) {
+    Set<String> others = new HashSet<>(declared);
+    Arrays.stream(listed).forEach(path -> others.remove(declared.get(path[0])));
+    unlisted = others;
+    return true;
+  }
+
   @Override
   public SinkRuntimeProvider getSinkRuntimeProvider(Context context) {
-    return parallelism
-        .map(subtasks -> SinkV2Provider.of(sink, subtasks))
-        .orElseGet(() -> SinkV2Provider.of(sink));
+    return SinkV2Provider.of(
+        sink(), options.getOptional(VicinalTableOptions.PARALLELISM).orElse(null));
+  }
+
+  private VicinalSink<RowData> sink() {
+    VicinalSinkBuilder<RowData> builder =
+        VicinalTableOptions.<RowData>sinkBuilder(options)
+            .setCollection(options.get(VicinalTableOptions.COLLECTION))
+            .setConverter(
+                new RowMutations(table, options.get(VicinalTableOptions.WRITE_MODE), unlisted))
+            .setInvalidRecordHandler(invalidRecords())
+            .setDeliveryGuarantee(options.get(VicinalTableOptions.DELIVERY_GUARANTEE))
+            .setTransactionTimeout(options.get(VicinalTableOptions.TRANSACTION_TIMEOUT))
+            .setTransactionBytes(options.get(VicinalTableOptions.TRANSACTION_BYTES).getBytes());
+    if (options.get(VicinalTableOptions.DELIVERY_GUARANTEE) == DeliveryGuarantee.EXACTLY_ONCE) {
+      builder.setTransactionalId(required(VicinalTableOptions.TRANSACTIONAL_ID, "exactly-once"));
+    }
+    if (absent != null) {
+      builder.setCreateCollection(absent);
+    }
+    try {
+      return builder.build();
+    } catch (VicinalException e) {
+      throw new ValidationException(e.getMessage(), e);
+    }
+  }
+
+  private InvalidRecordHandler<RowData> invalidRecords() {
+    return switch (options.get(VicinalTableOptions.INVALID_RECORDS)) {
+      case FAIL -> InvalidRecordHandler.fail();
+      case SKIP -> InvalidRecordHandler.skip();
+      case DEAD_LETTER ->
+          InvalidRecordHandler.toFiles(
+              required(VicinalTableOptions.DEAD_LETTER_PATH, "dead-letter"), new PlainRows(table));
+    };
+  }
+
+  private String required(ConfigOption<String> option, String by) {
+    return options
+        .getOptional(option)
+        .orElseThrow(
+            () ->
+                new ValidationException(
+                    "'%s' without '%s'; expected that option, too".formatted(by, option.key())));
   }
 
   @Override
   public DynamicTableSink copy() {
-    return new VicinalTableSink(sink, collection, parallelism);
+    VicinalTableSink copy = new VicinalTableSink(options, table, declared, absent);
+    copy.unlisted = unlisted;
+    return copy;
   }
 
   @Override
   public String asSummaryString() {
-    return "Vicinal collection '" + collection + "'";
+    return "Vicinal collection '" + options.get(VicinalTableOptions.COLLECTION) + "'";
   }
 }

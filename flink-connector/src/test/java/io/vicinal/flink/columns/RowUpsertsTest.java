@@ -12,6 +12,7 @@ import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.arrow.memory.RootAllocator;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -47,7 +48,7 @@ final class RowUpsertsTest {
   private final WriteBatches layout = WriteBatches.of(TABLE.newSchema());
   private final RootAllocator allocator = new RootAllocator();
   private final VectorSchemaRoot batch = VectorSchemaRoot.create(layout.schema(), allocator);
-  private final RowMutations converter = new RowMutations(TABLE, WriteMode.UPSERT);
+  private final RowMutations converter = new RowMutations(TABLE, WriteMode.UPSERT, Set.of());
 
   @BeforeEach
   void open() {
@@ -103,7 +104,7 @@ final class RowUpsertsTest {
 
   @Test
   void aRetractedPatchTakesItsAttributesAndLeavesTheRecord() {
-    RowMutations patches = new RowMutations(TABLE, WriteMode.PATCH);
+    RowMutations patches = new RowMutations(TABLE, WriteMode.PATCH, Set.of());
     patches.open(TABLE.newSchema());
     GenericRowData before = row();
     before.setRowKind(RowKind.UPDATE_BEFORE);
