@@ -101,6 +101,8 @@ public final class VicinalTableFactory
   @Override
   public DynamicTableSink createDynamicTableSink(Context context) {
     ReadableConfig options = options(context);
+    DependentOptions.OF_TRANSACTIONS.check(options);
+    DependentOptions.OF_DEAD_LETTERS.check(options);
     TableColumns table = columns(context.getCatalogTable());
     CollectionSchema absent =
         options.get(VicinalTableOptions.CREATE_COLLECTION) ? table.newSchema() : null;

@@ -79,6 +79,7 @@ final class VicinalTableSource
 
   @Override
   public ScanRuntimeProvider getScanRuntimeProvider(ScanContext context) {
+    DependentOptions.OF_CHANGELOGS.check(options);
     LogicalType[] types = rows.columns().stream().map(Column::type).toArray(LogicalType[]::new);
     String[] names = rows.columns().stream().map(Column::name).toArray(String[]::new);
     VicinalSourceBuilder<RowData> builder =
