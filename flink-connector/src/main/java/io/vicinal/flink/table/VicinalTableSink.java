@@ -11,6 +11,7 @@ import io.vicinal.flink.columns.TableColumns;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ReadableConfig;
@@ -20,17 +21,21 @@ import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.connector.sink.DynamicTableSink;
 import org.apache.flink.table.connector.sink.SinkV2Provider;
 import org.apache.flink.table.connector.sink.abilities.SupportsTargetColumnWriting;
+import org.apache.flink.table.connector.sink.abilities.SupportsWritingMetadata;
 import org.apache.flink.table.data.RowData;
+import org.apache.flink.table.types.DataType;
 import org.apache.flink.types.RowKind;
 import org.jspecify.annotations.Nullable;
 
 /** A collection as the target of {@code INSERT INTO}: it takes upserts and deletes by key. */
-final class VicinalTableSink implements DynamicTableSink, SupportsTargetColumnWriting {
+final class VicinalTableSink
+    implements DynamicTableSink, SupportsTargetColumnWriting, SupportsWritingMetadata {
   private final ReadableConfig options;
   private final TableColumns table;
   private final List<String> declared;
   private final @Nullable CollectionSchema absent;
   private Set<String> unlisted = Set.of();
+  private List<RowOrigins.Part> origin = List.of();
 
   /**
    * For a statement that writes all columns.
@@ -81,6 +86,16 @@ final class VicinalTableSink implements DynamicTableSink, SupportsTargetColumnWr
   }
 
   @Override
+  public Map<String, DataType> listWritableMetadata() {
+    return RowOrigins.metadata();
+  }
+
+  @Override
+  public void applyWritableMetadata(List<String> keys, DataType consumed) {
+    origin = RowOrigins.parts(keys, consumed);
+  }
+
+  @Override
   public SinkRuntimeProvider getSinkRuntimeProvider(Context context) {
     return SinkV2Provider.of(
         sink(), options.getOptional(VicinalTableOptions.PARALLELISM).orElse(null));
@@ -92,7 +107,8 @@ final class VicinalTableSink implements DynamicTableSink, SupportsTargetColumnWr
             .setCollection(options.get(VicinalTableOptions.COLLECTION))
             .setConverter(
                 new RowMutations(table, options.get(VicinalTableOptions.WRITE_MODE), unlisted))
-            .setInvalidRecordHandler(invalidRecords())
+            .setInvalidRecordHandler(
+                origin.isEmpty() ? invalidRecords() : new RowOrigins(invalidRecords(), origin))
             .setDeliveryGuarantee(options.get(VicinalTableOptions.DELIVERY_GUARANTEE))
             .setTransactionTimeout(options.get(VicinalTableOptions.TRANSACTION_TIMEOUT))
             .setTransactionBytes(options.get(VicinalTableOptions.TRANSACTION_BYTES).getBytes());
@@ -132,6 +148,7 @@ final class VicinalTableSink implements DynamicTableSink, SupportsTargetColumnWr
   public DynamicTableSink copy() {
     VicinalTableSink copy = new VicinalTableSink(options, table, declared, absent);
     copy.unlisted = unlisted;
+    copy.origin = origin;
     return copy;
   }
 
