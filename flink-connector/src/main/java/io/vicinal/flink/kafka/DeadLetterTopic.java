@@ -2,30 +2,42 @@ package io.vicinal.flink.kafka;
 
 import io.vicinal.api.VicinalException;
 import io.vicinal.flink.InvalidRecordHandler;
+import io.vicinal.formats.Letter;
 import io.vicinal.formats.Message;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicReference;
 import org.apache.flink.util.function.SerializableSupplier;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends refused messages to a topic without waiting; a checkpoint waits for all of them, and does
- * not pass if one was lost.
+ * not pass if one was lost. One that turns out to be too large is sent again abridged.
  */
 final class DeadLetterTopic implements InvalidRecordHandler<Message> {
-  private static final long serialVersionUID = 1L;
+  private static final long serialVersionUID = 2L;
+  private static final Logger LOG = LoggerFactory.getLogger(DeadLetterTopic.class);
+
+  /**
+   * A letter that is not known to be durable.
+   *
+   * @param substitute what to send if it is too large; null if it is that already
+   */
+  private record Sent(String place, Future<?> durable, @Nullable Letter substitute) {}
 
   private final SerializableSupplier<Producer<byte[], byte[]>> producers;
   private final String topic;
 
-  /** The first, set by the producer's thread. */
-  private final AtomicReference<IOException> failure = new AtomicReference<>();
+  /** Oldest first; empty when the job is serialized. */
+  private final ArrayDeque<Sent> unsettled = new ArrayDeque<>();
 
   private transient @Nullable Producer<byte[], byte[]> producer;
 
@@ -42,19 +54,25 @@ final class DeadLetterTopic implements InvalidRecordHandler<Message> {
   }
 
   @Override
-  public void handle(Message message, VicinalException error) throws IOException {
-    throwFailure();
-    ProducerRecord<byte[], byte[]> letter =
-        new ProducerRecord<>(topic, message.key(), message.value());
-    message.deadLetterHeaders(error).forEach(letter.headers()::add);
-    String place = message.toString();
-    Future<RecordMetadata> unused = producer().send(letter, (sent, cause) -> note(place, cause));
+  public void handle(Message message, VicinalException error)
+      throws IOException, InterruptedException {
+    send(
+        message.toString(),
+        Letter.of(message, error, Letter.Form.WHOLE),
+        Letter.of(message, error, Letter.Form.ABRIDGED));
+    while (!unsettled.isEmpty() && unsettled.element().durable().isDone()) {
+      settleOldest();
+    }
   }
 
   @Override
-  public void flush() throws IOException {
-    producer().flush();
-    throwFailure();
+  public void flush() throws IOException, InterruptedException {
+    while (!unsettled.isEmpty()) {
+      if (!unsettled.element().durable().isDone()) {
+        producer().flush();
+      }
+      settleOldest();
+    }
   }
 
   /** Waits for nothing: what no checkpoint has flushed is read and refused again. */
@@ -65,18 +83,29 @@ final class DeadLetterTopic implements InvalidRecordHandler<Message> {
     }
   }
 
-  private void note(String place, @Nullable Exception cause) {
-    if (cause != null) {
-      String problem = "topic " + topic + " did not take the dead letter of " + place;
-      failure.compareAndSet(null, new IOException(problem + ": " + cause.getMessage(), cause));
-    }
+  private void send(String place, Letter letter, @Nullable Letter substitute) {
+    var record = new ProducerRecord<>(topic, letter.key(), letter.value());
+    letter.headers().forEach(record.headers()::add);
+    unsettled.add(new Sent(place, producer().send(record), substitute));
   }
 
-  private void throwFailure() throws IOException {
-    IOException first = failure.get();
-    if (first != null) {
-      throw first;
+  /** Waits for its verdict. One that is lost stays, and so fails every flush. */
+  private void settleOldest() throws IOException, InterruptedException {
+    Sent oldest = unsettled.element();
+    try {
+      oldest.durable().get();
+    } catch (ExecutionException e) {
+      Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+      String problem =
+          "topic %s did not take the dead letter of %s: %s"
+              .formatted(topic, oldest.place(), cause.getMessage());
+      if (oldest.substitute() == null || !(cause instanceof RecordTooLargeException)) {
+        throw new IOException(problem, cause);
+      }
+      LOG.warn("a dead letter is abridged, and has no value: {}", problem);
+      send(oldest.place(), oldest.substitute(), null);
     }
+    unsettled.remove();
   }
 
   private Producer<byte[], byte[]> producer() {

@@ -2,6 +2,7 @@ package io.vicinal.flink.kafka;
 
 import io.vicinal.flink.InvalidRecordHandler;
 import io.vicinal.flink.MutationConverter;
+import io.vicinal.formats.Letter;
 import io.vicinal.formats.Message;
 import io.vicinal.formats.MessageFormat;
 import java.util.HashMap;
@@ -33,7 +34,8 @@ public final class KafkaMessages {
   /**
    * For the sink: writes the messages that it refuses to a topic, at least once, with their key and
    * value and with the {@linkplain Message#deadLetterHeaders headers} that say where they lay and
-   * what is wrong. The job fails if the topic is absent or does not take one.
+   * what is wrong. One that is too large is {@linkplain Letter.Form#ABRIDGED abridged}. The job
+   * fails if the topic is absent, or does not take one for another reason.
    *
    * @param bootstrapServers as in {@code kafka-1:9092,kafka-2:9092}
    */
@@ -49,8 +51,10 @@ public final class KafkaMessages {
   public static InvalidRecordHandler<Message> deadLetters(
       Map<String, String> producer, String topic) {
     Map<String, Object> properties = new HashMap<>(producer);
-    // The topic decides what is too large; the default is below what a broker has taken before.
-    properties.putIfAbsent(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, Integer.MAX_VALUE);
+    // A message may have fitted its topic only compressed. Gzip needs no further jar.
+    properties.putIfAbsent(ProducerConfig.COMPRESSION_TYPE_CONFIG, "gzip");
+    properties.putIfAbsent(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, Letter.MAX_BYTES);
+    properties.putIfAbsent(ProducerConfig.BUFFER_MEMORY_CONFIG, Letter.MAX_BYTES);
     return new DeadLetterTopic(
         () -> new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer()),
         topic);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IdType;
@@ -17,14 +18,18 @@ import io.vicinal.flink.MutationConverter;
 import io.vicinal.formats.Message;
 import io.vicinal.formats.MessageFormat;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.flink.api.common.serialization.SerializerConfigImpl;
 import org.apache.flink.api.common.typeutils.TypeSerializer;
+import org.apache.flink.connector.kafka.source.KafkaSource;
 import org.apache.flink.util.InstantiationUtil;
 import org.apache.kafka.clients.producer.MockProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
@@ -73,7 +78,18 @@ class KafkaMessagesTest {
   }
 
   @Test
-  void sendsADeadLetterAsItWasAndWaitsForItAtACheckpoint() throws IOException {
+  void hasTheJarsThatItIsTestedWithInItsPage() throws IOException {
+    assertThat(Files.readString(Path.of("..", "docs", "kafka-formats.md")))
+        .contains(jar(KafkaSource.class), jar(MockProducer.class), jar(ObjectMapper.class));
+  }
+
+  private static String jar(Class<?> type) {
+    String path = type.getProtectionDomain().getCodeSource().getLocation().getPath();
+    return Path.of(path).getFileName().toString();
+  }
+
+  @Test
+  void sendsADeadLetterAsItWasAndWaitsForItAtACheckpoint() throws Exception {
     letters.open();
     letters.handle(SHORT, error);
     letters.flush();
@@ -94,14 +110,44 @@ class KafkaMessagesTest {
   }
 
   @Test
-  void letsNoCheckpointPassBehindADeadLetterThatWasLost() throws IOException {
+  void abridgesADeadLetterThatIsTooLargeBeforeTheCheckpointPasses() throws Exception {
     letters.open();
     letters.handle(SHORT, error);
     producer.errorNext(new RecordTooLargeException("too large"));
 
+    letters.flush();
+
+    assertThat(producer.flushed()).isTrue();
+    assertThat(producer.history()).hasSize(2);
+    ProducerRecord<byte[], byte[]> letter = producer.history().get(1);
+    assertThat(letter.key()).isEqualTo(SHORT.key());
+    assertThat(letter.value()).isEmpty();
+    assertThat(letter.headers())
+        .extracting(Header::key)
+        .contains("vicinal.offset", "vicinal.abridged");
+  }
+
+  @Test
+  void letsNoCheckpointPassBehindADeadLetterThatIsTooLargeEvenAbridged() throws Exception {
+    letters.open();
+    letters.handle(SHORT, error);
+    producer.errorNext(new RecordTooLargeException("too large"));
+    letters.handle(TOMBSTONE, error);
+    producer.completeNext();
+    producer.errorNext(new RecordTooLargeException("still too large"));
+
+    assertThatThrownBy(letters::flush).hasMessageEndingWith("offset 18: still too large");
+  }
+
+  @Test
+  void letsNoCheckpointPassBehindADeadLetterThatWasLost() throws Exception {
+    letters.open();
+    letters.handle(SHORT, error);
+    producer.errorNext(new TopicAuthorizationException("not allowed"));
+
     assertThatThrownBy(letters::flush)
         .hasMessage(
             "topic dead did not take the dead letter of topic docs, partition 2, offset 18:"
-                + " too large");
+                + " not allowed");
   }
 }
