@@ -4,6 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
+import io.vicinal.formats.Letter;
 import java.util.Collection;
 import java.util.concurrent.Future;
 import java.util.function.Function;
@@ -25,12 +26,12 @@ public interface Feed<M> {
 
   /**
    * Keeps a bad message elsewhere. Called again for one whose sending failed in a way that Kafka
-   * calls retriable.
+   * calls retriable, and for an abridged letter if the whole one was too large.
    *
    * @return done when it is durable there
    * @throws RuntimeException if bad messages are not put up with
    */
-  Future<?> setAside(Arrival<M> arrival, VicinalException reason);
+  Future<?> setAside(Arrival<M> arrival, VicinalException reason, Letter.Form form);
 
   /** The next message of a partition is to be the first at or behind that offset. */
   void seek(TopicPartition partition, long offset);

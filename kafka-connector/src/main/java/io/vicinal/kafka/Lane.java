@@ -103,7 +103,7 @@ final class Lane<M> {
   /** If the message stops the partition, it stops right there: all before it are stored. */
   private DeadLetter setAside(Arrival<M> arrival, VicinalException reason) {
     try {
-      return DeadLetter.send(arrival.place(), () -> feed.setAside(arrival, reason));
+      return DeadLetter.send(arrival.place(), form -> feed.setAside(arrival, reason, form));
     } catch (RuntimeException refusal) {
       if (!batch.isEmpty()) {
         commit();

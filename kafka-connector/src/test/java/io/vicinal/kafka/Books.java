@@ -87,6 +87,17 @@ public record Books(Platform platform, String name) {
     done(platform.producer().send(new ProducerRecord<>(name, partition, key, value)));
   }
 
+  /** Appends a message to the first partition that may be larger than a topic takes it plain. */
+  public void publishCompressed(String key, String value) {
+    int room = 2 * value.length();
+    var large =
+        Map.<String, Object>of(
+            "compression.type", "gzip", "max.request.size", room, "buffer.memory", room);
+    try (var producer = platform.producer(large)) {
+      done(producer.send(new ProducerRecord<>(name, 0, key, value)));
+    }
+  }
+
   /** Appends a message for each of some keys, which are their numbers, over two partitions. */
   public void publishNumbered(int from, int to) {
     for (int i = from; i < to; i++) {

@@ -8,6 +8,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.ConnectionOptions;
+import io.vicinal.formats.Letter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -88,7 +89,8 @@ final class ScriptedConsumer implements Feed<Supplier<Mutation>>, AutoCloseable 
   }
 
   @Override
-  public Future<?> setAside(Arrival<Supplier<Mutation>> arrival, VicinalException reason) {
+  public Future<?> setAside(
+      Arrival<Supplier<Mutation>> arrival, VicinalException reason, Letter.Form form) {
     reasons.add(reason.getMessage());
     return deadLetter;
   }

@@ -3,13 +3,16 @@ package io.vicinal.kafka.cli;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
+import io.vicinal.formats.Letter;
 import io.vicinal.formats.Message;
 import io.vicinal.formats.MessageDecoder;
 import io.vicinal.formats.MessageFormat;
 import io.vicinal.kafka.Arrival;
 import io.vicinal.kafka.Committed;
+import io.vicinal.kafka.DeadLetterTopic;
 import io.vicinal.kafka.Feed;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -43,14 +46,17 @@ record ConsumerFeed(
 
   @Override
   public Future<?> setAside(
-      Arrival<ConsumerRecord<byte[], byte[]>> arrival, VicinalException reason) {
+      Arrival<ConsumerRecord<byte[], byte[]>> arrival, VicinalException reason, Letter.Form form) {
     if (deadLetters == null) {
       throw new VicinalException(
           reason.code(),
           reason.getMessage() + " (--dead-letter-topic sets such messages aside)",
           reason);
     }
-    return deadLetters.send(message(arrival.message()), arrival.message().headers(), reason);
+    ConsumerRecord<byte[], byte[]> record = arrival.message();
+    return deadLetters.send(
+        Letter.of(message(record), reason, form),
+        form == Letter.Form.WHOLE ? record.headers() : List.of());
   }
 
   @Override

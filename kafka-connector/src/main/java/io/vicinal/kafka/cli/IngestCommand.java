@@ -3,6 +3,7 @@ package io.vicinal.kafka.cli;
 import io.vicinal.api.VicinalException;
 import io.vicinal.formats.MessageFormat;
 import io.vicinal.kafka.Brokers;
+import io.vicinal.kafka.DeadLetterTopic;
 import io.vicinal.kafka.IngestOptions;
 import io.vicinal.kafka.Ingestion;
 import java.io.PrintWriter;
@@ -131,7 +132,7 @@ public final class IngestCommand implements Runnable {
     flags.deadLetterTopic().ifPresent(brokers::partitions);
     return flags
         .deadLetterTopic()
-        .map(topic -> DeadLetterTopic.open(topic, kafka.producer()))
+        .map(topic -> DeadLetterTopic.open(topic, kafka.client()))
         .orElse(null);
   }
 

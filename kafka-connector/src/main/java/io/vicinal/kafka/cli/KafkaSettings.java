@@ -9,9 +9,6 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 
 /** The properties of the command's clients of Kafka; each of them takes those that it knows. */
 final class KafkaSettings {
-  /** As large as a producer's buffer: it is for the topic to say which letter is too large. */
-  private static final int MAX_REQUEST_BYTES = 32 << 20;
-
   private static final Map<String, String> FIXED =
       Map.of(
           ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed",
@@ -40,11 +37,5 @@ final class KafkaSettings {
 
   Map<String, Object> client() {
     return new HashMap<>(all);
-  }
-
-  Map<String, Object> producer() {
-    Map<String, Object> properties = new HashMap<>(all);
-    properties.putIfAbsent(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, MAX_REQUEST_BYTES);
-    return properties;
   }
 }

@@ -3,6 +3,7 @@ package io.vicinal.kafka.connect;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
+import io.vicinal.formats.Letter;
 import io.vicinal.formats.Message;
 import io.vicinal.formats.MessageDecoder;
 import io.vicinal.formats.NamedTypes;
@@ -58,13 +59,27 @@ final class ConnectRecords {
           "%s: a value of bytes with a key of %s; expected ByteArrayConverter for both"
               .formatted(arrival.place(), key.getClass().getSimpleName()));
     }
+    return message(arrival, (byte[]) key, (byte[]) arrival.message().value());
+  }
+
+  private static Message message(
+      Arrival<SinkRecord> arrival, byte @Nullable [] key, byte @Nullable [] value) {
     TopicPartition partition = arrival.partition();
-    return new Message(
-        partition.topic(),
-        partition.partition(),
-        arrival.offset(),
-        (byte[]) key,
-        (byte[]) arrival.message().value());
+    return new Message(partition.topic(), partition.partition(), arrival.offset(), key, value);
+  }
+
+  /** Abridged in any case if a converter has read the record: only the worker has its bytes. */
+  static Letter letter(Arrival<SinkRecord> arrival, VicinalException reason, Letter.Form form) {
+    SinkRecord record = arrival.message();
+    if (isUnread(record.key()) && isUnread(record.value())) {
+      return Letter.of(message(arrival), reason, form);
+    }
+    byte[] key = isUnread(record.key()) ? (byte[]) record.key() : new byte[0];
+    return Letter.of(message(arrival, key, null), reason, Letter.Form.ABRIDGED);
+  }
+
+  private static boolean isUnread(@Nullable Object part) {
+    return part == null || part instanceof byte[];
   }
 
   /** Structs as maps, and values of a logical type as what they mean. */

@@ -10,6 +10,7 @@ import io.vicinal.kafka.IngestOptions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
@@ -22,8 +23,13 @@ import org.apache.kafka.common.config.types.Password;
  * What the properties of a connector say.
  *
  * @param kafka the properties of a client of the brokers that the worker reads from
+ * @param deadLetterTopic the worker's for this connector; empty if there is none
  */
-record SinkSettings(IngestOptions ingestion, MessageFormat format, Map<String, Object> kafka) {
+record SinkSettings(
+    IngestOptions ingestion,
+    MessageFormat format,
+    Map<String, Object> kafka,
+    String deadLetterTopic) {
   private static final String PREFIX = "vicinal.";
   private static final String URI = PREFIX + "uri";
   private static final String COLLECTION = PREFIX + "collection";
@@ -40,6 +46,7 @@ record SinkSettings(IngestOptions ingestion, MessageFormat format, Map<String, O
   private static final String NAME = "name";
   private static final String GROUP = "consumer.override.group.id";
   private static final String ISOLATION_LEVEL = "consumer.override.isolation.level";
+  private static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
 
   static ConfigDef definition() {
     return limits(
@@ -120,7 +127,10 @@ record SinkSettings(IngestOptions ingestion, MessageFormat format, Map<String, O
     AbstractConfig config = new AbstractConfig(definition, properties, false);
     try {
       return new SinkSettings(
-          ingestion(config, group(properties)), format(config), config.originalsWithPrefix(KAFKA));
+          ingestion(config, group(properties)),
+          format(config),
+          config.originalsWithPrefix(KAFKA),
+          Objects.requireNonNullElse(properties.get(DEAD_LETTER_TOPIC), "").trim());
     } catch (VicinalException e) {
       throw new ConfigException(e.getMessage());
     }

@@ -50,7 +50,7 @@ public final class VicinalSinkTask extends SinkTask {
   public void start(Map<String, String> properties) {
     SinkSettings settings = SinkSettings.of(properties);
     Brokers brokers = Brokers.open(settings.kafka());
-    WorkerFeed feed = new WorkerFeed(context, settings.format());
+    WorkerFeed feed = new WorkerFeed(context, settings);
     TrailingMarkers markers = new TrailingMarkers(brokers, settings.kafka());
     var ingestion = new Ingestion<>(settings.ingestion(), brokers, feed, nanoTime);
     started = new Started(brokers, feed, markers, ingestion);
@@ -122,6 +122,7 @@ public final class VicinalSinkTask extends SinkTask {
   public void stop() {
     if (started != null) {
       started.ingestion().close();
+      started.feed().close();
       started.brokers().close();
     }
   }

@@ -3,12 +3,14 @@ package io.vicinal.kafka.connect;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
+import io.vicinal.formats.Letter;
 import io.vicinal.formats.MessageDecoder;
-import io.vicinal.formats.MessageFormat;
 import io.vicinal.kafka.Arrival;
+import io.vicinal.kafka.DeadLetterTopic;
 import io.vicinal.kafka.Feed;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.Function;
@@ -16,32 +18,56 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.sink.ErrantRecordReporter;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTaskContext;
+import org.jspecify.annotations.Nullable;
 
 /** The consumer of a worker, as far as a task may touch it, as the feed of an ingestion. */
-final class WorkerFeed implements Feed<SinkRecord> {
+final class WorkerFeed implements Feed<SinkRecord>, AutoCloseable {
   private final SinkTaskContext context;
-  private final MessageFormat format;
+  private final SinkSettings settings;
   private final Set<TopicPartition> seeking = new HashSet<>();
 
-  WorkerFeed(SinkTaskContext context, MessageFormat format) {
+  /** Opened for the first letter that the worker does not vouch for. */
+  private @Nullable DeadLetterTopic deadLetters;
+
+  WorkerFeed(SinkTaskContext context, SinkSettings settings) {
     this.context = context;
-    this.format = format;
+    this.settings = settings;
   }
 
   @Override
   public Function<Arrival<SinkRecord>, Mutation> decoder(CollectionSchema schema) {
-    MessageDecoder decoder = format.decoder(schema);
+    MessageDecoder decoder = settings.format().decoder(schema);
     return arrival -> ConnectRecords.change(arrival, decoder);
   }
 
-  /** The reporter throws unless {@code errors.tolerance} is {@code all}. */
+  /**
+   * The reporter throws unless {@code errors.tolerance} is {@code all}.
+   *
+   * <p>A report that is done at once proves nothing. The worker leaves out of it what its producer
+   * has answered already, also a refusal: of a letter that is too large, or for want of a right.
+   * Then the task writes a letter itself, which is a second one if the brokers were just that fast.
+   */
   @Override
-  public Future<?> setAside(Arrival<SinkRecord> arrival, VicinalException reason) {
+  public Future<?> setAside(
+      Arrival<SinkRecord> arrival, VicinalException reason, Letter.Form form) {
     ErrantRecordReporter reporter = context.errantRecordReporter();
     if (reporter == null) {
       throw reason;
     }
-    return reporter.report(arrival.message(), reason);
+    if (form == Letter.Form.WHOLE) {
+      Future<?> report = reporter.report(arrival.message(), reason);
+      if (!report.isDone() || settings.deadLetterTopic().isEmpty()) {
+        return report;
+      }
+    }
+    return deadLetters().send(ConnectRecords.letter(arrival, reason, form), List.of());
+  }
+
+  private DeadLetterTopic deadLetters() {
+    if (deadLetters == null) {
+      deadLetters = DeadLetterTopic.open(settings.deadLetterTopic(), settings.kafka());
+    }
+    return deadLetters;
   }
 
   @Override
@@ -67,5 +93,12 @@ final class WorkerFeed implements Feed<SinkRecord> {
   @Override
   public void resume(Collection<TopicPartition> partitions) {
     context.resume(partitions.toArray(TopicPartition[]::new));
+  }
+
+  @Override
+  public void close() {
+    if (deadLetters != null) {
+      deadLetters.close();
+    }
   }
 }

@@ -124,6 +124,51 @@ class IngestCommandTest {
   }
 
   @Test
+  void setsAsideWholeWhatFitsOnlyCompressedAndExceedsAProducersUsualBuffer() {
+    Books books = platform.books(1);
+    Books bad = platform.topic(1);
+    books.publishCompressed("a", "?".repeat(35_000_000));
+    books.publish(0, "b", json("good"));
+
+    RunningCommand command =
+        RunningCommand.on(books, "--dead-letter-topic=" + bad.name(), "--until-end");
+
+    assertThat(command.status()).as(command.err()).isZero();
+    assertThat(books.titles()).containsOnlyKeys("b");
+    assertThat(bad.messages(1))
+        .extracting(letter -> letter.value().length())
+        .containsExactly(35_000_000);
+  }
+
+  /** The topic refuses the first, whose headers make it too large, and the producer the second. */
+  @Test
+  void abridgesDeadLettersThatAreTooLarge() {
+    Books books = platform.books(1);
+    Books bad = platform.topic(1);
+    books.publish(0, "a", "?".repeat(1_048_400));
+    books.publishCompressed("b", "?".repeat(3_000_000));
+    books.publish(0, "c", json("good"));
+
+    RunningCommand command =
+        RunningCommand.on(
+            books,
+            "--dead-letter-topic=" + bad.name(),
+            "--kafka-property=compression.type=none",
+            "--kafka-property=max.request.size=2000000",
+            "--until-end");
+
+    assertThat(command.status()).as(command.err()).isZero();
+    assertThat(books.titles()).containsOnlyKeys("c");
+    assertThat(bad.messages(2))
+        .extracting(
+            ConsumerRecord::key,
+            ConsumerRecord::value,
+            letter -> header(letter, "vicinal.offset"),
+            letter -> header(letter, "vicinal.abridged"))
+        .containsExactly(tuple("a", "", "0", "true"), tuple("b", "", "1", "true"));
+  }
+
+  @Test
   void appliesEachMessageOnceThroughRebalances() throws IOException {
     Books books = platform.books(2);
     Map<String, String> truth = new TreeMap<>();

@@ -38,10 +38,14 @@ final class FakeWorker implements SinkTaskContext, AutoCloseable {
 
   /** With a task that has just got its partition, at the group's position. */
   FakeWorker(Books books, String format, long position) {
+    this(books, Map.of("vicinal.format", format), position);
+  }
+
+  FakeWorker(Books books, Map<String, String> more, long position) {
     this.partition = books.partition(0);
     this.position = position;
     this.properties = properties(books);
-    properties.put("vicinal.format", format);
+    properties.putAll(more);
     this.task = new VicinalSinkTask(() -> nanos);
     task.initialize(this);
     task.start(properties);

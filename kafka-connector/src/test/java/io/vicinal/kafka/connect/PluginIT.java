@@ -2,6 +2,7 @@ package io.vicinal.kafka.connect;
 
 import static io.vicinal.kafka.Books.eventually;
 import static io.vicinal.kafka.Books.json;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.RecordId;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -44,6 +46,8 @@ class PluginIT {
     Books bad = platform.topic(1);
     books.publish(0, "a", json("first"));
     books.publish(0, "b", "{\"embedding\": [1]}");
+    // The worker's producer refuses its dead letter, and the worker reports success.
+    books.publishCompressed("large", "{\"lang\": \"" + "some text ".repeat(150_000) + "\"}");
     books.publish(0, "a", json("second"));
     books.publish(1, "c", json("first"));
     books.publish(1, "c", null);
@@ -58,8 +62,12 @@ class PluginIT {
     }
 
     assertThat(books.titles()).isEqualTo(Map.of("a", "second"));
-    assertThat(books.stored(group(books), 0)).isEqualTo(3);
-    assertThat(bad.messages(1)).extracting(ConsumerRecord::key).containsExactly("b");
+    assertThat(books.stored(group(books), 0)).isEqualTo(4);
+    List<ConsumerRecord<String, String>> letters = bad.messages(2);
+    assertThat(letters).extracting(ConsumerRecord::key).contains("b");
+    assertThat(letters)
+        .flatExtracting(letter -> List.of(letter.headers().toArray()))
+        .contains(new RecordHeader("vicinal.offset", "2".getBytes(UTF_8)));
   }
 
   @Test
@@ -107,7 +115,7 @@ class PluginIT {
   }
 
   private static boolean isMirrored(Books books) {
-    return books.mirrored(group(books), 0) == 3 && books.mirrored(group(books), 1) == 2;
+    return books.mirrored(group(books), 0) == 4 && books.mirrored(group(books), 1) == 2;
   }
 
   private static String group(Books books) {

@@ -5,6 +5,7 @@ import static io.vicinal.kafka.connect.FakeWorker.GROUP;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.vicinal.api.VectorRecord;
 import io.vicinal.kafka.Books;
@@ -17,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.data.Schema;
@@ -142,6 +144,33 @@ class VicinalSinkTaskTest {
     assertThat(worker.commits()).isEqualTo(3);
   }
 
+  /** The fake's reports are done at once, as those are that a worker's producer has refused. */
+  @Test
+  void writesADeadLetterItselfIfTheWorkerDoesNotVouchForIt() {
+    Books bad = books.platform().topic(1);
+    FakeWorker worker = workerWithDeadLetters(bad.name());
+
+    worker.reads(bytes("a"), bytes("no JSON")).reads("b", Map.of("embedding", List.of(1.0))).puts();
+
+    assertThat(worker.commits()).isEqualTo(2);
+    assertThat(bad.messages(2))
+        .extracting(
+            ConsumerRecord::key,
+            ConsumerRecord::value,
+            letter -> letter.headers().lastHeader("vicinal.abridged") != null)
+        .containsExactly(tuple("a", "no JSON", false), tuple("", "", true));
+  }
+
+  @Test
+  void passesNoRecordWhoseDeadLetterNobodyCanWrite() {
+    FakeWorker worker = workerWithDeadLetters("no name of a topic");
+
+    worker.reads(bytes("a"), bytes("no JSON"));
+
+    assertThatThrownBy(worker::puts).hasMessageContaining("cannot be set aside");
+    assertThat(books.stored(GROUP, 0)).isZero();
+  }
+
   @Test
   void failsAtARecordWithoutAnIdIfThereIsNoReporter() {
     FakeWorker worker = worker("json");
@@ -241,7 +270,14 @@ class VicinalSinkTaskTest {
 
   /** A worker whose task has claimed the partition. */
   private FakeWorker worker(String format) {
-    FakeWorker worker = new FakeWorker(books, format, 0);
+    return claimed(new FakeWorker(books, format, 0));
+  }
+
+  private FakeWorker workerWithDeadLetters(String topic) {
+    return claimed(new FakeWorker(books, Map.of("errors.deadletterqueue.topic.name", topic), 0));
+  }
+
+  private FakeWorker claimed(FakeWorker worker) {
     workers.add(worker);
     worker.puts();
     return worker;

@@ -1,0 +1,58 @@
+package io.vicinal.kafka;
+
+import io.vicinal.formats.Letter;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/** Where bad messages go, with headers that say where from and why. Thread safe. */
+public final class DeadLetterTopic implements AutoCloseable {
+  private final String topic;
+  private final Producer<byte[], byte[]> producer;
+
+  private DeadLetterTopic(String topic, Producer<byte[], byte[]> producer) {
+    this.topic = topic;
+    this.producer = producer;
+  }
+
+  /**
+   * With the properties of a Kafka client. Unless they say otherwise letters are compressed, since
+   * their messages may have fitted a topic only so, and it is for the topic to say what is too
+   * large.
+   */
+  public static DeadLetterTopic open(String topic, Map<String, Object> client) {
+    Map<String, Object> properties = new HashMap<>(client);
+    properties.put(ProducerConfig.ACKS_CONFIG, "all");
+    properties.putIfAbsent(ProducerConfig.COMPRESSION_TYPE_CONFIG, "gzip");
+    properties.putIfAbsent(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, Letter.MAX_BYTES);
+    properties.putIfAbsent(ProducerConfig.BUFFER_MEMORY_CONFIG, Letter.MAX_BYTES);
+    return new DeadLetterTopic(
+        topic,
+        new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer()));
+  }
+
+  /**
+   * Sends a letter with the present time, lest retention delete it before anybody has looked.
+   *
+   * @param headers what it has before its own
+   * @return done when it is durable
+   */
+  public Future<?> send(Letter letter, Iterable<Header> headers) {
+    var record = new ProducerRecord<>(topic, null, letter.key(), letter.value(), headers);
+    letter.headers().forEach(record.headers()::add);
+    return producer.send(record);
+  }
+
+  /** Waits for no letter: the offset of one that is still on its way was not committed. */
+  @Override
+  public void close() {
+    producer.close(Duration.ZERO);
+  }
+}
