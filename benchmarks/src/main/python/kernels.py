@@ -26,6 +26,8 @@ built=$home/benchmarks/target/classpath.txt
 if [[ ! -f $built ]] || newer_sources "$built" "$home"/{api,arrow,core,simd,protocol,client,formats,flink-connector,benchmarks}; then
   echo "$me: building the benchmarks" >&2
   build benchmarks "$home/target/bench-build.log" >&2
+  # Maven leaves it alone if it would write the same.
+  touch "$built"
 fi
 """
 ROWS = ["cosine", "dot", "euclidean", "manhattan", "codes of 8 bits", "codes of 4 bits", "codes of 1 bit"]

@@ -15,7 +15,7 @@ import spark_session
 from ann import clusters, commandline, engines, environment, machine, options, tables
 from ann.commandline import positive, say
 from ann.errors import Refused
-from ann.results import percentile
+from ann.results import Spread, percentile
 from cluster import processes
 
 PROG = "bin/bench load"
@@ -219,11 +219,15 @@ def one_round(loads, searches, idle_seconds):
     return found
 
 
-def ratios(found):
-    rows, bulk = found["row upserts"], found["bulk load"]
-    return {"node_cpu_saving": rows["node_cpu_seconds"] / bulk["node_cpu_seconds"],
-            "node_cpu_saving_with_merges": rows["node_cpu_seconds_with_merges"] / bulk["node_cpu_seconds_with_merges"],
-            "bulk_p99_over_idle": bulk["p99_ms"] / found["idle"]["p99_ms"]}
+def ratio(rounds, figure, one, other):
+    """Of the runs of the same round, which the machine has treated most alike."""
+    return Spread.of([each[one][figure] / each[other][figure] for each in rounds])
+
+
+def ratios(rounds):
+    return {"node_cpu_saving": ratio(rounds, "node_cpu_seconds", *WAYS),
+            "node_cpu_saving_with_merges": ratio(rounds, "node_cpu_seconds_with_merges", *WAYS),
+            "bulk_p99_over_idle": ratio(rounds, "p99_ms", "bulk load", "idle")}
 
 
 def medians(rounds):
@@ -237,14 +241,12 @@ def lines(rounds):
                "node_cpu_seconds_with_merges": "with merges, s", "spark_cpu_seconds": "Spark CPU, s",
                "p50_ms": "p50, ms", "p99_ms": "p99, ms"}
     rows = [[name, *(tables.number(found[name].get(key), ",.1f") for key in columns),
-             f"{found[name]['p99_ms'] / found['idle']['p99_ms']:.2f}"] for name in ("idle", *WAYS)]
-    saved = ratios(found)
-    savings, delays = (", ".join(f"{ratios(each)[key]:.2f}" for each in rounds)
-                       for key in ("node_cpu_saving", "bulk_p99_over_idle"))
+             tables.spread(ratio(rounds, "p99_ms", name, "idle") if name in WAYS else None)]
+            for name in ("idle", *WAYS)]
+    saved = {name: tables.spread(spread) for name, spread in ratios(rounds).items()}
     return [*tables.table(["", *columns.values(), "p99 / idle"], rows), "",
-            f"Row upserts take {saved['node_cpu_saving']:.1f} times the node's processor time of a bulk load, "
-            f"{saved['node_cpu_saving_with_merges']:.1f} times with merges.",
-            f"By round it is {savings}, and the bulk load's p99 / idle is {delays}."]
+            f"Row upserts take {saved['node_cpu_saving']} times the node's processor time of a bulk load, "
+            f"{saved['node_cpu_saving_with_merges']} times with merges."]
 
 
 def main():
@@ -266,8 +268,8 @@ def main():
              ("Command", f"`{commandline.command(parser(), settings, options.PLACES)}`")]
     (settings.out / "load.md").write_text(
         tables.page("Bulk load", words, lines(rounds), facts, "bulk-load-binbench-load"), encoding="utf-8")
-    found = medians(rounds)
-    print("\n".join([*lines(rounds), json.dumps(ratios(found) | found)]))
+    figures = {name: spread.median for name, spread in ratios(rounds).items()} | medians(rounds)
+    print("\n".join([*lines(rounds), json.dumps(figures | {"rounds": rounds})]))
 
 
 if __name__ == "__main__":

@@ -14,9 +14,9 @@ def test_loads_are_compared_with_each_other_and_their_searches_with_the_idle_nod
 
     found = {"idle": {"p50_ms": 1, "p99_ms": 2}, "row upserts": way(40, 60, 8), "bulk load": way(4, 20, 3)}
 
-    assert load.ratios(found) == {"node_cpu_saving": 10, "node_cpu_saving_with_merges": 3, "bulk_p99_over_idle": 1.5}
-    assert load.lines([found])[2:4] == ["| idle | – | – | – | – | – | 1.0 | 2.0 | 1.00 |",
-                                      "| row upserts | 50.0 | 40.0 | 1.0 | 60.0 | 9.0 | 1.0 | 8.0 | 4.00 |"]
+    assert [spread.median for spread in load.ratios([found]).values()] == [10, 3, 1.5]
+    assert load.lines([found])[2:4] == ["| idle | – | – | – | – | – | 1.0 | 2.0 | – |",
+                                        "| row upserts | 50.0 | 40.0 | 1.0 | 60.0 | 9.0 | 1.0 | 8.0 | 4.00 (4.00–4.00) |"]
 
 
 def test_each_figure_is_the_median_of_its_rounds():
