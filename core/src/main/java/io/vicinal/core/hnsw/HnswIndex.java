@@ -272,8 +272,33 @@ public final class HnswIndex {
    */
   public void addAll(
       VectorSource source, int count, Executor executor, int threads, IntConsumer before) {
-    IndexInsertion ready = requireInsertion();
-    ready.addAll(source, count, new SharedWork("building an index", executor, threads), before);
+    append(source, count);
+    link(size(), new SharedWork("building an index", executor, threads), before);
+  }
+
+  /**
+   * Stores the rows 0 to {@code count − 1} of a source, with ordinals in that order, without
+   * linking them into the graph. Where {@link #add} would refuse one, none is stored. One thread at
+   * a time, also while another one {@linkplain #link links}.
+   */
+  public void append(VectorSource source, int count) {
+    requireInsertion().append(source, count);
+  }
+
+  /** The rows below this ordinal are in the graph; those from it on are the <em>tail</em>. */
+  public int linked() {
+    return insertion == null ? size() : insertion.linked();
+  }
+
+  /**
+   * Links the run of rows from {@link #linked} to {@code upTo − 1} into the graph; {@link #linked}
+   * moves when all are. One call at a time.
+   *
+   * @param before called with an ordinal before work for its row, by the thread that does it. What
+   *     it throws cancels the run. After that, or any failure, the index links no more rows
+   */
+  public void link(int upTo, SharedWork work, IntConsumer before) {
+    requireInsertion().link(upTo, work, before);
   }
 
   private IndexInsertion requireInsertion() {

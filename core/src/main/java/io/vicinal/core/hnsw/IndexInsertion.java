@@ -1,5 +1,7 @@
 package io.vicinal.core.hnsw;
 
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -10,12 +12,20 @@ import org.jspecify.annotations.Nullable;
  * some ({@link InsertionCodes}), which takes about half the time; the neighbours are chosen by
  * vectors.
  *
- * <p>Thread safety: that of {@link HnswIndex#add} and {@link HnswIndex#addAll}.
+ * <p>Thread safety: that of {@link HnswIndex#add}, {@link HnswIndex#append} and {@link
+ * HnswIndex#link}.
  */
 final class IndexInsertion {
   private final VectorStorage vectors;
   private final HnswInserter inserter;
   private final Scratch.Pool scratches;
+  private final AtomicInteger linked;
+
+  /** Where the last {@link #append} ended. */
+  private volatile int appended;
+
+  /** Whether a run is being linked, or ended with an exception. */
+  private volatile boolean unfinished;
 
   /** Makes codes when there are rows enough; null when it is settled what inserts walk on. */
   private @Nullable InsertionCodes choice;
@@ -32,6 +42,7 @@ final class IndexInsertion {
     this.inserter = new HnswInserter(graph, vectors, new GraphLinks(graph, vectors));
     this.scratches = scratches;
     this.choice = choice;
+    this.linked = new AtomicInteger(graph.size());
   }
 
   VectorStorage vectors() {
@@ -49,25 +60,51 @@ final class IndexInsertion {
     codes = chosen;
   }
 
-  /** Adds the next row. */
+  /** The rows below this one are linked, but for those of an {@link #add} that is under way. */
+  int linked() {
+    return linked.get();
+  }
+
+  /** Adds the next row and links it. No row may wait to be linked. */
   int add(VectorSource source, int sourceRow) {
+    if (linked() < appended) {
+      throw new IllegalStateException("rows that were appended wait to be linked");
+    }
     int row = vectors.append(source, sourceRow);
     insert(row);
+    linked.accumulateAndGet(row + 1, Math::max);
     return row;
   }
 
-  /**
-   * Adds the next rows.
-   *
-   * @param before called with a row before it is inserted, by the thread that does
-   */
-  void addAll(VectorSource source, int count, SharedWork work, IntConsumer before) {
-    int first = vectors.size();
+  /** Stores the next rows without linking them. */
+  void append(VectorSource source, int count) {
     vectors.appendAll(source, count);
+    appended = vectors.size();
+  }
+
+  /** Links a run of rows; see {@link HnswIndex#link}. */
+  void link(int upTo, SharedWork work, IntConsumer before) {
+    if (unfinished) {
+      throw new IllegalStateException("an earlier run of rows was not linked to its end");
+    }
+    int first = linked();
+    Objects.checkFromToIndex(first, upTo, vectors.size());
+    unfinished = true;
+    linkRun(first, upTo, work, before);
+    unfinished = false;
+    linked.set(upTo);
+  }
+
+  /**
+   * Searches walk the graph meanwhile, and also after this has thrown: at any time they must meet
+   * complete nodes only, and reach all below {@code first}. Rows beyond {@code upTo} are appended
+   * meanwhile.
+   */
+  private void linkRun(int first, int upTo, SharedWork work, IntConsumer before) {
     chooseCodes(first);
     work.each(
         first,
-        first + count,
+        upTo,
         row -> {
           before.accept(row);
           insert(row);
