@@ -6,6 +6,8 @@ import io.vicinal.cluster.ratis.RatisOptions;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.engine.TimeSource;
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.memory.MemoryPart;
 import java.time.Duration;
 
 /**
@@ -31,21 +33,8 @@ public record ShardedOptions(
     int searchThreads,
     Encryption encryption,
     long searchCacheBytes) {
-  /**
-   * As many threads as there are processors, at most 256 MiB or 15 minutes to replay, a quarter of
-   * the heap for writes, the defaults of {@link StorageOptions}, files not encrypted, 32 MiB for
-   * repeated searches.
-   */
-  public static final ShardedOptions DEFAULT =
-      new ShardedOptions(
-          RatisOptions.DEFAULT,
-          StorageOptions.DEFAULT,
-          new ReplayLimits(256L << 20, Duration.ofMinutes(15)),
-          Runtime.getRuntime().maxMemory() / 4,
-          processors(),
-          processors(),
-          Encryption.NONE,
-          32L << 20);
+  /** The defaults {@link #within} the budget that the databases of this process share. */
+  public static final ShardedOptions DEFAULT = within(MemoryBudget.shared());
 
   /**
    * When what a shard has in memory is sealed, so that a restart has no more to replay.
@@ -67,6 +56,28 @@ public record ShardedOptions(
     require(maxWriteBytes >= 1, "maxWriteBytes", maxWriteBytes, "1 or more");
     require(buildThreads >= 1 && buildThreads <= 256, "buildThreads", buildThreads, "1..256");
     require(searchThreads >= 1 && searchThreads <= 256, "searchThreads", searchThreads, "1..256");
+  }
+
+  /**
+   * As many threads as there are processors, at most 256 MiB or 15 minutes to replay, the defaults
+   * of {@link StorageOptions}, files not encrypted. Writes get a third of the budget's share for
+   * logs; repeated searches a quarter of that for caches, and at most 32 MiB.
+   */
+  public static ShardedOptions within(MemoryBudget budget) {
+    return new ShardedOptions(
+        RatisOptions.DEFAULT,
+        StorageOptions.within(budget),
+        new ReplayLimits(256L << 20, Duration.ofMinutes(15)),
+        Math.max(1, budget.limit(MemoryPart.LOGS) / 3),
+        processors(),
+        processors(),
+        Encryption.NONE,
+        Math.min(32L << 20, budget.limit(MemoryPart.CACHES) / 4));
+  }
+
+  /** The memory of the node. */
+  public MemoryBudget budget() {
+    return storage.budget();
   }
 
   /** These options with other logs. */

@@ -17,6 +17,8 @@ import io.vicinal.core.encryption.Encryption.KeyChange;
 import io.vicinal.core.encryption.KeyEncryptionKey;
 import io.vicinal.core.encryption.KeyReference;
 import io.vicinal.core.engine.MemoryUse;
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.memory.MemoryLimits;
 import io.vicinal.protocol.ClusterDocument;
 import io.vicinal.server.access.Gate;
 import io.vicinal.server.access.GuardedDatabase;
@@ -64,6 +66,7 @@ public final class Node implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
   private final NodeConfiguration configuration;
+  private final MemoryBudget budget = MemoryBudget.of(MemoryLimits.ofProcess());
   private final Readiness readiness = new Readiness();
   private final Gate gate;
   private final RemoteClusters remotes;
@@ -131,6 +134,11 @@ public final class Node implements AutoCloseable {
       release();
       throw e;
     }
+  }
+
+  /** The memory of this node: of its requests, and of its database. */
+  public MemoryBudget budget() {
+    return budget;
   }
 
   /** Whether it was told to stop. */
@@ -262,7 +270,7 @@ public final class Node implements AutoCloseable {
     try {
       return ShardedDatabase.open(
           configuration.dataDirectory(),
-          ShardedOptions.DEFAULT
+          ShardedOptions.within(budget)
               .withMergePace(configuration.engine().mergeBytesPerSecond())
               .withSnapshotMemory(configuration.engine().snapshotBytes())
               .withFilterMemory(configuration.engine().filterBytes())

@@ -3,6 +3,7 @@ package io.vicinal.core.engine;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.io.WritePace;
+import io.vicinal.core.memory.MemoryBudget;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
@@ -121,6 +122,11 @@ public record EngineOptions(
         filterMemory,
         expiryClock,
         true);
+  }
+
+  /** The memory of all engines that have these options. */
+  public MemoryBudget budget() {
+    return storage.budget();
   }
 
   /** By which snapshots are deleted whose time is over. */

@@ -2,6 +2,8 @@ package io.vicinal.core.engine;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.memory.MemoryPart;
 
 /**
  * How the collections of a database, or its shards, use memory and disk.
@@ -16,6 +18,8 @@ import io.vicinal.api.VicinalException;
  * @param filterBytes bytes of memory for the rows that passed recent filters, of all together, 0 or
  *     more
  * @param clock says when snapshots are made, and when their time is over
+ * @param budget the memory of all together; when it is short, segments are sealed below the limits
+ *     above
  */
 public record StorageOptions(
     long maxGrowingRows,
@@ -24,17 +28,10 @@ public record StorageOptions(
     long mergeBytesPerSecond,
     long snapshotBytes,
     long filterBytes,
-    TimeSource clock) {
-  /**
-   * 250,000 rows or 1 GiB in memory, two manifests, merges written at 64 MiB a second, 512 MiB of
-   * snapshots, 64 MiB for filters.
-   *
-   * <p>The pace of merges is half of what a plain cloud disk takes. A merge takes little longer for
-   * it, as it builds graphs most of the time, while the rows that it copies would have the disk for
-   * themselves.
-   */
-  public static final StorageOptions DEFAULT =
-      new StorageOptions(250_000, 1L << 30, 2, 64L << 20, 512L << 20, 64L << 20, TimeSource.SYSTEM);
+    TimeSource clock,
+    MemoryBudget budget) {
+  /** The defaults {@link #within} the budget that the databases of this process share. */
+  public static final StorageOptions DEFAULT = within(MemoryBudget.shared());
 
   /** Refuses values outside the ranges above. */
   public StorageOptions {
@@ -46,10 +43,65 @@ public record StorageOptions(
     require(filterBytes >= 0, "filterBytes", filterBytes, "0 or more");
   }
 
+  /** Options within the budget that the databases of this process share. */
+  public StorageOptions(
+      long maxGrowingRows,
+      long maxGrowingBytes,
+      int keptManifests,
+      long mergeBytesPerSecond,
+      long snapshotBytes,
+      long filterBytes,
+      TimeSource clock) {
+    this(
+        maxGrowingRows,
+        maxGrowingBytes,
+        keptManifests,
+        mergeBytesPerSecond,
+        snapshotBytes,
+        filterBytes,
+        clock,
+        MemoryBudget.shared());
+  }
+
+  /**
+   * 250,000 rows or 1 GiB in a growing segment, two manifests, merges written at 64 MiB a second.
+   * Of the budget's share for caches, snapshots get half and at most 512 MiB, filters a quarter and
+   * at most 64 MiB.
+   *
+   * <p>The pace of merges is half of what a plain cloud disk takes. A merge takes little longer for
+   * it, as it builds graphs most of the time, while the rows that it copies would have the disk for
+   * themselves.
+   */
+  public static StorageOptions within(MemoryBudget budget) {
+    long caches = budget.limit(MemoryPart.CACHES);
+    return new StorageOptions(
+        250_000,
+        1L << 30,
+        2,
+        64L << 20,
+        Math.min(512L << 20, caches / 2),
+        Math.min(64L << 20, caches / 4),
+        TimeSource.SYSTEM,
+        budget);
+  }
+
+  /** These options with another budget, and the limits that they have. */
+  public StorageOptions withBudget(MemoryBudget other) {
+    return new StorageOptions(
+        maxGrowingRows,
+        maxGrowingBytes,
+        keptManifests,
+        mergeBytesPerSecond,
+        snapshotBytes,
+        filterBytes,
+        clock,
+        other);
+  }
+
   /** These options with other limits of what is in memory. */
   public StorageOptions withGrowingLimits(long rows, long bytes) {
     return new StorageOptions(
-        rows, bytes, keptManifests, mergeBytesPerSecond, snapshotBytes, filterBytes, clock);
+        rows, bytes, keptManifests, mergeBytesPerSecond, snapshotBytes, filterBytes, clock, budget);
   }
 
   /** These options with another pace of merges. */
@@ -61,7 +113,8 @@ public record StorageOptions(
         bytesPerSecond,
         snapshotBytes,
         filterBytes,
-        clock);
+        clock,
+        budget);
   }
 
   /** These options with other memory for snapshots. */
@@ -73,7 +126,8 @@ public record StorageOptions(
         mergeBytesPerSecond,
         bytes,
         filterBytes,
-        clock);
+        clock,
+        budget);
   }
 
   /** These options with other memory for the rows that passed recent filters. */
@@ -85,7 +139,8 @@ public record StorageOptions(
         mergeBytesPerSecond,
         snapshotBytes,
         bytes,
-        clock);
+        clock,
+        budget);
   }
 
   /** These options with another clock. */
@@ -97,7 +152,8 @@ public record StorageOptions(
         mergeBytesPerSecond,
         snapshotBytes,
         filterBytes,
-        other);
+        other,
+        budget);
   }
 
   private static void require(boolean legal, String name, long value, String expected) {

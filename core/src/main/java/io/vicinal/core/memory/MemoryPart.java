@@ -1,0 +1,24 @@
+package io.vicinal.core.memory;
+
+import java.util.Locale;
+
+/** What memory is used for. All parts but {@link #REQUESTS} share the room for data. */
+public enum MemoryPart {
+  /** Rows and indexes of segments that are not sealed yet. */
+  GROWING,
+  /** What sealed segments keep outside their mapped files. */
+  SEALED,
+  /** Merges and other rewrites of segments. */
+  MERGES,
+  /** Results of filters and searches, and opened snapshots. */
+  CACHES,
+  /** Buffers of logs, and writes that wait for a log. */
+  LOGS,
+  /** Requests and their responses. Data cannot take this share. */
+  REQUESTS;
+
+  /** The name in metrics and messages. */
+  public String label() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

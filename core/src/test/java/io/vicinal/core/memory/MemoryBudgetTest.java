@@ -1,0 +1,68 @@
+package io.vicinal.core.memory;
+
+import static io.vicinal.core.memory.MemoryPart.GROWING;
+import static io.vicinal.core.memory.MemoryPart.LOGS;
+import static io.vicinal.core.memory.MemoryPart.MERGES;
+import static io.vicinal.core.memory.MemoryPart.REQUESTS;
+import static io.vicinal.core.memory.MemoryPart.SEALED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import org.junit.jupiter.api.Test;
+
+class MemoryBudgetTest {
+  private static final long MIB = 1 << 20;
+
+  private final MemoryBudget budget = MemoryBudget.ofHeap(512 * MIB);
+
+  @Test
+  void dataCannotTakeTheShareOfRequests() {
+    Reservation data = budget.charge(SEALED, 600 * MIB);
+
+    assertThat(budget.tryReserve(MERGES, 1)).isEmpty();
+    assertThat(budget.tryReserve(REQUESTS, budget.limit(REQUESTS))).isPresent();
+    data.close();
+    assertThat(budget.available(MERGES)).isEqualTo(budget.limit(MERGES));
+  }
+
+  @Test
+  void aRefusalNamesMemoryTheAmountsAndTheRemedy() {
+    Reservation held = budget.reserve(REQUESTS, 100 * MIB, "a scan");
+
+    assertThatThrownBy(() -> held.resize(150 * MIB, "a scan"))
+        .isInstanceOfSatisfying(
+            VicinalException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OVERLOADED))
+        .hasMessageContainingAll("memory for a scan", "needs 50.0 MiB", "requests", "-Xmx");
+    assertThat(budget.used(REQUESTS)).isEqualTo(100 * MIB);
+  }
+
+  @Test
+  void aClosedReservationHoldsNothing() {
+    Reservation held = budget.reserve(LOGS, 10, "a log");
+    held.close();
+    held.close();
+    held.set(20);
+
+    assertThat(budget.used(LOGS)).isZero();
+  }
+
+  @Test
+  void partsThatUseDirectMemoryFitIntoItTogether() {
+    MemoryBudget narrow = MemoryBudget.of(new MemoryLimits(8192 * MIB, 256 * MIB));
+
+    assertThat(narrow.limit(GROWING) + narrow.limit(LOGS) + narrow.limit(REQUESTS))
+        .isLessThanOrEqualTo(256 * MIB);
+    assertThat(narrow.limit(SEALED)).isGreaterThan(6000 * MIB);
+  }
+
+  @Test
+  void heapAndDirectMemoryFitIntoTheContainerTogether() {
+    MemoryLimits asked = new MemoryLimits(3072 * MIB, 3072 * MIB);
+
+    assertThat(asked.within(16_384 * MIB)).isEqualTo(asked);
+    assertThat(asked.within(4096 * MIB)).isEqualTo(new MemoryLimits(3072 * MIB, 896 * MIB));
+    assertThat(asked.within(1152 * MIB)).isEqualTo(new MemoryLimits(896 * MIB, 128 * MIB));
+  }
+}
