@@ -8,6 +8,9 @@ import java.util.Map;
 /**
  * Counts of a collection, as of one moment for each shard.
  *
+ * <p>This record and those in it travel as JSON, and released clients and nodes refuse a key that
+ * they do not know. So none of them can gain a component: a new figure is a metric.
+ *
  * @param records live records: every one of them can be found by a search
  * @param deletedRows rows that were deleted or replaced and still take up space
  * @param segments number of segments, growing ones included

@@ -3,6 +3,8 @@ package io.vicinal.api;
 /**
  * What is known of the indexes of a vector field, in one segment or in many.
  *
+ * <p>Released clients refuse further components; see {@link CollectionStatistics}.
+ *
  * @param memory what they take
  * @param triedRows rows of the segments in which searches were tried
  * @param triedRecall the share of the 10 nearest neighbours that searches found there which try as
