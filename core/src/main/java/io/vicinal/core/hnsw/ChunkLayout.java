@@ -34,6 +34,11 @@ record ChunkLayout(int width, int shift) {
     return new ChunkLayout(width, 63 - Long.numberOfLeadingZeros(rows));
   }
 
+  /** The most memory of a table of expected size whose rows have so many bytes. */
+  static long mostBytes(long bytes) {
+    return bytes + Math.min(bytes, (long) LARGE_CHUNK * Integer.BYTES);
+  }
+
   /** The chunk of a row. */
   int chunk(int row) {
     return row >>> shift;

@@ -53,7 +53,7 @@ final class CodeChoice {
 
   private final String field;
   private final Quantization wanted;
-  private final VectorStorage vectors;
+  private final IndexVectors vectors;
   private final HnswGraph graph;
   private final GraphWalk walk;
   private final Scratch.Pool scratches;
@@ -64,26 +64,25 @@ final class CodeChoice {
   /**
    * A choice of codes.
    *
-   * @param insertion has the vectors, and the codes that inserts have walked on, if any
+   * @param index has the vectors, the graph, and the codes that inserts have walked on, if any
    * @param beforeRow is called before the work for a row; what it throws ends the choice
    */
   CodeChoice(
       String field,
       Quantization wanted,
-      IndexInsertion insertion,
-      HnswGraph graph,
+      HnswIndex index,
       GraphWalk walk,
       Scratch.Pool scratches,
       Runnable beforeRow) {
     this.field = field;
     this.wanted = wanted;
-    this.vectors = insertion.vectors();
-    this.graph = graph;
+    this.vectors = index.vectors();
+    this.graph = index.graph();
     this.walk = walk;
     // Scratches keep the last codes that they saw alive, and most that are tried are refused.
     this.scratches = scratches.another();
     this.training = new CoderTraining(vectors, graph.seed());
-    this.builtOn = insertion.codes();
+    this.builtOn = index.builtOn();
     this.beforeRow = beforeRow;
   }
 
@@ -209,7 +208,7 @@ final class CodeChoice {
     for (int trial = 0; trial < TRIALS; trial++) {
       beforeRow.run();
       int row = vectors.spread(trial, TRIALS);
-      VectorQuery vector = scratch.vectorQuery.set(vectors.chunk(row), vectors.offset(row));
+      VectorQuery vector = scratch.vectorQuery.ofRow(row);
       walk.search(vector, ef, scratch);
       long[] onVectors = nearest(scratch.pool);
       walk.search(codes.query(vectors, row, scratch), ef, scratch);

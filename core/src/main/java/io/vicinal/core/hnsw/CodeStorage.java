@@ -45,14 +45,15 @@ final class CodeStorage {
   }
 
   /** Codes the vector of a row. */
-  void set(VectorStorage vectors, int row, Scratch scratch) {
+  void set(IndexVectors vectors, int row, Scratch scratch) {
     QueryCode workspace = scratch.codedQuery(this).code();
     rows.ensureRows(row + 1);
-    coder.encode(vectors.chunk(row), vectors.offset(row), workspace, chunk(row), offset(row));
+    vectors.locate(row, scratch.place);
+    coder.encode(scratch.place.array(), scratch.place.offset(), workspace, chunk(row), offset(row));
   }
 
   /** Codes the vectors of the first rows; {@code beforeRow} is called before each. */
-  void setAll(VectorStorage vectors, int count, Scratch.Pool scratches, Runnable beforeRow) {
+  void setAll(IndexVectors vectors, int count, Scratch.Pool scratches, Runnable beforeRow) {
     Scratch scratch = scratches.borrow();
     for (int row = 0; row < count; row++) {
       beforeRow.run();
@@ -62,8 +63,9 @@ final class CodeStorage {
   }
 
   /** The vector of a row as a query, to compare with codes; the scratch's. */
-  CodedQuery query(VectorStorage vectors, int row, Scratch scratch) {
-    return scratch.codedQuery(this).set(vectors.chunk(row), vectors.offset(row));
+  CodedQuery query(IndexVectors vectors, int row, Scratch scratch) {
+    vectors.locate(row, scratch.place);
+    return scratch.codedQuery(this).set(scratch.place.array(), scratch.place.offset());
   }
 
   /** Loads the codes of rows into the cache; see {@link IntTable#touch}. */

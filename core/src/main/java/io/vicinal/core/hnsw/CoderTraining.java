@@ -29,12 +29,20 @@ final class CoderTraining {
 
   private static final int SAMPLED_COMPONENTS = 1 << 22;
 
-  private final VectorStorage vectors;
+  private final IndexVectors vectors;
   private final long seed;
 
-  CoderTraining(VectorStorage vectors, long seed) {
+  CoderTraining(IndexVectors vectors, long seed) {
     this.vectors = vectors;
     this.seed = seed;
+  }
+
+  /** The heap that training takes at most: the sample, and a few square matrices. */
+  static long memoryNeeded(int dimension, int rows) {
+    if (rows < CodeChoice.LEAST_ROWS || dimension > Scheme.MAX_DIMENSION) {
+      return 0;
+    }
+    return (long) dimension * (Math.min(rows, SAMPLE) + 4L * dimension) * Float.BYTES;
   }
 
   /** A coder of 8 bits of all components, which suits any vector. */
@@ -142,9 +150,10 @@ final class CoderTraining {
     int rows = Math.min(vectors.size(), Math.min(most, SAMPLE));
     int dimension = vectors.dimension();
     float[] sample = new float[rows * dimension];
+    RowPlace place = new RowPlace();
     for (int i = 0; i < rows; i++) {
-      int row = vectors.spread(i, rows);
-      System.arraycopy(vectors.chunk(row), vectors.offset(row), sample, i * dimension, dimension);
+      vectors.locate(vectors.spread(i, rows), place);
+      System.arraycopy(place.array(), place.offset(), sample, i * dimension, dimension);
     }
     return sample;
   }

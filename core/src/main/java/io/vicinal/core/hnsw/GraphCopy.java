@@ -14,7 +14,7 @@ import java.util.Arrays;
 final class GraphCopy {
   private final GraphPart part;
   private final HnswGraph graph;
-  private final VectorStorage vectors;
+  private final IndexVectors vectors;
   private final GraphLinks links;
   private final NeighborSelection selection;
   private final Runnable beforeRow;
@@ -31,16 +31,12 @@ final class GraphCopy {
   private long[] candidates = new long[256];
 
   GraphCopy(
-      GraphPart part,
-      HnswGraph graph,
-      VectorStorage vectors,
-      GraphLinks links,
-      Runnable beforeRow) {
+      GraphPart part, HnswGraph graph, IndexVectors vectors, GraphLinks links, Runnable beforeRow) {
     this.part = part;
     this.graph = graph;
     this.vectors = vectors;
     this.links = links;
-    this.selection = new NeighborSelection(graph, vectors);
+    this.selection = new NeighborSelection(graph);
     this.beforeRow = beforeRow;
     this.before = part.newList();
     this.beyond = part.newList();
@@ -134,6 +130,7 @@ final class GraphCopy {
     for (int i = 0; i < linked; i++) {
       scratch.visited.add(left[i]);
     }
+    VectorQuery vector = scratch.vectorQuery.ofRow(number);
     int found = 0;
     int count = part.graph().neighbors(node, level, before);
     for (int i = 0; i < count; i++) {
@@ -141,12 +138,12 @@ final class GraphCopy {
       for (int j = 0; j < others; j++) {
         int other = part.number(beyond[j]);
         if (other != IntTable.NONE && scratch.visited.add(other)) {
-          add(Candidates.of(vectors.rank(number, other), other), found++);
+          add(Candidates.of(vector.rank(other), other), found++);
         }
       }
     }
     for (int i = 0; found > 0 && i < linked; i++) {
-      add(Candidates.of(vectors.rank(number, left[i]), left[i]), found++);
+      add(Candidates.of(vector.rank(left[i]), left[i]), found++);
     }
     scratch.distances += found;
     return found;

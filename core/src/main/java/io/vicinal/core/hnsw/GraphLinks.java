@@ -15,16 +15,14 @@ final class GraphLinks {
   private static final int STRIPES = 1 << 10;
 
   private final HnswGraph graph;
-  private final VectorStorage vectors;
   private final HnswParameters parameters;
   private final NeighborSelection selection;
   private final Object[] stripes = new Object[STRIPES];
 
-  GraphLinks(HnswGraph graph, VectorStorage vectors) {
+  GraphLinks(HnswGraph graph) {
     this.graph = graph;
-    this.vectors = vectors;
     this.parameters = graph.parameters();
-    this.selection = new NeighborSelection(graph, vectors);
+    this.selection = new NeighborSelection(graph);
     Arrays.setAll(stripes, i -> new Object());
   }
 
@@ -136,16 +134,15 @@ final class GraphLinks {
         graph.links(level).set(graph.row(node, level), count, added);
         return;
       }
-      rankList(node, count, scratch);
-      scratch.list[count] = Candidates.of(vectors.rank(node, added), added);
-      scratch.distances++;
+      scratch.batch[count] = added;
+      rankList(node, count + 1, scratch);
       shorten(node, level, count + 1, room, scratch);
     }
   }
 
   /** Makes candidates of the first nodes of the batch, by their distance to a node. */
   private void rankList(int node, int count, Scratch scratch) {
-    VectorQuery query = scratch.vectorQuery.set(vectors.chunk(node), vectors.offset(node));
+    VectorQuery query = scratch.vectorQuery.ofRow(node);
     query.ranks(scratch.batch, count, scratch.ranks);
     for (int i = 0; i < count; i++) {
       scratch.list[i] = Candidates.of(scratch.ranks[i], scratch.batch[i]);

@@ -66,6 +66,9 @@ public final class HnswIndex {
 
   private volatile @Nullable CodeStorage codes;
 
+  /** The codes that the merge of a mapped index made; searches may take them over. */
+  private volatile @Nullable CodeStorage mergedOn;
+
   private HnswIndex(IndexVectors vectors, HnswGraph graph, @Nullable InsertionCodes codes) {
     HnswParameters parameters = graph.parameters();
     this.vectors = vectors;
@@ -116,10 +119,18 @@ public final class HnswIndex {
    * @param codes of all rows, which inserts walk on until it is {@linkplain #encode coded}; null
    *     for the vectors
    */
-  static HnswIndex of(VectorStorage vectors, HnswGraph graph, @Nullable CodeStorage codes) {
+  static HnswIndex of(IndexVectors vectors, HnswGraph graph, @Nullable CodeStorage codes) {
     HnswIndex index = new HnswIndex(vectors, graph, null);
-    index.requireInsertion().settle(codes);
+    index.buildOn(codes);
     return index;
+  }
+
+  private void buildOn(@Nullable CodeStorage chosen) {
+    if (insertion == null) {
+      mergedOn = chosen;
+    } else {
+      insertion.settle(chosen);
+    }
   }
 
   /**
@@ -303,15 +314,14 @@ public final class HnswIndex {
 
   private IndexInsertion requireInsertion() {
     if (insertion == null) {
-      throw new IllegalStateException(
-          "an index without room for more rows takes no rows or quantized vectors");
+      throw new IllegalStateException("an index without room for more rows takes no rows");
     }
     return insertion;
   }
 
   /** What inserts walk on, if not on vectors. */
   @Nullable CodeStorage builtOn() {
-    return insertion == null ? null : insertion.codes();
+    return insertion == null ? mergedOn : insertion.codes();
   }
 
   /** What searches walk on, if not on vectors. */
@@ -346,9 +356,8 @@ public final class HnswIndex {
   }
 
   private void encode(String field, Quantization wanted, Runnable beforeRow) {
-    IndexInsertion ready = requireInsertion();
-    codes = new CodeChoice(field, wanted, ready, graph, walk, scratches, beforeRow).choose();
-    ready.settle(codes);
+    codes = new CodeChoice(field, wanted, this, walk, scratches, beforeRow).choose();
+    buildOn(codes);
     trials.forget();
   }
 

@@ -31,19 +31,19 @@ final class HnswInserter {
   private static final int LEAST_WIDTH_FOR_COPIES = 4;
 
   private final HnswGraph graph;
-  private final VectorStorage vectors;
+  private final IndexVectors vectors;
   private final HnswParameters parameters;
   private final GraphWalk walk;
   private final Shortlist shortlist;
   private final GraphLinks links;
   private final Object promotion = new Object();
 
-  HnswInserter(HnswGraph graph, VectorStorage vectors, GraphLinks links) {
+  HnswInserter(HnswGraph graph, IndexVectors vectors, GraphLinks links) {
     this.graph = graph;
     this.vectors = vectors;
     this.parameters = graph.parameters();
     this.walk = new GraphWalk(graph, vectors);
-    this.shortlist = new Shortlist(graph, vectors);
+    this.shortlist = new Shortlist(graph);
     this.links = links;
   }
 
@@ -116,13 +116,14 @@ final class HnswInserter {
   }
 
   /** The first node found that has the vector of another; {@link IntTable#NONE} if none has. */
-  private int original(int node, CandidatePool found) {
+  private int original(int node, CandidatePool found, Scratch scratch) {
     if (parameters.maxM0() < LEAST_WIDTH_FOR_COPIES) {
       return IntTable.NONE;
     }
-    float own = vectors.rank(node, node);
+    VectorQuery vector = vector(node, scratch);
+    float own = vector.rank(node);
     for (int i = 0; i < found.size() && Candidates.rank(found.sorted()[i]) <= own; i++) {
-      if (Candidates.rank(found.sorted()[i]) == own && vectors.equal(node, found.node(i))) {
+      if (Candidates.rank(found.sorted()[i]) == own && vector.isEqualTo(found.node(i))) {
         return found.node(i);
       }
     }
@@ -134,7 +135,7 @@ final class HnswInserter {
   }
 
   private VectorQuery vector(int node, Scratch scratch) {
-    return scratch.vectorQuery.set(vectors.chunk(node), vectors.offset(node));
+    return scratch.vectorQuery.ofRow(node);
   }
 
   /**
@@ -149,7 +150,7 @@ final class HnswInserter {
     } else if (codes != null) {
       shortlist.make(node, vector(node, scratch), scratch.codedQuery(codes), scratch);
     }
-    int original = original(node, found);
+    int original = original(node, found, scratch);
     if (original != IntTable.NONE) {
       links.addCopy(node, original, scratch);
       return false;

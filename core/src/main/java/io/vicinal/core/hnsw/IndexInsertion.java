@@ -39,7 +39,7 @@ final class IndexInsertion {
       Scratch.Pool scratches,
       @Nullable InsertionCodes choice) {
     this.vectors = vectors;
-    this.inserter = new HnswInserter(graph, vectors, new GraphLinks(graph, vectors));
+    this.inserter = new HnswInserter(graph, vectors, new GraphLinks(graph));
     this.scratches = scratches;
     this.choice = choice;
     this.linked = new AtomicInteger(graph.size());

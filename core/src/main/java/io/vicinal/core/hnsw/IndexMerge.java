@@ -1,6 +1,7 @@
 package io.vicinal.core.hnsw;
 
 import io.vicinal.api.HnswParameters;
+import io.vicinal.api.Storage;
 import io.vicinal.api.VectorField;
 import io.vicinal.core.distance.MetricDistance;
 import java.util.ArrayList;
@@ -28,9 +29,12 @@ public final class IndexMerge {
    */
   private static final double MOST_EQUAL = 0.01;
 
+  /** For each row: its new number, those of deleted rows, its tree, length and marks. */
+  private static final int SCRATCH_BYTES = 24;
+
   private final List<GraphPart> parts = new ArrayList<>();
   private final Runnable beforeRow;
-  private final VectorStorage vectors;
+  private final IndexVectors vectors;
   private final HnswGraph graph;
   private final GraphLinks links;
   private final HnswInserter inserter;
@@ -41,16 +45,17 @@ public final class IndexMerge {
   /** What walks go on, if not on vectors. */
   private @Nullable CodeStorage codes;
 
-  private IndexMerge(VectorField field, List<IndexPart> indexes, Runnable beforeRow) {
+  private IndexMerge(
+      VectorField field, List<IndexPart> indexes, VectorSource source, Runnable beforeRow) {
     int rows = 0;
     for (IndexPart part : indexes) {
       parts.add(GraphPart.of(part.index().graph(), part.isLive(), rows));
       rows += parts.get(parts.size() - 1).live();
     }
     this.beforeRow = beforeRow;
-    this.vectors = new VectorStorage(MetricDistance.of(field.metric()), field.dimension(), rows);
+    this.vectors = vectors(field, rows, source, beforeRow);
     this.graph = new HnswGraph(field.hnsw(), rows, rows);
-    this.links = new GraphLinks(graph, vectors);
+    this.links = new GraphLinks(graph);
     this.inserter = new HnswInserter(graph, vectors, links);
     int degree = Math.max(field.hnsw().maxM(), field.hnsw().maxM0());
     this.codeChoice = InsertionCodes.of(field, rows, rows);
@@ -64,21 +69,49 @@ public final class IndexMerge {
    * @param parts of the field; nobody adds rows to them
    * @param rows has the vectors of the live rows of all parts, in the order of the parts
    * @param beforeRow is called before the work for a row; what it throws ends the merge
-   * @return an index in memory that is to be {@linkplain HnswIndex#encode coded} and tried
+   * @return an index that is to be {@linkplain HnswIndex#encode coded} and tried. It has copies of
+   *     the vectors if the field's storage is memory; otherwise it reads them from {@code rows}
    */
   public static HnswIndex merge(
       VectorField field, List<IndexPart> parts, VectorSource rows, Runnable beforeRow) {
-    IndexMerge merge = new IndexMerge(field, parts, beforeRow);
-    merge.run(rows);
+    IndexMerge merge = new IndexMerge(field, parts, rows, beforeRow);
+    merge.run();
     return HnswIndex.of(merge.vectors, merge.graph, merge.codes);
   }
 
-  private void run(VectorSource rows) {
-    int count = parts.stream().mapToInt(GraphPart::live).sum();
-    for (int row = 0; row < count; row++) {
-      beforeRow.run();
-      vectors.append(rows, row);
+  /**
+   * The most heap that merging so many live rows and then coding them takes, the merged index
+   * included, and the parts not. An estimate that errs on the high side.
+   */
+  public static long memoryNeeded(VectorField field, int rows) {
+    HnswParameters hnsw = field.hnsw();
+    long vectors = HnswIndex.vectorBytes(field.dimension(), rows);
+    double upperRows = 1 / Math.expm1(1 / hnsw.levelMultiplier());
+    double ints = HnswGraph.NODE_COLUMNS + hnsw.maxM0() + upperRows * hnsw.maxM();
+    long graph = ChunkLayout.mostBytes((long) (rows * ints * Integer.BYTES));
+    // A byte a component at most, twice: the codes of the merge, and others that are tried.
+    long codes = 2 * ChunkLayout.mostBytes(vectors / Float.BYTES);
+    long copies = field.storage() == Storage.MEMORY ? ChunkLayout.mostBytes(vectors) : 0;
+    long training = CoderTraining.memoryNeeded(field.dimension(), rows);
+    return graph + codes + copies + training + (long) rows * SCRATCH_BYTES;
+  }
+
+  private static IndexVectors vectors(
+      VectorField field, int rows, VectorSource source, Runnable beforeRow) {
+    MetricDistance metric = MetricDistance.of(field.metric());
+    if (field.storage() != Storage.MEMORY) {
+      return MappedVectors.of(metric, field.dimension(), rows, source);
     }
+    VectorStorage copies = new VectorStorage(metric, field.dimension(), rows);
+    for (int row = 0; row < rows; row++) {
+      beforeRow.run();
+      copies.append(source, row);
+    }
+    return copies;
+  }
+
+  private void run() {
+    int count = vectors.size();
     codes = codeChoice.isDue(count) ? codeChoice.choose(vectors, scratches) : null;
     if (codes != null) {
       codes.setAll(vectors, count, scratches, beforeRow);
@@ -115,7 +148,7 @@ public final class IndexMerge {
       if (part.isLinked(node)
           && parent != IntTable.NONE
           && part.isLive(parent)
-          && vectors.equal(part.number(node), part.number(parent))) {
+          && scratch.vectorQuery.ofRow(part.number(node)).isEqualTo(part.number(parent))) {
         equal++;
       }
     }
@@ -133,7 +166,7 @@ public final class IndexMerge {
   }
 
   private void insert(GraphPart part) {
-    OldNeighbors neighbors = new OldNeighbors(part, vectors);
+    OldNeighbors neighbors = new OldNeighbors(part);
     for (int node = 0; node < part.size(); node++) {
       if (part.isLive(node)) {
         beforeRow.run();

@@ -45,7 +45,7 @@ record InsertionCodes(int expectedRows, int leastRows, Quantization searched, lo
   }
 
   /** Codes for the rows of an index, of which none is coded yet; null if there are none that do. */
-  @Nullable CodeStorage choose(VectorStorage vectors, Scratch.Pool scratches) {
+  @Nullable CodeStorage choose(IndexVectors vectors, Scratch.Pool scratches) {
     if (vectors.dimension() > Scheme.MAX_DIMENSION
         || !VectorCoder.supports(vectors.metric().metric())) {
       return null;
@@ -72,12 +72,12 @@ record InsertionCodes(int expectedRows, int leastRows, Quantization searched, lo
   }
 
   /** Codes of more cache lines are hardly faster to compare than vectors. */
-  private static int linesThatPay(VectorStorage vectors) {
+  private static int linesThatPay(IndexVectors vectors) {
     return vectors.width() / LINE_FLOATS / 2;
   }
 
   /** The share of the nearest of some rows that would be found by their codes. */
-  private static double found(CodeStorage codes, VectorStorage vectors, Scratch.Pool scratches) {
+  private static double found(CodeStorage codes, IndexVectors vectors, Scratch.Pool scratches) {
     Scratch scratch = scratches.borrow();
     int count = Math.min(ORDERED, vectors.size());
     int[] rows = new int[count];
@@ -90,7 +90,7 @@ record InsertionCodes(int expectedRows, int leastRows, Quantization searched, lo
     int hits = 0;
     for (int trial = 0; trial < TRIALS; trial++) {
       int row = rows[IndexVectors.spread(trial, TRIALS, count)];
-      scratch.vectorQuery.set(vectors.chunk(row), vectors.offset(row)).ranks(rows, count, exact);
+      scratch.vectorQuery.ofRow(row).ranks(rows, count, exact);
       codes.query(vectors, row, scratch).ranks(rows, count, estimated);
       float farthest = ordered(exact)[NEAREST - 1];
       float limit = ordered(estimated)[2 * NEAREST - 1];

@@ -78,6 +78,7 @@ final class MappedVectors extends IndexVectors {
     private final float[] copy;
 
     Query(MappedVectors vectors) {
+      super(vectors);
       this.vectors = vectors;
       this.metric = vectors.metric();
       this.copy = new float[vectors.width()];

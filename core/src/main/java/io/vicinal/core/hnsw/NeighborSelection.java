@@ -1,7 +1,5 @@
 package io.vicinal.core.hnsw;
 
-import io.vicinal.core.distance.DistanceKernels;
-
 /**
  * The neighbour selection heuristic (algorithm 4 of arXiv 1603.09320, without its extensions).
  *
@@ -11,15 +9,10 @@ import io.vicinal.core.distance.DistanceKernels;
  * heuristic says.
  */
 final class NeighborSelection {
-  /** So many chosen nodes are compared with a candidate before it is asked whether one is near. */
-  private static final int GROUP = DistanceKernels.ROWS;
-
   private final HnswGraph graph;
-  private final VectorStorage vectors;
 
-  NeighborSelection(HnswGraph graph, VectorStorage vectors) {
+  NeighborSelection(HnswGraph graph) {
     this.graph = graph;
-    this.vectors = vectors;
   }
 
   /**
@@ -28,8 +21,7 @@ final class NeighborSelection {
    * @param candidates sorted, nearest to the base first; the first {@code count} of them
    * @param base the node whose tree edges are among the candidates, or {@link IntTable#NONE} where
    *     there are none: above the ground, and for a node that has no parent yet
-   * @param scratch receives the chosen nodes in {@code kept}, nearest first; the batch is
-   *     overwritten
+   * @param scratch receives the chosen nodes in {@code kept}, nearest first
    * @return how many were chosen
    */
   int select(long[] candidates, int count, int base, int limit, Scratch scratch) {
@@ -63,18 +55,6 @@ final class NeighborSelection {
 
   /** Whether a node is nearer to the base than to each of the first {@code size} that are kept. */
   boolean isDiverse(int node, float rankToBase, int size, Scratch scratch) {
-    VectorQuery query = scratch.candidate.set(vectors.chunk(node), vectors.offset(node));
-    for (int first = 0; first < size; first += GROUP) {
-      int count = Math.min(GROUP, size - first);
-      System.arraycopy(scratch.kept, first, scratch.batch, 0, count);
-      query.ranks(scratch.batch, count, scratch.ranks);
-      scratch.distances += count;
-      for (int i = 0; i < count; i++) {
-        if (scratch.ranks[i] < rankToBase) {
-          return false;
-        }
-      }
-    }
-    return true;
+    return !scratch.keptVectors.hasNearer(node, rankToBase, size, scratch);
   }
 }

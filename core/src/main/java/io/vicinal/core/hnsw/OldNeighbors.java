@@ -14,13 +14,11 @@ import java.util.Arrays;
  */
 final class OldNeighbors {
   private final GraphPart part;
-  private final VectorStorage vectors;
   private final int[] list;
   private final long[] candidates;
 
-  OldNeighbors(GraphPart part, VectorStorage vectors) {
+  OldNeighbors(GraphPart part) {
     this.part = part;
-    this.vectors = vectors;
     this.list = part.newList();
     this.candidates = new long[list.length];
   }
@@ -29,11 +27,12 @@ final class OldNeighbors {
   int nearest(int node, Scratch scratch) {
     int number = part.number(node);
     int count = part.graph().neighbors(node, 0, list);
+    VectorQuery vector = scratch.vectorQuery.ofRow(number);
     int live = 0;
     for (int i = 0; i < count; i++) {
       if (part.isLive(list[i])) {
         int neighbor = part.number(list[i]);
-        candidates[live++] = Candidates.of(vectors.rank(number, neighbor), neighbor);
+        candidates[live++] = Candidates.of(vector.rank(neighbor), neighbor);
       }
     }
     scratch.distances += live;

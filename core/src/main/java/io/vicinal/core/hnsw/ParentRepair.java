@@ -11,17 +11,15 @@ package io.vicinal.core.hnsw;
 final class ParentRepair {
   private final GraphPart part;
   private final HnswGraph graph;
-  private final VectorStorage vectors;
   private final GraphLinks links;
   private final GraphWalk walk;
 
   /** For each node one above it in its tree, a root for itself; counted from the first node. */
   private final int[] above;
 
-  ParentRepair(GraphPart part, HnswGraph graph, VectorStorage vectors, GraphLinks links) {
+  ParentRepair(GraphPart part, HnswGraph graph, IndexVectors vectors, GraphLinks links) {
     this.part = part;
     this.graph = graph;
-    this.vectors = vectors;
     this.links = links;
     this.walk = new GraphWalk(graph, vectors);
     this.above = new int[part.live()];
@@ -56,7 +54,7 @@ final class ParentRepair {
         return;
       }
     }
-    VectorQuery query = scratch.vectorQuery.set(vectors.chunk(orphan), vectors.offset(orphan));
+    VectorQuery query = scratch.vectorQuery.ofRow(orphan);
     walk.walkForNeighbors(query, root, 0, graph.parameters().efConstruction(), scratch);
     for (int i = 0; i < scratch.pool.size(); i++) {
       if (join(orphan, scratch.pool.node(i), scratch)) {

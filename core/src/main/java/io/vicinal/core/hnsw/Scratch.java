@@ -21,8 +21,10 @@ final class Scratch {
   final CandidateHeap frontier = new CandidateHeap();
   final VectorQuery vectorQuery;
 
-  /** A candidate of a neighbour selection, to be compared with those that were chosen. */
-  final VectorQuery candidate;
+  final KeptVectors keptVectors;
+
+  /** Where a row lies that is being coded. */
+  final RowPlace place = new RowPlace();
 
   /** A prepared query, padded as rows are. */
   final float[] prepared;
@@ -59,7 +61,7 @@ final class Scratch {
   private Scratch(int maxDegree, IndexVectors vectors) {
     tied = new TiedRows(vectors.metric());
     vectorQuery = vectors.newQuery();
-    candidate = vectors.newQuery();
+    keptVectors = new KeptVectors(vectors, maxDegree);
     prepared = new float[vectors.width()];
     batch = new int[2 * maxDegree];
     ranks = new float[2 * maxDegree];

@@ -17,8 +17,8 @@ final class Shortlist {
   private final NeighborSelection selection;
   private final int wanted;
 
-  Shortlist(HnswGraph graph, VectorStorage vectors) {
-    this.selection = new NeighborSelection(graph, vectors);
+  Shortlist(HnswGraph graph) {
+    this.selection = new NeighborSelection(graph);
     this.wanted = graph.parameters().m();
   }
 

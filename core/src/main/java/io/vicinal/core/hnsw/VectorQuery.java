@@ -1,18 +1,44 @@
 package io.vicinal.core.hnsw;
 
-/** A query whose ranks are computed from the vectors themselves. */
+/** A query whose ranks are computed from the vectors themselves. One thread. */
 abstract class VectorQuery implements QueryRanks {
+  private final IndexVectors rows;
+  private final RowPlace own = new RowPlace();
+  private final RowPlace other = new RowPlace();
+
   /** Holds the vector. */
   float[] query = {};
 
   /** The first component of the vector. */
   int offset;
 
+  VectorQuery(IndexVectors rows) {
+    this.rows = rows;
+  }
+
   /** Takes the vector at a place for the query; it is padded as rows are, and not copied. */
   final VectorQuery set(float[] vector, int at) {
     query = vector;
     offset = at;
     return this;
+  }
+
+  /** Takes the vector of a row for the query. */
+  VectorQuery ofRow(int row) {
+    rows.locate(row, own);
+    return set(own.array(), own.offset());
+  }
+
+  /** Whether a row has the components of the query. */
+  final boolean isEqualTo(int row) {
+    rows.locate(row, other);
+    float[] vector = other.array();
+    for (int i = 0; i < rows.dimension(); i++) {
+      if (query[offset + i] != vector[other.offset() + i]) {
+        return false;
+      }
+    }
+    return true;
   }
 
   @Override

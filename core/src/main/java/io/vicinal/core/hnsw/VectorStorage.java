@@ -153,24 +153,6 @@ final class VectorStorage extends IndexVectors {
     return sum;
   }
 
-  /** The rank of two rows. */
-  float rank(int a, int b) {
-    return rank(chunk(a), layout.offset(a), b);
-  }
-
-  /** Whether two rows have the same components. */
-  boolean equal(int a, int b) {
-    float[] one = chunk(a);
-    float[] other = chunk(b);
-    int shift = layout.offset(b) - layout.offset(a);
-    for (int i = layout.offset(a); i < layout.offset(a) + dimension(); i++) {
-      if (one[i] != other[i + shift]) {
-        return false;
-      }
-    }
-    return true;
-  }
-
   private static final class Query extends VectorQuery {
     private final VectorStorage vectors;
     private final int[] places = new int[2 * DistanceKernels.ROWS];
@@ -181,6 +163,7 @@ final class VectorStorage extends IndexVectors {
     private int touched;
 
     Query(VectorStorage vectors) {
+      super(vectors);
       this.vectors = vectors;
     }
 

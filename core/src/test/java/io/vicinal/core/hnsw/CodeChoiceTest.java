@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vicinal.api.HnswParameters;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Quantization;
-import io.vicinal.core.distance.MetricDistance;
 import org.junit.jupiter.api.Test;
 
 class CodeChoiceTest {
@@ -15,24 +14,22 @@ class CodeChoiceTest {
   /** Refused codes stayed on the heap as long as the index, in the scratches of its searches. */
   @Test
   void leavesNothingInTheScratchesOfSearches() {
-    VectorStorage vectors = new VectorStorage(MetricDistance.of(Metric.EUCLIDEAN), DIMENSION, ROWS);
-    HnswGraph graph = new HnswGraph(HnswParameters.of(4, 20, 20), 1, ROWS);
-    Scratch.Pool scratches = new Scratch.Pool(1, 8, vectors);
-    IndexInsertion insertion = new IndexInsertion(vectors, graph, scratches, null);
+    HnswIndex index =
+        HnswIndex.create(Metric.EUCLIDEAN, DIMENSION, HnswParameters.of(4, 20, 20), 1, ROWS);
+    Scratch.Pool scratches = new Scratch.Pool(1, 8, index.vectors());
     ClusteredVectors source = ClusteredVectors.of(31, DIMENSION, 20);
     for (int row = 0; row < ROWS; row++) {
       float[] vector = source.next();
       // Far apart in one component: codes of the others have no range left.
       vector[0] = row % 2 == 0 ? 1e5f : -1e5f;
-      insertion.add(
-          (ordinal, into, offset) -> System.arraycopy(vector, 0, into, offset, DIMENSION), row);
+      index.add(vector);
     }
     Scratch scratch = scratches.borrow();
     scratches.giveBack(scratch);
     Quantization wanted = Quantization.of(Quantization.Scheme.SQ7);
-    GraphWalk walk = new GraphWalk(graph, vectors);
+    GraphWalk walk = new GraphWalk(index.graph(), index.vectors());
 
-    CodeChoice choice = new CodeChoice("v", wanted, insertion, graph, walk, scratches, () -> {});
+    CodeChoice choice = new CodeChoice("v", wanted, index, walk, scratches, () -> {});
     assertThat(choice.choose()).isNull();
 
     assertThat(scratch.distances).isZero();

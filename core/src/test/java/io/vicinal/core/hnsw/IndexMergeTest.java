@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.HnswParameters;
 import io.vicinal.api.Metric;
+import io.vicinal.api.Storage;
 import io.vicinal.api.VectorField;
 import io.vicinal.core.distance.MetricDistance;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class IndexMergeTest {
@@ -147,7 +149,7 @@ class IndexMergeTest {
     for (int row = 100; row < 1500; row++) {
       vectors.append(VectorSource.of(part.rows), row);
     }
-    OldNeighbors neighbors = new OldNeighbors(old, vectors);
+    OldNeighbors neighbors = new OldNeighbors(old);
     Scratch scratch = new Scratch.Pool(1, PARAMETERS.maxM0(), vectors).borrow();
     int begun = 0;
     int[] list = old.newList();
@@ -282,6 +284,30 @@ class IndexMergeTest {
       sum += HnswIndexTest.recall(found, index.exact(query, K, null));
     }
     return sum / queries.length;
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"COSINE", "DOT"})
+  void makesTheSameGraphOfMappedVectorsWithoutCopyingThem(Metric metric) {
+    VectorField field = new VectorField("v", DIMENSION, metric, PARAMETERS).with(Storage.MEMORY);
+    List<Part> parts = List.of(part(field, source.next(1500)), part(field, source.next(900)));
+    HnswIndex copied = merge(field, 0.1, parts).index;
+    VectorField mappedField = field.with(Storage.MAPPED);
+    HnswIndex mapped = merge(mappedField, 0, parts).index;
+
+    int[] expected = new int[PARAMETERS.maxM0()];
+    int[] actual = new int[PARAMETERS.maxM0()];
+    for (int node = 0; node < copied.size(); node++) {
+      copied.graph().neighbors(node, 0, expected);
+      mapped.graph().neighbors(node, 0, actual);
+      assertThat(actual).as("node %d, seed %d", node, SEED).isEqualTo(expected);
+    }
+    mapped.encode(mappedField, () -> {});
+    assertThat(mapped.isCoded()).isTrue();
+    assertThat(mapped.memory().vectors()).isLessThanOrEqualTo(8L * mapped.size());
+    assertThat(mapped.memory().total())
+        .isLessThan(IndexMerge.memoryNeeded(mappedField, mapped.size()));
+    assertThat(copied.memory().total()).isLessThan(IndexMerge.memoryNeeded(field, copied.size()));
   }
 
   /** There are codes only where the vectors do not lie in the processor's cache. */

@@ -103,15 +103,13 @@ class MappedIndexTest {
   }
 
   @Test
-  void takeNoRowsAndNoOtherCodes() {
+  void takeNoRows() {
     HnswIndex mapped =
         HnswIndexTest.indexOf(PARAMETERS, Metric.DOT, base).mapped(VectorSource.of(base));
     assertThatThrownBy(() -> mapped.add(base[0])).isInstanceOf(IllegalStateException.class);
     assertThatThrownBy(() -> mapped.addAll(VectorSource.of(base), 1, Runnable::run, 1))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("without room");
-    assertThatThrownBy(() -> mapped.encode("v", Quantization.AUTO))
-        .isInstanceOf(IllegalStateException.class);
     assertThat(mapped.size()).isEqualTo(ROWS);
   }
 
