@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the log of a shard short: lets go of entries when the engine has them on disk, and has it
  * bring them there when they have become too many bytes, or too old, for the next restart to
- * replay.
+ * replay. It also gives the engine its turn to take back the space of dead rows.
  *
  * <p>Entries that add no rows never fill a segment: a count of rows alone would let a log of
  * deletes grow for ever. For one thread.
@@ -63,6 +63,9 @@ final class LogUpkeep {
    */
   void run(long now) {
     try {
+      if (log.status().failure().isEmpty()) {
+        engine.recoverSpace(now);
+      }
       keepShort(now);
     } catch (Throwable e) {
       if (!engine.hasEnded()) {

@@ -8,7 +8,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What becomes due in an embedded collection while nobody calls: writes that have waited long are
- * sealed, and expired snapshots deleted. For one thread at a time.
+ * sealed, expired snapshots deleted, and the space of dead rows is taken back. For one thread at a
+ * time.
  */
 final class CollectionUpkeep {
   private static final Logger logger = LoggerFactory.getLogger(CollectionUpkeep.class);
@@ -20,6 +21,7 @@ final class CollectionUpkeep {
   private final Duration maxAge;
   private long sealed;
   private long since;
+  private long cut;
 
   CollectionUpkeep(
       String name, CollectionEngine engine, LoggedWrites writes, DatabaseOptions options) {
@@ -36,13 +38,25 @@ final class CollectionUpkeep {
   void run() {
     try {
       engine.forgetExpiredSnapshots();
-      sealWhatIsOld(clock.nanoTime());
+      long now = clock.nanoTime();
+      engine.recoverSpace(now);
+      sealWhatIsOld(now);
+      cutLog();
     } catch (RuntimeException | Error e) {
       if (engine.hasEnded()) {
         logger.debug("maintenance of collection '{}' ended because it was closed", name, e);
       } else {
         logger.error("maintenance of collection '{}' failed and will be retried", name, e);
       }
+    }
+  }
+
+  private void cutLog() {
+    long durable = engine.durableSequence();
+    if (durable != cut) {
+      // First, so that a disk that refuses is not asked every second.
+      cut = durable;
+      writes.cutLog();
     }
   }
 

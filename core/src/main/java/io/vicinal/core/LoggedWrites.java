@@ -121,6 +121,21 @@ final class LoggedWrites {
     }
   }
 
+  /** Cuts the log behind what was sealed, also where no further write comes to do that. */
+  void cutLog() {
+    applyLock.lock();
+    try {
+      if (!logClosed) {
+        long durable = engine.durableSequence();
+        log.endFileBefore(durable + 1);
+        log.truncateBefore(durable + 1);
+        truncated = durable;
+      }
+    } finally {
+      applyLock.unlock();
+    }
+  }
+
   /** Refuses writes from now on, waits for those under way, and closes the log. */
   void close(Ending how) {
     appendLock.lock();

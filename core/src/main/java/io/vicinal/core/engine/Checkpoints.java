@@ -1,5 +1,7 @@
 package io.vicinal.core.engine;
 
+import static java.util.stream.Collectors.toSet;
+
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongToIntFunction;
 import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
@@ -132,6 +135,27 @@ final class Checkpoints {
     manifests.deleteOrphans();
   }
 
+  /** Deletes the segments that only older manifests name, with those manifests. */
+  synchronized void deleteSuperseded() {
+    state.requireOpen();
+    manifests.deleteSuperseded();
+  }
+
+  /** The version of the newest manifest. */
+  long manifestVersion() {
+    return manifests.current().version();
+  }
+
+  /** The size of the segments on disk that a view has not: for snapshots, or about to go. */
+  long bytesBeside(EngineView view) {
+    Set<Long> inView = view.segments().stream().map(each -> each.segment().id()).collect(toSet());
+    return directory.subdirectories().stream()
+        .filter(name -> SegmentDescriptor.id(name) > 0)
+        .filter(name -> !inView.contains(SegmentDescriptor.id(name)))
+        .mapToLong(directory::subdirectoryBytes)
+        .sum();
+  }
+
   /** Where the files are. */
   String location() {
     return directory.location();
@@ -146,7 +170,9 @@ final class Checkpoints {
   synchronized void checkpoint() {
     forgetExpired();
     SavedState captured = state.freeze();
-    if (captured.position().equals(saved.position())) {
+    // A merge may have ended with a segment of which every row was deleted meanwhile.
+    if (captured.position().equals(saved.position())
+        && saved.segments().stream().allMatch(segment -> segment.liveRows() > 0)) {
       return;
     }
     List<SegmentView> sealed = new ArrayList<>();

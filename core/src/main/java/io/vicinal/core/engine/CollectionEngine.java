@@ -63,6 +63,7 @@ public final class CollectionEngine implements AutoCloseable {
   private final CommitReads commits;
   private final SnapshotReader snapshots;
   private final SnapshotViews snapshotViews;
+  private final SpaceRecovery recovery = new SpaceRecovery();
   private final AtomicBoolean rotating = new AtomicBoolean();
   private final AtomicBoolean compacting = new AtomicBoolean();
   private final AtomicBoolean trying = new AtomicBoolean();
@@ -88,7 +89,12 @@ public final class CollectionEngine implements AutoCloseable {
     this.snapshotViews = new SnapshotViews(options.snapshotMemory(), snapshots::open, state::has);
     this.reader =
         new CollectionReader(
-            schema, state::acquire, snapshotViews::acquire, this::tryLater, rowSets);
+            schema,
+            state::acquire,
+            snapshotViews::acquire,
+            this::tryLater,
+            rowSets,
+            checkpoints::bytesBeside);
     this.commits = new CommitReads(state, reader);
     this.snapshots = snapshots;
   }
@@ -204,10 +210,16 @@ public final class CollectionEngine implements AutoCloseable {
       checkpoints.checkpoint();
     }
     T outcome = entry.get();
-    if (isFull(1) && rotating.compareAndSet(false, true)) {
-      inBackground(options.sealExecutor(), "sealing a segment", this::checkpoint, rotating);
+    if (isFull(1)) {
+      sealLater();
     }
     return outcome;
+  }
+
+  private void sealLater() {
+    if (rotating.compareAndSet(false, true)) {
+      inBackground(options.sealExecutor(), "sealing a segment", this::checkpoint, rotating);
+    }
   }
 
   /** As {@link #apply(LogPosition, List)}, for a log without terms and transactions. */
@@ -265,6 +277,32 @@ public final class CollectionEngine implements AutoCloseable {
    */
   public int compact() {
     return compactor.run();
+  }
+
+  /**
+   * Takes back the space of dead rows and superseded files in the background, when that is due. To
+   * be called about once a second, by one thread at a time.
+   *
+   * @param now nanoseconds, as of {@link System#nanoTime}
+   */
+  public void recoverSpace(long now) {
+    if (rotating.get()) {
+      return;
+    }
+    SpaceRecovery.Step step;
+    try (EngineView view = state.acquire()) {
+      step = recovery.next(view, checkpoints.manifestVersion(), now);
+    }
+    switch (step) {
+      case NOTHING -> {}
+      case REWRITE -> sealLater();
+      case DELETE_SUPERSEDED ->
+          inBackground(
+              options.sealExecutor(),
+              "deleting superseded segments",
+              checkpoints::deleteSuperseded,
+              new AtomicBoolean(true));
+    }
   }
 
   /**
@@ -373,7 +411,8 @@ public final class CollectionEngine implements AutoCloseable {
         () -> snapshotViews.acquire(snapshot),
         snapshotViews::acquire,
         search -> {},
-        rowSets);
+        rowSets,
+        view -> 0);
   }
 
   /**

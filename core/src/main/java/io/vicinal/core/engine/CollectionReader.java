@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Schema;
@@ -50,6 +51,7 @@ public final class CollectionReader implements ShardReader {
   private final Function<Snapshot, EngineView> snapshots;
   private final Consumer<EngineSearch> opened;
   private final FilterMemory.RowSets rowSets;
+  private final ToLongFunction<EngineView> bytesBeside;
   private volatile @Nullable Known known;
 
   private record Known(Projection projection, RecordReader reader) {}
@@ -60,23 +62,26 @@ public final class CollectionReader implements ShardReader {
    * @param views a view for each call, which closes it
    * @param snapshots the same of a snapshot that a state is compared with
    * @param opened is told of each search before it runs
+   * @param bytesBeside the size of the segments on disk that a view has not
    */
   CollectionReader(
       CollectionSchema schema,
       Supplier<EngineView> views,
       Function<Snapshot, EngineView> snapshots,
       Consumer<EngineSearch> opened,
-      FilterMemory.RowSets rowSets) {
+      FilterMemory.RowSets rowSets,
+      ToLongFunction<EngineView> bytesBeside) {
     this.schema = schema;
     this.views = views;
     this.snapshots = snapshots;
     this.opened = opened;
     this.rowSets = rowSets;
+    this.bytesBeside = bytesBeside;
   }
 
   /** The same of other states. */
   CollectionReader of(Supplier<EngineView> others) {
-    return new CollectionReader(schema, others, snapshots, opened, rowSets);
+    return new CollectionReader(schema, others, snapshots, opened, rowSets, bytesBeside);
   }
 
   /** The schema of the collection. */
@@ -206,7 +211,7 @@ public final class CollectionReader implements ShardReader {
   @Override
   public CollectionStatistics statistics() {
     try (EngineView view = views.get()) {
-      long bytes = 0;
+      long bytes = bytesBeside.applyAsLong(view);
       Map<String, FieldStatistics> fields = new LinkedHashMap<>();
       for (SegmentView segment : view.segments()) {
         bytes += segment.bytes();

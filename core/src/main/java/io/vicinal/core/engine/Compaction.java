@@ -42,7 +42,7 @@ record Compaction(List<SegmentView> sources) {
     List<SegmentView> segments =
         candidates.stream().filter(segment -> segment.liveRows() > 0).toList();
     for (SegmentView segment : segments) {
-      if (segment.deleted().getCardinality() > MAX_DELETED * segment.rows().count()) {
+      if (isWorthRewriting(segment)) {
         return new Compaction(List.of(segment));
       }
     }
@@ -57,6 +57,11 @@ record Compaction(List<SegmentView> sources) {
       }
     }
     return new Compaction(List.of());
+  }
+
+  /** Whether so much of a segment is deleted that it is rewritten by itself. */
+  static boolean isWorthRewriting(SegmentView segment) {
+    return segment.deleted().getCardinality() > MAX_DELETED * segment.rows().count();
   }
 
   /** The first segments of a class, without those with which they would be too large together. */

@@ -37,7 +37,12 @@ public final class SegmentReader implements AutoCloseable {
     FilterMemory filters = new FilterMemory(view.liveRows() * FILTER_BYTES_PER_ROW);
     this.reader =
         new CollectionReader(
-            schema, view::shared, SegmentReader::noSnapshot, search -> {}, filters.open());
+            schema,
+            view::shared,
+            SegmentReader::noSnapshot,
+            search -> {},
+            filters.open(),
+            each -> 0);
   }
 
   private static EngineView noSnapshot(Snapshot wanted) {

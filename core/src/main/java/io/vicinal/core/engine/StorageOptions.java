@@ -10,7 +10,8 @@ import io.vicinal.core.memory.MemoryPart;
  *
  * @param maxGrowingRows rows of each in memory at which they are sealed, 1 or more
  * @param maxGrowingBytes bytes of each in memory at which they are sealed, 1 or more
- * @param keptManifests manifests of each on disk, the newest included, 1..1000
+ * @param keptManifests manifests of each on disk, the newest included, 1..1000; an idle one keeps
+ *     none that names a superseded segment
  * @param mergeBytesPerSecond bytes a second at which merged segments of all together are written, 1
  *     or more; {@link Long#MAX_VALUE} is no limit
  * @param snapshotBytes bytes of memory that opened snapshots of all together may take, 0 or more;

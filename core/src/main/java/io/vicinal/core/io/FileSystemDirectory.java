@@ -3,6 +3,7 @@ package io.vicinal.core.io;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.io.Uninterrupted.IoCall;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -90,6 +91,13 @@ public final class FileSystemDirectory implements StorageDirectory {
   @Override
   public long length(String file) {
     return call("find the length of", resolve(file), () -> Files.size(resolve(file)));
+  }
+
+  @Override
+  public long subdirectoryBytes(String name) {
+    // Unlike Files, File takes what has gone for empty.
+    File[] files = resolve(name).toFile().listFiles();
+    return files == null ? 0 : Stream.of(files).mapToLong(File::length).sum();
   }
 
   @Override

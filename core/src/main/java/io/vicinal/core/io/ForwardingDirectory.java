@@ -44,6 +44,11 @@ public abstract class ForwardingDirectory implements StorageDirectory {
   }
 
   @Override
+  public long subdirectoryBytes(String name) {
+    return directory.subdirectoryBytes(name);
+  }
+
+  @Override
   public long freeBytes() {
     return directory.freeBytes();
   }

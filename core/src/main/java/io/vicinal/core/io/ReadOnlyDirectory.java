@@ -40,6 +40,11 @@ final class ReadOnlyDirectory implements StorageDirectory {
   }
 
   @Override
+  public long subdirectoryBytes(String name) {
+    return directory.subdirectoryBytes(name);
+  }
+
+  @Override
   public long freeBytes() {
     return directory.freeBytes();
   }

@@ -42,6 +42,9 @@ public interface StorageDirectory {
   /** The length of a file in bytes. */
   long length(String file);
 
+  /** What the files of a subdirectory take on the disk; those that go meanwhile count as 0. */
+  long subdirectoryBytes(String name);
+
   /** How many more bytes its disk has room for, about. */
   long freeBytes();
 

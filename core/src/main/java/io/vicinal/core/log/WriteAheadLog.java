@@ -239,6 +239,21 @@ public final class WriteAheadLog implements AutoCloseable {
     directory.sync();
   }
 
+  /**
+   * Begins a new file if the present one has only records before a sequence number, so that {@link
+   * #truncateBefore} can delete it.
+   */
+  public void endFileBefore(long sequence) {
+    appendLock.lock();
+    try {
+      if (!closed && failure == null && active.hasRecords() && appended < sequence) {
+        rotate();
+      }
+    } finally {
+      appendLock.unlock();
+    }
+  }
+
   private List<LogFile> filesBefore(long sequence) {
     appendLock.lock();
     try {

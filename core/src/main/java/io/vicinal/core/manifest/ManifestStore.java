@@ -13,6 +13,7 @@ import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.manifest.Manifest.ManifestSegment;
 import io.vicinal.core.segment.SegmentDescriptor;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -235,9 +236,25 @@ public final class ManifestStore {
     return true;
   }
 
+  /**
+   * Deletes the manifests before the newest if they name segments that it does not, and what only
+   * they name. Otherwise these would stay until the next publications, which need never come.
+   */
+  public void deleteSuperseded() {
+    List<Long> older = versions(directory).stream().filter(v -> v < current.version()).toList();
+    Set<String> superseded = new HashSet<>(Manifest.namedBy(readable(older)));
+    superseded.removeAll(Manifest.namedBy(List.of(current)));
+    if (!superseded.stream().allMatch(DeletesFile::isName)) {
+      attempt(directory, () -> deleteManifests(older));
+    }
+  }
+
   private void deleteOldManifests() {
     List<Long> versions = versions(directory);
-    List<Long> old = versions.subList(0, Math.max(0, versions.size() - kept));
+    deleteManifests(versions.subList(0, Math.max(0, versions.size() - kept)));
+  }
+
+  private void deleteManifests(List<Long> old) {
     Set<String> unneeded = Manifest.namedBy(readable(old));
     for (long version : old) {
       directory.delete(name(version));

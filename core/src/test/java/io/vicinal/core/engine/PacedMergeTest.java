@@ -40,7 +40,7 @@ class PacedMergeTest {
       seal(engine, 4);
       assertThat(time.pauses()).isZero();
       assertThat(engine.compact()).isEqualTo(1);
-      long bytes = engine.reader().statistics().bytes();
+      long bytes = engine.reader().contents().segments().get(0).bytes();
       assertThat(time.nanos()).isGreaterThan(Duration.ofSeconds(bytes / 2000).toNanos());
     }
   }

@@ -216,6 +216,14 @@ public final class FaultyDirectory implements StorageDirectory {
   }
 
   @Override
+  public long subdirectoryBytes(String name) {
+    synchronized (disk) {
+      FaultyDirectory child = children.get(name);
+      return child == null ? 0 : child.list().stream().mapToLong(child::length).sum();
+    }
+  }
+
+  @Override
   public long freeBytes() {
     return disk.free();
   }
