@@ -23,9 +23,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -172,12 +174,13 @@ final class OpenCollections {
   synchronized void follow(List<CatalogEntry> catalog, ReplicatedLogs logs) {
     SortedMap<String, OpenCollection> next = new TreeMap<>(open);
     SortedMap<String, UnopenedCollection> broken = new TreeMap<>(unopened);
-    next.values().removeIf(each -> !isIn(catalog, each.entry()));
-    broken.values().removeIf(each -> !isIn(catalog, each.entry()));
+    Set<Long> named = catalog.stream().map(CatalogEntry::id).collect(Collectors.toSet());
+    next.values().removeIf(each -> !named.contains(each.entry().id()));
+    broken.values().removeIf(each -> !named.contains(each.entry().id()));
     List<OpenCollection> dropped =
-        open.values().stream().filter(each -> !isIn(catalog, each.entry())).toList();
+        open.values().stream().filter(each -> !named.contains(each.entry().id())).toList();
     List<UnopenedCollection> droppedBroken =
-        unopened.values().stream().filter(each -> !isIn(catalog, each.entry())).toList();
+        unopened.values().stream().filter(each -> !named.contains(each.entry().id())).toList();
     ShardOpening opening = new ShardOpening(directory, context, logs, arrivals::lacksEntries);
     opening.open(
         catalog.stream()
@@ -278,10 +281,6 @@ final class OpenCollections {
     return catalog.stream().anyMatch(each -> each.spec().name().equals(name))
         ? Ending.REPLACED
         : Ending.DROPPED;
-  }
-
-  private static boolean isIn(List<CatalogEntry> catalog, CatalogEntry entry) {
-    return catalog.stream().anyMatch(each -> each.id() == entry.id());
   }
 
   /** Finishes the writes under way; there will be no others. */

@@ -10,6 +10,7 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import org.apache.ratis.io.CorruptedFileException;
 import org.apache.ratis.protocol.exceptions.ChecksumException;
@@ -34,10 +35,16 @@ final class LogDamage {
    * @param name what the log is for, for messages
    * @param directory where its files are
    * @param cause what Ratis says
-   * @return a {@link DamagedFileException} that names the file if one is damaged, otherwise {@link
-   *     ErrorCode#STORAGE_FAILURE}
+   * @return a {@link DamagedFileException} that names the file if one is damaged, {@link
+   *     ErrorCode#OVERLOADED} if the process lacks memory, threads or file descriptors, otherwise
+   *     {@link ErrorCode#STORAGE_FAILURE}
    */
   static VicinalException explain(String name, Path directory, Exception cause) {
+    Optional<String> shortage = shortage(cause);
+    if (shortage.isPresent()) {
+      return new VicinalException(
+          ErrorCode.OVERLOADED, "cannot open the log of " + name + ": " + shortage.get(), cause);
+    }
     try {
       List<LogFile> files = LogFile.all(directory);
       for (LogFile file : files) {
@@ -65,6 +72,25 @@ final class LogDamage {
             + cause.getMessage()
             + "; see to the disk, then open the database again",
         cause);
+  }
+
+  /** What the process has run out of, if that is the cause, and the remedy. */
+  private static Optional<String> shortage(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      String message = String.valueOf(cause.getMessage());
+      if (cause instanceof OutOfMemoryError) {
+        return Optional.of(
+            "the process is out of memory or threads ("
+                + message
+                + "); drop collections, or raise -Xmx, -XX:MaxDirectMemorySize or ulimit -u");
+      }
+      // Java has no type for EMFILE.
+      if (cause instanceof IOException && message.contains("Too many open files")) {
+        return Optional.of(
+            "the process has too many open files; drop collections, or allow it more (ulimit -n)");
+      }
+    }
+    return Optional.empty();
   }
 
   private static boolean isDamage(Throwable failure) {

@@ -1,8 +1,11 @@
 package io.vicinal.cluster.ratis;
 
 import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.util.Optional;
 
-/** Private fields of Ratis 3.3. A version that lacks one fails when the first log is opened. */
+/** Private members of Ratis 3.3. A version that lacks one fails when the first log is opened. */
 final class RatisFields {
   private RatisFields() {}
 
@@ -11,6 +14,32 @@ final class RatisFields {
       return type.cast(field(owner, name).get(owner));
     } catch (ReflectiveOperationException e) {
       throw missing(owner, name, e);
+    }
+  }
+
+  /** A field that may be null. */
+  static Optional<Object> find(Object owner, String name) {
+    return Optional.ofNullable(read(owner, name, Object.class));
+  }
+
+  /** A method without parameters. */
+  static Runnable method(Object owner, String name) {
+    try {
+      Method method = owner.getClass().getDeclaredMethod(name);
+      method.setAccessible(true);
+      return () -> invoke(owner, method);
+    } catch (NoSuchMethodException e) {
+      throw missing(owner, name, e);
+    }
+  }
+
+  private static void invoke(Object owner, Method method) {
+    try {
+      method.invoke(owner);
+    } catch (InvocationTargetException e) {
+      throw new IllegalStateException(method + " failed", e.getCause());
+    } catch (IllegalAccessException e) {
+      throw missing(owner, method.getName(), e);
     }
   }
 
@@ -23,18 +52,20 @@ final class RatisFields {
   }
 
   private static Field field(Object owner, String name) throws NoSuchFieldException {
-    Field field = owner.getClass().getDeclaredField(name);
-    field.setAccessible(true);
-    return field;
+    for (Class<?> type = owner.getClass(); type != null; type = type.getSuperclass()) {
+      for (Field field : type.getDeclaredFields()) {
+        if (field.getName().equals(name)) {
+          field.setAccessible(true);
+          return field;
+        }
+      }
+    }
+    throw new NoSuchFieldException(name);
   }
 
   private static LinkageError missing(Object owner, String name, Exception cause) {
     return new LinkageError(
-        "no access to field '"
-            + name
-            + "' of "
-            + owner.getClass().getName()
-            + "; expected Ratis 3.3",
+        "no access to '" + name + "' of " + owner.getClass().getName() + "; expected Ratis 3.3",
         cause);
   }
 }

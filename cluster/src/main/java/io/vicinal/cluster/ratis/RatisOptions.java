@@ -6,8 +6,7 @@ import io.vicinal.api.VicinalException;
 /**
  * How Ratis keeps logs on this node.
  *
- * @param maxEntryBytes the largest entry, 64 KiB..64 MiB. Each log, idle or not, holds a buffer of
- *     this size outside of the heap
+ * @param maxEntryBytes the largest entry, 64 KiB..64 MiB
  * @param segmentBytes the size of a file of a log, at least {@code maxEntryBytes}; a log is trimmed
  *     by whole files
  * @param lagBytes how much of a log is kept for a member that lags or is absent, 0 or more. One

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.conf.Parameters;
@@ -166,7 +167,7 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
 
   /** Each log takes some bytes ahead when it is opened, also the first, which is not there yet. */
   static void requireRoom(Path directory, long free, int logs) {
-    long needed = (long) RatisSettings.PREALLOCATED_BYTES * Math.max(1, logs);
+    long needed = (long) FullDisk.OPENING_BYTES * Math.max(1, logs);
     if (free < needed) {
       throw new VicinalException(
           ErrorCode.STORAGE_FAILURE,
@@ -312,6 +313,7 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
       }
       adapter.beforeClose(new IdleWriter(division.getRaftLog())::wakeWhenClosed);
       adapter.opened(division.getRaftLog());
+      makeCheapWhileIdle(division, adapter);
     } catch (IOException | IllegalStateException e) {
       throw LogDamage.explain(group.name(), files, e);
     }
@@ -324,6 +326,18 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
             leadership,
             () -> stop(id))
         .watchFailure();
+  }
+
+  /** Ratis is made for a few busy logs; a node may have hundreds that are idle. */
+  private static void makeCheapWhileIdle(RaftServer.Division member, RatisStateMachine machine) {
+    RaftLog log = member.getRaftLog();
+    CacheEviction cache =
+        CacheEviction.install(log, () -> machine.getLastAppliedTermIndex().getIndex());
+    // Ratis has read the last files to open the log, and the next log is opened right away.
+    cache.forgetApplied();
+    CompletableFuture<?> unused = machine.ready().thenRun(cache::forgetApplied);
+    WriterTasks.install(log, cache::forgetApplied);
+    CommitSignal.install(member);
   }
 
   @Override

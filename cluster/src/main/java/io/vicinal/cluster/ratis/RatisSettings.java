@@ -26,8 +26,8 @@ final class RatisSettings {
   /** What its log puts around that: a length before it and a checksum behind it. */
   private static final int FRAME_BYTES = 8;
 
-  /** By how much the open file of a log is ahead of its end. */
-  static final int PREALLOCATED_BYTES = 1 << 20;
+  /** By how much the open file of a log is ahead of its end: most small entries do not grow it. */
+  private static final int PREALLOCATED_BYTES = 64 << 10;
 
   /** A pause, and the number of attempts with that pause: first ten, then as many as it takes. */
   private static final String ATTEMPTS = "1ms,10,1s," + Integer.MAX_VALUE;
@@ -58,9 +58,6 @@ final class RatisSettings {
     GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf(Integer.MAX_VALUE));
     GrpcConfigKeys.Server.setHost(properties, self.host());
     GrpcConfigKeys.Server.setPort(properties, self.port());
-    // The default of 150 ms elects a new leader for a slow sync, or a pause of the collector.
-    RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(1000));
-    RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(2000));
     // For FirstElections. A node that comes back and asks early unseats nobody: it is a pre-vote.
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(100));
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(2000));
@@ -118,7 +115,7 @@ final class RatisSettings {
   private static void log(RaftProperties properties, RatisOptions options) {
     SizeInBytes entry = SizeInBytes.valueOf(options.maxEntryBytes() + (long) OVERHEAD_BYTES);
     SizeInBytes segment = SizeInBytes.valueOf(options.segmentBytes());
-    // The size of the largest entry, and with it what an idle log costs.
+    // The size of the largest entry. WriteBuffer shrinks the buffer as soon as a log is open.
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, entry);
     RaftServerConfigKeys.Log.setWriteBufferSize(
         properties, SizeInBytes.valueOf(entry.getSize() + FRAME_BYTES));
@@ -154,6 +151,10 @@ final class RatisSettings {
   }
 
   private static void timing(RaftProperties properties) {
+    // The default of 150 ms elects a new leader for a slow sync, or a pause of the collector. An
+    // idle leader wakes up once in the longer of the two, also when it has no followers.
+    RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(1000));
+    RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(2000));
     // A laptop that slept, or a long pause of the collector, is no reason to close the server.
     RaftServerConfigKeys.setCloseThreshold(properties, NEVER);
     // Ratis warns of every pause of a third of a second.

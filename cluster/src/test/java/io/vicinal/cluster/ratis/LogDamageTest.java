@@ -56,6 +56,20 @@ class LogDamageTest {
   }
 
   @Test
+  void blamesNoDiskForWhatTheProcessLacks() {
+    Exception memory = new IOException(new OutOfMemoryError("Cannot reserve 4198408 bytes"));
+    assertThat(LogDamage.explain("texts", directory, memory))
+        .satisfies(error -> assertThat(error.code()).isEqualTo(ErrorCode.OVERLOADED))
+        .hasMessageContainingAll("out of memory", "Cannot reserve 4198408 bytes", "-Xmx")
+        .hasMessageNotContaining("disk");
+
+    Exception files = new IOException("raft-meta: Too many open files");
+    assertThat(LogDamage.explain("texts", directory, files))
+        .hasMessageContaining("ulimit -n")
+        .hasMessageNotContaining("disk");
+  }
+
+  @Test
   void missesTheTermBesideFilesOfTheLog() throws IOException {
     Files.write(directory.resolve("log_inprogress_0"), LogFrame.FILE_HEADER);
     Files.createFile(directory.resolve("log_of_somebody"));

@@ -17,11 +17,13 @@ import io.vicinal.cluster.log.ReplicatedLog;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.log.LogPosition;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -31,6 +33,7 @@ import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -143,16 +146,13 @@ class RatisReplicatedLogsIT {
     }
   }
 
-  /** It shows, too, that Ratis still calls the thread what we take it for. */
   @Test
-  void aLogWithoutEvictionFromItsCacheGoesOnAndCloses(@TempDir Path path) {
+  void aLogWithoutAThreadThatEvictsFromItsCacheGoesOnAndCloses(@TempDir Path path) {
     RaftGroupMemberId member =
         RaftGroupMemberId.valueOf(RaftPeerId.valueOf("node"), RaftGroupId.valueOf(GROUP));
     RecordingMachine machine = RecordingMachine.create();
     try (RatisReplicatedLogs logs = start(path)) {
       ReplicatedLog log = open(logs, machine);
-      assertThat(threadsOf(member)).anyMatch(name -> name.contains("cacheEviction"));
-      CacheEviction.end(member);
       assertThat(threadsOf(member)).noneMatch(name -> name.contains("cacheEviction")).isNotEmpty();
       for (int i = 0; i < 10; i++) {
         submit(log, i + "x".repeat(20_000));
@@ -161,6 +161,50 @@ class RatisReplicatedLogsIT {
     }
     // That of the leader ends after its next look at an empty queue.
     await().untilAsserted(() -> assertThat(threadsOf(member)).isEmpty());
+  }
+
+  @Test
+  void keepsEntriesOfAnySizeWhileItsBufferGrowsAndShrinks(@TempDir Path path) {
+    RecordingMachine machine = RecordingMachine.create();
+    List<String> texts = new ArrayList<>();
+    for (int bytes = WriteBuffer.IDLE_BYTES - 150; bytes < WriteBuffer.IDLE_BYTES; bytes += 5) {
+      texts.addAll(List.of("a", "b".repeat(bytes), "c".repeat(64 << 10), "d".repeat(bytes * 3)));
+    }
+    try (RatisReplicatedLogs logs = start(path)) {
+      ReplicatedLog log = open(logs, machine);
+      texts.forEach(text -> submit(log, text));
+      List<CompletableFuture<Applied>> atOnce =
+          texts.stream().map(text -> log.submit(bytes(text))).toList();
+      atOnce.forEach(RatisReplicatedLogsIT::join);
+    }
+    machine = machine.restarted();
+    try (RatisReplicatedLogs logs = start(path)) {
+      open(logs, machine);
+      assertThat(machine.texts()).isEqualTo(Stream.concat(texts.stream(), texts.stream()).toList());
+    }
+  }
+
+  @Test
+  void keepsNoLargeEntryInMemoryWhileItIsIdle(@TempDir Path path) {
+    int large = RatisOptions.DEFAULT.maxEntryBytes();
+    try (RatisReplicatedLogs logs = RatisReplicatedLogs.start(path, "node", RatisOptions.DEFAULT)) {
+      RecordingMachine machine = RecordingMachine.create();
+      ReplicatedLog log = open(logs, machine);
+      submit(log, "x".repeat(large));
+      Object ratis = RatisFields.read(log, "division", RaftServer.Division.class).getRaftLog();
+      Object writer = RatisFields.read(ratis, "fileLogWorker", Object.class);
+      Object cache = RatisFields.read(ratis, "cache", Object.class);
+      Object file = RatisFields.read(cache, "openSegment", Object.class);
+      await()
+          .untilAsserted(
+              () -> {
+                assertThat(RatisFields.read(writer, "writeBuffer", ByteBuffer.class).capacity())
+                    .isEqualTo(WriteBuffer.IDLE_BYTES);
+                assertThat(RatisFields.read(file, "entryCache", Map.class).size()).isZero();
+              });
+      submit(log, "after");
+      assertThat(machine.texts()).hasSize(2);
+    }
   }
 
   private static List<String> threadsOf(RaftGroupMemberId member) {
