@@ -17,7 +17,7 @@
     <vicinal.unit.forks>2</vicinal.unit.forks>
     <!-- Most wait for elections, and use less than half a core. In this order the simulations, which
          use a whole one, are not left for the end. -->
-    <vicinal.it.forks>3</vicinal.it.forks>
+    <vicinal.it.forks>4</vicinal.it.forks>
     <surefire.runOrder>alphabetical</surefire.runOrder>
     <vicinal.test.thread>SEPARATE_THREAD</vicinal.test.thread>
   </properties>

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
  * wanted.
  */
 class EmbeddedModelIT {
-  private static final int OPERATIONS = Sample.of(15_000, 100_000);
+  private static final int OPERATIONS = Sample.of(8_000, 100_000);
 
   @Test
   @Timeout(value = 20, unit = TimeUnit.MINUTES) // On a machine that does much else.

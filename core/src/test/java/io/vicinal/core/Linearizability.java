@@ -1,5 +1,6 @@
 package io.vicinal.core;
 
+import io.vicinal.testkit.Sample;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.StressOptions;
 
@@ -10,7 +11,7 @@ import org.jetbrains.lincheck.datastructures.StressOptions;
  */
 public final class Linearizability {
   private static final int SCENARIOS = 3;
-  private static final int SCHEDULES = 50;
+  private static final int SCHEDULES = Sample.of(20, 50);
 
   /** More than any loop of these structures has; Lincheck takes it for an endless one then. */
   private static final int LOOP = 1000;

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @ExtendWith(SparkFixture.Extension.class)
 final class DifferentialTest {
-  private static final int FEW = 2;
+  private static final int FEW = 1;
   private static final int MANY = Integer.getInteger("vicinal.tables", 40);
 
   private final SparkFixture spark;

@@ -41,6 +41,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -81,6 +82,7 @@ final class FlinkProcessesIT {
   }
 
   @Test
+  @Tag("slow") // The trial above has the same kills, and the job below the jar in lib.
   void sqlJobWithTheConnectorInLibEndsRightThoughItWritesAtLeastOnce() throws Exception {
     Pipeline pipeline = requireNonNull(started);
     FlinkRest flink = pipeline.flink().rest();

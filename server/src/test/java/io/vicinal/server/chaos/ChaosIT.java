@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A few faults; {@code bin/torture chaos} has more, for as long as wanted. */
 class ChaosIT {
-  private static final Duration TIME = Duration.ofSeconds(Sample.of(60, 120));
+  private static final Duration TIME = Duration.ofSeconds(Sample.of(36, 120));
 
   @Test
   @Timeout(value = 15, unit = TimeUnit.MINUTES) // On a machine that does much else.

@@ -1,11 +1,11 @@
 package io.vicinal.server.chaos;
 
 import io.vicinal.server.chaos.Fault.Kind;
-import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -13,8 +13,9 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A few histories; {@code bin/torture linearizability} has more, and requires their rate. */
+@Tag("slow") // ChaosIT checks histories under faults, too, and so does SpreadClusterIT.
 class LinearizabilityIT {
-  private static final int HISTORIES = Sample.of(4, 20);
+  private static final int HISTORIES = 20;
   private static final int ABREAST = HISTORIES / 2;
 
   /** Each comes once. The first is certain to change every leader. */

@@ -22,6 +22,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ class KafkaBrokerIT {
   private static final String TOPIC = "words";
 
   @Test
+  @Tag("slow") // FlinkProcessesIT restarts such a broker under a job.
   void keepsAcknowledgedMessagesAndGroupOffsetsOverARestart(@TempDir Path data) throws Exception {
     try (KafkaBroker broker = KafkaBroker.start(data, KafkaBroker.ANY_PORT)) {
       createTopic(broker);

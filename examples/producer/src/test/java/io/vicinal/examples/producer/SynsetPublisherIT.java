@@ -29,6 +29,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,6 +83,7 @@ class SynsetPublisherIT {
   }
 
   @Test
+  @Tag("slow") // Starts a broker for what the test above shows of a new topic.
   void publishesAgainToATopicThatExists(@TempDir Path data) {
     PublishPlan plan = PublishPlan.of(WordNet.sample(PartOfSpeech.VERB, 3), 0, 0, 0, 1);
     try (KafkaBroker broker = KafkaBroker.start(data, KafkaBroker.ANY_PORT)) {
