@@ -29,6 +29,15 @@ import org.apache.arrow.memory.BufferAllocator;
  * Checks the data directory of a node: what an embedded database has, who the node is, the logs,
  * and how far they went. What opening refuses is a problem here, and what opening completes is
  * none. For one thread.
+ *
+ * <ul>
+ *   <li>Every entry of a Raft log is read. A log must exist where a manifest or {@code log.json}
+ *       expects one, and cover their positions. Damage beyond the durable high-water mark is a
+ *       note, as is a log that ends before the manifest if no {@code log.json} expects more.
+ *   <li>A manifest must exist beside every log and segment, and for each shard in {@code begun/}.
+ *   <li>{@code raft-meta} has no checksum, so its two fields are parsed. An empty one is a note on
+ *       a standalone node and a problem in a cluster. {@code raft-meta.conf} is not checked.
+ * </ul>
  */
 public final class NodeCheck {
   private final Examination examination;

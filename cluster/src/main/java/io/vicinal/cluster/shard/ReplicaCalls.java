@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Asks the nodes that have a shard, one of which answers: the least busy first, the next when one
  * fails, and beside the first if a small question takes longer than 95 % of its kind (hedging, as
  * in Dean and Barroso, "The tail at scale", 2013). For questions that change nothing. Thread safe.
+ *
+ * <p>The percentile is that of the last 200 requests. A failed or slow node is tried last, and is
+ * probed once a second until it responds.
  */
 final class ReplicaCalls {
   /** The format version with which answers came to have an origin. */

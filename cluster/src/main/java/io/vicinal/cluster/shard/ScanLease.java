@@ -8,6 +8,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a scan open on another node while its reader is busy elsewhere. The scans of all shards are
  * opened together, to see the same transactions, and the last may wait for hours. Thread safe.
+ *
+ * <p>The lease is renewed every minute. A scan that is not renewed expires after ten.
  */
 final class ScanLease {
 

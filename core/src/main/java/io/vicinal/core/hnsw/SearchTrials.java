@@ -8,6 +8,10 @@ import java.util.function.Function;
 /**
  * What trial searches of an index taught: how far neighbours are, and how much is found. Immutable.
  *
+ * <p>Recall is measured for k = 1, 10 and 100, and interpolated for other k. A segment is
+ * calibrated when it is sealed. A growing one is calibrated in the background after its first
+ * search with a recall target, and again after growing by half.
+ *
  * @param rows rows of the index then; 0 if searches were not tried
  * @param profile how far neighbours are
  * @param recall curves by growing k; empty if not known

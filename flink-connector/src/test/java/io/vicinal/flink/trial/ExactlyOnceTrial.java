@@ -21,6 +21,11 @@ import org.apache.flink.connector.base.DeliveryGuarantee;
  * Kills the processes of a pipeline while {@link TopicJob} runs, and judges what a reader saw
  * meanwhile and what was applied in the end. The seed decides the changes, the victims and the
  * pauses, but not what a process is doing when it dies.
+ *
+ * <p>About 200 changes a second, of 200 keys, flow through four partitions into two shards. After
+ * losing its JobManager, the job is resubmitted from its last checkpoint with another parallelism,
+ * while the old tasks still run. Once in six kills, it is rescaled through a savepoint. The trial
+ * fails on any {@link Finding}, and on leftover staged batches.
  */
 final class ExactlyOnceTrial {
   private static final String NAME = "changes";
