@@ -8,6 +8,10 @@ import java.util.Optional;
  *
  * <p>The value that a user sees is always the one given here, whatever an index computes
  * internally.
+ *
+ * <p>A euclidean distance above 1.8e19 is infinite, as is a manhattan distance or an inner product
+ * above 3.4e38. An inner product that overflows in both directions is NaN, and sorts last. A
+ * euclidean distance below 1e-22 may be 0, and cosine cannot resolve differences of 1e-7.
  */
 public enum Metric {
   /** L2 distance, not squared: {@code sqrt(Σ (a_i − b_i)²)}. */

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A component takes 12 bytes: as it is read, in the vector, and in the copy that the schema checks.
- * A box would add 16 or more.
+ * One of Avro's doubles takes 20. A box would add 16 or more.
  */
 class AllocationTest {
   private static final int DIMENSION = 4096;

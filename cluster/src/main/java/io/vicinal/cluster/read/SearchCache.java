@@ -28,7 +28,7 @@ public final class SearchCache {
   private static final int MOST_TOGETHER = FusedRequest.MAX_BRANCHES;
 
   private static final int REMEMBERED = 1 << 14;
-  
+
   /** One result may take at most a sixteenth of the cache. */
   private static final int LEAST_ANSWERS = 16;
 

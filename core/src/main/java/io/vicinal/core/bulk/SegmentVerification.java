@@ -33,7 +33,8 @@ import org.apache.arrow.vector.validate.ValidateVectorBufferVisitor;
 /**
  * Checks a segment from outside before it is logged. Checksums say nothing about who computed them:
  * so its records are checked as those of a write are, and its indexes against them. That covers
- * checksums, columns, each id's shard, keys, graphs, postings and a sample of the quantized vectors.
+ * checksums, columns, each id's shard, keys, graphs, postings and a sample of the quantized
+ * vectors.
  */
 final class SegmentVerification {
   private static final int CODED_SAMPLE = 100;

@@ -1,7 +1,8 @@
 /**
  * Reads a data directory that nobody has open, says what is wrong with it, and changes nothing.
  *
- * <p>Where opening stops at the first damaged file, a check goes on and names every one. It verifies:
+ * <p>Where opening stops at the first damaged file, a check goes on and names every one. It
+ * verifies:
  *
  * <ul>
  *   <li>the catalog, {@code node.json}, {@code log.json} and both key files: checksum, version and

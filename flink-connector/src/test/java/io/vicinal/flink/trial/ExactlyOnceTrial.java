@@ -25,7 +25,8 @@ import org.apache.flink.connector.base.DeliveryGuarantee;
  * <p>About 200 changes a second, of 200 keys, flow through four partitions into two shards. After
  * losing its JobManager, the job is resubmitted from its last checkpoint with another parallelism,
  * while the old tasks still run. Once in six kills, it is rescaled through a savepoint. The trial
- * fails on any {@link Finding}, and on leftover staged batches.
+ * fails on any {@link Finding}, and on leftover staged batches. An at-least-once sink ends in the
+ * right state, but the reader sees anomalies. {@code bin/test} runs four kills.
  */
 final class ExactlyOnceTrial {
   private static final String NAME = "changes";

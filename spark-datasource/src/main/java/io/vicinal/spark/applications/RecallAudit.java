@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>A neighbour counts if it is no farther than the last true one, so any of those that are
- * equally far will do. Audit a snapshot of a collection that is being written.
+ * equally far will do, within a relative 1e-5 and an absolute 1e-6. Audit a snapshot of a
+ * collection that is being written.
  */
 public final class RecallAudit {
   private static final StructType RESULT =

@@ -119,6 +119,7 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
     return KeyColumn.read(collection.schema().idType(), rowId, 0);
   }
 
+  /** Builds the last segments after Spark has allowed this attempt, and no other, to commit. */
   @Override
   public WriterCommitMessage commit() {
     return stageRest();
