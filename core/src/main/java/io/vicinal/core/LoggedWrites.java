@@ -278,7 +278,7 @@ final class LoggedWrites {
       truncateLog();
     } catch (VicinalException e) {
       // The write has succeeded. What could not be deleted is tried again after the next one.
-      logger.warn("the log of {} could not be cut", location, e);
+      logger.warn("the log of {} could not be trimmed", location, e);
     }
   }
 

@@ -71,7 +71,7 @@ final class EncryptedAppendableFile implements AppendableFile {
     if (!whole) {
       throw new VicinalException(
           ErrorCode.STORAGE_FAILURE,
-          "cannot write to " + location() + " behind a write that failed; cut that off first");
+          "cannot write to " + location() + " after a failed write; truncate it first");
     }
     int count = source.remaining();
     while (source.hasRemaining()) {
@@ -104,7 +104,7 @@ final class EncryptedAppendableFile implements AppendableFile {
       if (newLength > frames.contentLength()) {
         throw new VicinalException(
             ErrorCode.STORAGE_FAILURE,
-            "cannot cut "
+            "cannot truncate "
                 + location()
                 + " to "
                 + newLength

@@ -86,7 +86,7 @@ final class FileSystemAppendableFile implements AppendableFile {
       file.seek(newLength);
       length = newLength;
     } catch (IOException e) {
-      throw Uninterrupted.failure("cut to " + newLength + " bytes", path, e);
+      throw Uninterrupted.failure("truncate to " + newLength + " bytes", path, e);
     }
   }
 

@@ -170,7 +170,7 @@ class EncryptedDirectoryTest extends StorageDirectoryContract {
       below.overwrite("f", Arrays.copyOf(bytes, bytes.length - cut));
       try (AppendableFile file = directory.append("f")) {
         assertThat(file.length()).isGreaterThan(5);
-        assertThatThrownBy(() -> file.write(text("more"))).hasMessageContaining("cut that off");
+        assertThatThrownBy(() -> file.write(text("more"))).hasMessageContaining("truncate it");
         file.truncate(5);
         file.write(text(" again"));
       }
@@ -185,7 +185,7 @@ class EncryptedDirectoryTest extends StorageDirectoryContract {
       disk.capacity(0);
       assertThatThrownBy(() -> file.write(text("lost"))).hasMessageContaining("No space left");
       disk.capacity(Long.MAX_VALUE);
-      assertThatThrownBy(() -> file.write(text("lost"))).hasMessageContaining("cut that off");
+      assertThatThrownBy(() -> file.write(text("lost"))).hasMessageContaining("truncate it");
       file.truncate(3);
       file.write(text(" two"));
     }

@@ -44,7 +44,7 @@ public record Transaction(
 
   @Override
   public String toString() {
-    return "transaction %d follows %d: %d changes in %d parts, checkpoint %d"
+    return "transaction %d follows %d: %d changes in %d staged batches, checkpoint %d"
         .formatted(number(), previous, changes(), batches.size(), checkpoint);
   }
 }

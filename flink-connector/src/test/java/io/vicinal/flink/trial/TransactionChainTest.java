@@ -8,11 +8,11 @@ import org.junit.jupiter.api.Test;
 final class TransactionChainTest {
   private static final String LOG =
       """
-      INFO transaction 1000007 follows 0: 5 changes in 1 parts, checkpoint 1
+      INFO transaction 1000007 follows 0: 5 changes in 1 staged batches, checkpoint 1
       INFO transaction 1000007 is committed
-      INFO transaction 2000001 follows 1000007: 9 changes in 2 parts, checkpoint 2
-      INFO transaction 2000002 follows 1000007: 3 changes in 1 parts, checkpoint 3
-      INFO transaction 4000004 follows 3000003: 8 changes in 1 parts, checkpoint 5
+      INFO transaction 2000001 follows 1000007: 9 changes in 2 staged batches, checkpoint 2
+      INFO transaction 2000002 follows 1000007: 3 changes in 1 staged batches, checkpoint 3
+      INFO transaction 4000004 follows 3000003: 8 changes in 1 staged batches, checkpoint 5
       """;
 
   @Test

@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
       "The keys of a line:",
       "  recall_target  the recall that was asked for, if one was",
       "  ef             candidates that the graph search keeps",
-      "  recall         part of the true k neighbours that were found, on average;",
+      "  recall         share of the true k neighbors that were found, on average;",
       "                 a row as near as the k-th true one counts, whatever its number",
       "  qps            searches a second, of all threads together",
       "  p50_us, p99_us microseconds of a search",

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
       "  round          from 1",
       "  measure        build, search or insert",
       "  processor_share",
-      "                 the part that the process got of as many processors as threads worked",
+      "                 CPU time, as a share of one processor per working thread",
       "",
       "And of build, search, each with the number of threads:",
       "  threads        that worked",
@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
       "                 of that thread",
       "  recall_before, recall_during",
       "                 of the rows that were there before and are nearer than the last row found,",
-      "                 the part that was found",
+      "                 the share that was found",
       "",
       "Example:",
       "  vicinal bench threads --base base.fvecs --query query.fvecs --metric euclidean"
