@@ -290,9 +290,11 @@ final class AttributeValues {
     try {
       return JsonValues.readStrictly(text);
     } catch (VicinalException e) {
-      String keep = Refusal.option(FormatOptions.JSON_STRINGS, JsonStrings.KEEP);
-      throw Refusal.advised(
-          Refusal.at(Refusal.show(text), e), "; expected JSON, or " + keep + " if it is a string");
+      throw Refusal.advising(
+          "%s: %s; expected JSON, or %s if it is a string",
+          Refusal.show(text),
+          Refusal.words(e),
+          Remedy.set(FormatOptions.JSON_STRINGS, JsonStrings.KEEP));
     }
   }
 }

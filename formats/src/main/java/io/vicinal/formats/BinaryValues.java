@@ -47,22 +47,20 @@ final class BinaryValues {
       return hex(text.toString());
     }
     if (encoding.isEmpty() && MAYBE_HEX.matcher(text).matches()) {
-      throw Refusal.of(
-          "%s may be hexadecimal; expected %s, or %s if it is not"
-              .formatted(
-                  Refusal.show(text), advise(BinaryEncoding.HEX), advise(BinaryEncoding.BASE64)));
+      throw Refusal.advising(
+          "%s may be hexadecimal; expected %s, or %s if it is not",
+          Refusal.show(text), advise(BinaryEncoding.HEX), advise(BinaryEncoding.BASE64));
     }
     return base64(text);
   }
 
   private static VicinalException encodedAs(BinaryEncoding found, CharSequence text) {
-    return Refusal.of(
-        "%s is %s; expected %s"
-            .formatted(Refusal.show(text), FormatOptions.nameOf(found), advise(found)));
+    return Refusal.advising(
+        "%s is %s; expected %s", Refusal.show(text), FormatOptions.nameOf(found), advise(found));
   }
 
-  private static String advise(BinaryEncoding encoding) {
-    return Refusal.option(FormatOptions.BINARY_ENCODING, encoding);
+  private static Remedy advise(BinaryEncoding encoding) {
+    return Remedy.set(FormatOptions.BINARY_ENCODING, encoding);
   }
 
   /** In the usual alphabet or in that for URLs. */

@@ -15,13 +15,13 @@ final class Ciphertexts {
 
   private Ciphertexts() {}
 
-  static void refuseIn(Map<?, ?> fields, Supplier<String> remedy) {
+  static void refuseIn(Map<?, ?> fields, Supplier<Remedy> remedy) {
     fields.forEach(
         (name, value) -> {
           if (mayHoldOne(value)) {
-            throw Refusal.of(
-                "field '%s': %s may be encrypted, which only its schema tells; expected %s"
-                    .formatted(name, Refusal.show(value), remedy.get()));
+            throw Refusal.advising(
+                "field '%s': %s may be encrypted, which only its schema tells; expected %s",
+                name, Refusal.show(value), remedy.get());
           }
         });
   }

@@ -16,7 +16,7 @@ final class DebeziumEnvelopes {
   private final RecordIds ids;
   private final FieldMapping mapping;
   private final WriteMode mode;
-  private final String orFlatFormat;
+  private final Remedy orFlatFormat;
   private final DoubtfulNulls nulls;
   private final MongoEvents mongo;
 
@@ -32,7 +32,7 @@ final class DebeziumEnvelopes {
     this.mapping = mapping;
     this.mode = options.writeMode;
     ValueFormat flat = options.format.isConfluent() ? ValueFormat.AVRO_CONFLUENT : ValueFormat.JSON;
-    this.orFlatFormat = ", or " + Refusal.option(FormatOptions.FORMAT, flat) + " if it is a row";
+    this.orFlatFormat = Remedy.of(", or %s if it is a row", Remedy.set(FormatOptions.FORMAT, flat));
     this.nulls = new DoubtfulNulls(options, schema);
     this.mongo = new MongoEvents(options, ids, mapping);
   }
@@ -79,7 +79,9 @@ final class DebeziumEnvelopes {
       default ->
           throw Refusal.at(
               "field 'op'",
-              Refusal.of(op, "Debezium's c, r, u or d" + (op == null ? orFlatFormat : "")));
+              Refusal.of(
+                  op,
+                  Remedy.of("Debezium's c, r, u or d%s", op == null ? orFlatFormat : Remedy.NONE)));
     };
   }
 

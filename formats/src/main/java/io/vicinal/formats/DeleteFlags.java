@@ -41,12 +41,15 @@ final class DeleteFlags {
     if (set != null) {
       return set;
     }
-    String remedy =
+    Remedy remedy =
         marking.isPresent() || FlagGuesses.isDeleteOperation(value)
-            ? Refusal.option(FormatOptions.DELETE_VALUE, value.toString().strip())
-                + " if that deletes"
-            : "true or a time from 1980 to 2099 to delete, false or null to write, or the option"
-                + " '%s' to name the value that deletes".formatted(FormatOptions.DELETE_VALUE);
+            ? Remedy.of(
+                "%s if that deletes",
+                Remedy.set(FormatOptions.DELETE_VALUE, value.toString().strip()))
+            : Remedy.of(
+                "true or a time from 1980 to 2099 to delete, false or null to write, or %s to name"
+                    + " the value that deletes",
+                Remedy.option(FormatOptions.DELETE_VALUE));
     throw Refusal.at("field '" + flag + "'", Refusal.of(value, remedy));
   }
 

@@ -58,11 +58,10 @@ final class DoubtfulNulls {
     for (String column : columns) {
       String field = FieldNames.find(column, row);
       if (field != null && (row.get(field) == null || ProtobufValues.isUnset(row.get(field)))) {
-        throw Refusal.of(
-            ("null in '%s', which may be a large value that an update left alone; expected a table"
-                    + " with REPLICA IDENTITY FULL, or, if it has that, the option '%s' to be"
-                    + " 'full'")
-                .formatted(field, FormatOptions.REPLICA_IDENTITY));
+        throw Refusal.advising(
+            "null in '%s', which may be a large value that an update left alone; expected a table"
+                + " with REPLICA IDENTITY FULL, or, if it has that, %s",
+            field, Remedy.waive(FormatOptions.REPLICA_IDENTITY, ReplicaIdentity.FULL));
       }
     }
   }

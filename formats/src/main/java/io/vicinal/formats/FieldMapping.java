@@ -73,7 +73,7 @@ final class FieldMapping {
     options.deleteField.ifPresent(named::add);
     this.paths = new FieldPaths(named, targets.keySet(), unavailable);
     this.unknownFields =
-        new UnknownFieldRules(options, schema, sources, targets.values(), listener::mayBeDelete);
+        new UnknownFieldRules(options, schema, sources, targets.values(), listener);
     names.removeAll(schema.key().names());
     this.warnings = new MappingWarnings(options, names);
     this.guessesJsonStrings =
@@ -166,12 +166,11 @@ final class FieldMapping {
   }
 
   private static VicinalException jsonInString(String text) {
-    return Refusal.of(
-        "%s is a string of JSON; expected %s if it is jsonb or the like, or else %s"
-            .formatted(
-                Refusal.show(text),
-                Refusal.option(FormatOptions.JSON_STRINGS, JsonStrings.PARSE),
-                Refusal.option(FormatOptions.JSON_STRINGS, JsonStrings.KEEP)));
+    return Refusal.advising(
+        "%s is a string of JSON; expected %s if it is jsonb or the like, or else %s",
+        Refusal.show(text),
+        Remedy.set(FormatOptions.JSON_STRINGS, JsonStrings.PARSE),
+        Remedy.set(FormatOptions.JSON_STRINGS, JsonStrings.KEEP));
   }
 
   /** What an update lacks did not change, so a patch of the rest is all of it. */

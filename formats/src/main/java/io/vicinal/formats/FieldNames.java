@@ -63,15 +63,16 @@ final class FieldNames {
   }
 
   VicinalException unknown(String source, @Nullable Object value) {
-    String ignore = Refusal.option(FormatOptions.UNKNOWN_FIELDS, UnknownFields.IGNORE);
-    return unknown(source, value, "or " + ignore + " if it is to be dropped");
+    Remedy ignore = Remedy.waive(FormatOptions.UNKNOWN_FIELDS, UnknownFields.IGNORE);
+    return unknown(source, value, Remedy.of("or %s if it is to be dropped", ignore));
   }
 
-  VicinalException unknown(String source, @Nullable Object value, String remedy) {
-    return new VicinalException(
+  VicinalException unknown(String source, @Nullable Object value, Remedy remedy) {
+    return Refusal.withCode(
         ErrorCode.UNKNOWN_FIELD,
-        "unknown field %s with %s; expected one of %s, %s"
-            .formatted(Refusal.show(source), Refusal.show(value), new TreeSet<>(names), remedy));
+        Remedy.of(
+            "unknown field %s with %s; expected one of %s, %s",
+            Refusal.show(source), Refusal.show(value), new TreeSet<>(names), remedy));
   }
 
   private static VicinalException ambiguous(List<String> candidates, String name) {

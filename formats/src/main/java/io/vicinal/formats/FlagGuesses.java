@@ -99,22 +99,22 @@ final class FlagGuesses {
         && DELETE_WORDS.contains(word.strip().toLowerCase(Locale.ROOT));
   }
 
-  static String remedy(String name, @Nullable Object value) {
+  static Remedy remedy(String name, @Nullable Object value) {
     return remedy(name, value, name);
   }
 
   /** For a path, and the unknown field that it leads into. */
-  static String remedy(String path, @Nullable Object value, String field) {
-    String andValue =
+  static Remedy remedy(String path, @Nullable Object value, String field) {
+    Remedy andValue =
         value instanceof String word
                 && (isDeleteOperation(word) || DELETE_IN_NAME.matcher(word).find())
-            ? " and " + Refusal.option(FormatOptions.DELETE_VALUE, word.strip())
-            : "";
-    return "or %s%s if it marks deletes, or else %s"
-        .formatted(
-            Refusal.option(FormatOptions.DELETE_FIELD, path),
-            andValue,
-            Refusal.option(FormatOptions.IGNORE_FIELDS, field));
+            ? Remedy.of(" and %s", Remedy.set(FormatOptions.DELETE_VALUE, word.strip()))
+            : Remedy.NONE;
+    return Remedy.of(
+        "or %s%s if it marks deletes, or else %s",
+        Remedy.set(FormatOptions.DELETE_FIELD, path),
+        andValue,
+        Remedy.set(FormatOptions.IGNORE_FIELDS, field));
   }
 
   private Kind kind(String path) {

@@ -74,13 +74,13 @@ final class FlatRows {
   /** The fields of a message with the nested values that options name. */
   Map<?, ?> flatten(Map<?, ?> fields, DebeziumHeaders headers) {
     if (isEnvelope(fields)) {
-      String remedy =
+      Remedy remedy =
           switch (format) {
-            case JSON -> Refusal.option(FormatOptions.FORMAT, ValueFormat.DEBEZIUM_JSON);
-            case AVRO -> "rows that ExtractNewRecordState has flattened";
-            default -> Refusal.option(FormatOptions.FORMAT, ValueFormat.DEBEZIUM_AVRO_CONFLUENT);
+            case JSON -> Remedy.set(FormatOptions.FORMAT, ValueFormat.DEBEZIUM_JSON);
+            case AVRO -> Remedy.of("rows that ExtractNewRecordState has flattened");
+            default -> Remedy.set(FormatOptions.FORMAT, ValueFormat.DEBEZIUM_AVRO_CONFLUENT);
           };
-      throw Refusal.of("the value is Debezium's envelope; expected " + remedy);
+      throw Refusal.advising("the value is Debezium's envelope; expected %s", remedy);
     }
     return mode == WriteMode.PATCH && (headers.connector() != null || isOfTable(fields, headers))
         ? mapping.flatten(fields, mode)
@@ -153,7 +153,8 @@ final class FlatRows {
     }
     throw Refusal.at(
         "field '" + field + "'",
-        Refusal.of(value, "Debezium's c, r, u or d, " + FlagGuesses.remedy(field, value)));
+        Refusal.of(
+            value, Remedy.of("Debezium's c, r, u or d, %s", FlagGuesses.remedy(field, value))));
   }
 
   private boolean isStored(String name, Map<?, ?> row) {

@@ -53,14 +53,13 @@ final class KeyAgreement {
 
   void checkTombstone(RecordId named) {
     if (majority < 0 || isExhausted() || strays.contains(named)) {
-      throw Refusal.of(
-          ("a tombstone of %s in a topic whose keys are not the ids; expected the id as the key,"
-                  + " or a row with the flag that the option '%s' names,"
-                  + " or %s if such a row precedes it")
-              .formatted(
-                  Refusal.show(named.toString()),
-                  FormatOptions.DELETE_FIELD,
-                  Refusal.option(FormatOptions.TOMBSTONES, Tombstones.IGNORE)));
+      throw Refusal.advising(
+          "a tombstone of %s in a topic whose keys are not the ids; expected the id as the key,"
+              + " or a row with the flag that %s names,"
+              + " or %s if such a row precedes it",
+          Refusal.show(named.toString()),
+          Remedy.option(FormatOptions.DELETE_FIELD),
+          Remedy.waive(FormatOptions.TOMBSTONES, Tombstones.IGNORE));
     }
   }
 
@@ -76,8 +75,8 @@ final class KeyAgreement {
           Printable.of(id.toString()),
           FormatOptions.ID_FIELD,
           Printable.of(key),
-          Refusal.option(FormatOptions.TOMBSTONES, Tombstones.FAIL),
-          Refusal.option(FormatOptions.TOMBSTONES, Tombstones.IGNORE));
+          Remedy.set(FormatOptions.TOMBSTONES, Tombstones.FAIL).text(),
+          Remedy.waive(FormatOptions.TOMBSTONES, Tombstones.IGNORE).text());
     }
   }
 }

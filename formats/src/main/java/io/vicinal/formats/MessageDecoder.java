@@ -24,6 +24,7 @@ public final class MessageDecoder {
   private static final Message NOWHERE = new Message("", 0, 0, null, null);
 
   private final FormatOptions options;
+  private final DecodingListener listener;
   private final CollectionSchema schema;
   private final RecordIds ids;
   private final FieldMapping mapping;
@@ -53,6 +54,7 @@ public final class MessageDecoder {
       Optional<SchemaRegistry> registry,
       DecodingListener listener) {
     this.options = options;
+    this.listener = listener;
     this.schema = schema;
     this.ids = new RecordIds(options, schema);
     this.mapping = new FieldMapping(options, schema, listener);
@@ -80,7 +82,7 @@ public final class MessageDecoder {
       return change(
           message.key(), value == null ? null : value(value, message, headers), message, headers);
     } catch (VicinalException e) {
-      throw Refusal.at(message.toString(), e);
+      throw refused(message, e);
     }
   }
 
@@ -100,7 +102,7 @@ public final class MessageDecoder {
     try {
       return converted(origin, key, value);
     } catch (VicinalException e) {
-      throw Refusal.at(origin.toString(), e);
+      throw refused(origin, e);
     }
   }
 
@@ -117,14 +119,13 @@ public final class MessageDecoder {
           .map(bytes -> datum(bytes, message).value())
           .map(value -> PlainValues.fields("the value", PlainValues.withLists(value)));
     } catch (VicinalException e) {
-      throw Refusal.at(message.toString(), e);
+      throw refused(message, e);
     }
   }
 
   /** As {@link #read(Message)}, but refuses a message that stands for no change. */
   public Mutation decode(Message message) {
-    return read(message)
-        .orElseThrow(() -> Refusal.at(message.toString(), RecordIds.tombstoneWithoutKey()));
+    return read(message).orElseThrow(() -> refused(message, RecordIds.tombstoneWithoutKey()));
   }
 
   /**
@@ -157,9 +158,9 @@ public final class MessageDecoder {
         return Optional.empty();
       }
       if (options.tombstones == Tombstones.FAIL) {
-        throw Refusal.of(
-            "a tombstone; expected none, or %s if another message deletes its record"
-                .formatted(Refusal.option(FormatOptions.TOMBSTONES, Tombstones.IGNORE)));
+        throw Refusal.advising(
+            "a tombstone; expected none, or %s if another message deletes its record",
+            Remedy.waive(FormatOptions.TOMBSTONES, Tombstones.IGNORE));
       }
       Object plainKey = keys.read(key, origin);
       // Where deletes are messages of their own, the one before it has named the row.
@@ -256,9 +257,9 @@ public final class MessageDecoder {
       value = ConnectJson.read(bytes, defaults::checkWrapper);
     } catch (VicinalException e) {
       throw SchemaId.isFramed(bytes)
-          ? Refusal.of(
-              "the value begins with the id of a schema and is no JSON (%s); expected %s"
-                  .formatted(e.getMessage(), adviseRegistry()))
+          ? Refusal.advising(
+              "the value begins with the id of a schema and is no JSON (%s); expected %s",
+              Refusal.words(e), adviseRegistry())
           : e;
     }
     if (namesSchema && value instanceof Map<?, ?> fields) {
@@ -267,13 +268,20 @@ public final class MessageDecoder {
     return new Datum(Encoding.JSON, value);
   }
 
-  private String adviseRegistry() {
+  /** The error that callers get, which names the message's place. */
+  private VicinalException refused(Message message, VicinalException error) {
+    Remedy words = Refusal.words(error);
+    listener.refused(words.suggestions());
+    return new VicinalException(error.code(), message + ": " + words.text(), error.getCause());
+  }
+
+  private Remedy adviseRegistry() {
     ValueFormat registered =
         options.format.isDebezium()
             ? ValueFormat.DEBEZIUM_AVRO_CONFLUENT
             : ValueFormat.AVRO_CONFLUENT;
-    return "%s, with '%s'"
-        .formatted(Refusal.option(FormatOptions.FORMAT, registered), RegistryOptions.URL);
+    return Remedy.of(
+        "%s, with '%s'", Remedy.set(FormatOptions.FORMAT, registered), RegistryOptions.URL);
   }
 
   private Map<?, ?> withoutUnsetVectors(Map<?, ?> row) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MessageKeys {
   private static final int UUID_BYTES = 16;
-  private static final String AS_TEXT = advise(KeyFormat.STRING) + " if it is text";
+  private static final Remedy AS_TEXT = advise(KeyFormat.STRING, "it is text");
 
   private final FormatOptions options;
   private final Optional<SchemaRegistry> registry;
@@ -94,8 +94,7 @@ final class MessageKeys {
       if (e.category() != ErrorCategory.USER || form == options.keyFormat) {
         throw e;
       }
-      throw Refusal.advised(
-          e, ", or " + (form == null ? binaryRemedy(bytes) : advise(form) + " if it is that"));
+      throw Refusal.or(e, form == null ? binaryRemedy(bytes) : advise(form, "it is that"));
     }
   }
 
@@ -130,7 +129,7 @@ final class MessageKeys {
           throw e;
         }
         KeyFormat other = bytes.length == Long.BYTES ? KeyFormat.INT64 : KeyFormat.UUID;
-        throw Refusal.advised(e, ", or " + advise(other) + " if it is that");
+        throw Refusal.or(e, advise(other, "it is that"));
       }
     }
     if (!options.keyFormatGiven && KeyForms.isFramedJson(bytes)) {
@@ -138,16 +137,15 @@ final class MessageKeys {
     }
     if (isBinary(bytes)) {
       String start = HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, UUID_BYTES));
-      throw Refusal.of(
-          "%s in binary form, beginning with 0x%s; expected %s"
-              .formatted(Refusal.show(bytes), start, binaryRemedy(bytes)));
+      throw Refusal.advising(
+          "%s in binary form, beginning with 0x%s; expected %s",
+          Refusal.show(bytes), start, binaryRemedy(bytes));
     }
     if (mayBeAvro(message)) {
       if (KeyForms.isAvroString(bytes)) {
-        throw Refusal.of(
-            "%s begins with its length; expected %s if it is in Avro, or else %s"
-                .formatted(
-                    Refusal.show(text(bytes)), advise(KeyFormat.AVRO), advise(KeyFormat.STRING)));
+        throw Refusal.advising(
+            "%s begins with its length; expected %s if it is in Avro, or else %s",
+            Refusal.show(text(bytes)), advise(KeyFormat.AVRO), advise(KeyFormat.STRING));
       }
       topicsOfText.add(message.topic());
     }
@@ -165,21 +163,21 @@ final class MessageKeys {
     if (!options.keyFormatGiven && registry.isPresent()) {
       return read(KeyFormat.AVRO_CONFLUENT, bytes, message);
     }
-    throw Refusal.of(
-        "%s with a schema in the header %s; expected %s"
-            .formatted(
-                Refusal.show(bytes),
-                Part.KEY.header,
-                advise(KeyForms.isJson(bytes, 0) ? KeyFormat.JSON : KeyFormat.AVRO_CONFLUENT)));
+    throw Refusal.advising(
+        "%s with a schema in the header %s; expected %s",
+        Refusal.show(bytes),
+        Part.KEY.header,
+        advise(KeyForms.isJson(bytes, 0) ? KeyFormat.JSON : KeyFormat.AVRO_CONFLUENT));
   }
 
   /** Kafka Connect's StringConverter leaves a text as it is, and garbles other bytes. */
   private @Nullable Object converted(String text, Message message) {
     boolean garbled = text.chars().anyMatch(KeyForms::isGarbled);
     if (garbled && (takesLiterally ? text.startsWith("\0") : !isDeclaredText(text))) {
-      throw Refusal.of(
-          "%s is in binary form; expected a key.converter that reads it%s"
-              .formatted(Refusal.show(text), KeyForms.mayBeText(text) ? ", or " + AS_TEXT : ""));
+      Remedy converter = Remedy.of("a key.converter that reads it");
+      throw Refusal.advising(
+          "%s is in binary form; expected %s",
+          Refusal.show(text), KeyForms.mayBeText(text) ? converter.or(AS_TEXT) : converter);
     }
     return ofText(text, message);
   }
@@ -196,7 +194,8 @@ final class MessageKeys {
     KeyFormat form = KeyForms.ofText(text);
     if (form == KeyFormat.STRING) {
       if (PrintedKeys.isOtherObject(text)) {
-        throw serialized(text, "is a printed object", "the producer to send the id or JSON");
+        throw serialized(
+            text, "is a printed object", Remedy.of("the producer to send the id or JSON"));
       }
       // A record may be stored with the byte order mark in its id.
       return textMayBeId ? key : text;
@@ -209,53 +208,60 @@ final class MessageKeys {
               .filter(field -> options.format.isDebezium() && !text.contains(field))
               .map(field -> " and " + RecordIds.remedyForKeyWithout(field))
               .orElse("");
-      throw serialized(text, found, advise(form) + lacking);
+      throw serialized(text, found, Remedy.of("%s%s", advise(form), lacking));
     }
     return read(form, text.getBytes(StandardCharsets.UTF_8), message);
   }
 
-  private VicinalException serialized(String text, String found, String remedy) {
-    String literal =
-        keyIsOnlySource
-            ? ", or " + advise(KeyFormat.STRING) + " if this text itself is the id"
-            : "";
-    return Refusal.of("%s %s; expected %s%s".formatted(Refusal.show(text), found, remedy, literal));
+  private VicinalException serialized(String text, String found, Remedy remedy) {
+    Remedy literal = advise(KeyFormat.STRING, "this text itself is the id");
+    return Refusal.advising(
+        "%s %s; expected %s",
+        Refusal.show(text), found, keyIsOnlySource ? remedy.or(literal) : remedy);
   }
 
   /** Several serializers may make the same bytes, and only their user knows which did. */
-  private String binaryRemedy(byte[] bytes) {
-    List<String> remedies = new ArrayList<>();
+  private Remedy binaryRemedy(byte[] bytes) {
+    List<Remedy> remedies = new ArrayList<>();
     if (KeyForms.isFramedJson(bytes)) {
       return advise(KeyFormat.JSON);
     }
     if (KeyForms.mayBeFramed(bytes)) {
-      remedies.add(advise(KeyFormat.AVRO_CONFLUENT) + " if a registry has its schema");
+      remedies.add(advise(KeyFormat.AVRO_CONFLUENT, "a registry has its schema"));
     }
     if (KeyForms.mayBeText(new String(bytes, StandardCharsets.UTF_8))) {
       remedies.add(AS_TEXT);
     }
     switch (bytes.length) {
-      case Integer.BYTES -> remedies.add(advise(KeyFormat.INT32) + " if it is an int");
-      case Long.BYTES -> remedies.add(advise(KeyFormat.INT64) + " if it is a long");
-      case UUID_BYTES -> remedies.add(advise(KeyFormat.UUID) + " if it is a UUID");
+      case Integer.BYTES -> remedies.add(advise(KeyFormat.INT32, "it is an int"));
+      case Long.BYTES -> remedies.add(advise(KeyFormat.INT64, "it is a long"));
+      case UUID_BYTES -> remedies.add(advise(KeyFormat.UUID, "it is a UUID"));
       default -> {}
     }
     if (KeyForms.isAvroString(bytes)) {
-      remedies.add(advise(KeyFormat.AVRO) + " if it is a string in Avro");
+      remedies.add(advise(KeyFormat.AVRO, "it is a string in Avro"));
     } else if (remedies.isEmpty() || options.format == ValueFormat.AVRO) {
       remedies.add(
-          "%s with the option '%s' if it is in plain Avro"
-              .formatted(advise(KeyFormat.AVRO), FormatOptions.AVRO_KEY_SCHEMA));
+          Remedy.of(
+              "%s with %s if it is in plain Avro",
+              advise(KeyFormat.AVRO), Remedy.option(FormatOptions.AVRO_KEY_SCHEMA)));
     }
     remedies.removeIf(
-        remedy -> options.keyFormatGiven && remedy.startsWith(advise(options.keyFormat)));
-    return remedies.isEmpty()
-        ? "a key in a form that the option '" + FormatOptions.KEY_FORMAT + "' can name"
-        : String.join(", or ", remedies);
+        remedy -> options.keyFormatGiven && remedy.includes(advise(options.keyFormat)));
+    return remedies.stream()
+        .reduce(Remedy::or)
+        .orElseGet(
+            () ->
+                Remedy.of(
+                    "a key in a form that %s can name", Remedy.option(FormatOptions.KEY_FORMAT)));
   }
 
-  private static String advise(KeyFormat format) {
-    return Refusal.option(FormatOptions.KEY_FORMAT, format);
+  private static Remedy advise(KeyFormat format) {
+    return Remedy.set(FormatOptions.KEY_FORMAT, format);
+  }
+
+  private static Remedy advise(KeyFormat format, String condition) {
+    return Remedy.of("%s if %s", advise(format), condition);
   }
 
   private static String text(byte[] bytes) {

@@ -102,8 +102,8 @@ final class RecordIds {
     try {
       return inKey(key);
     } catch (VicinalException e) {
-      String remedy = ", or the option '" + FormatOptions.ID_FIELD + "' to name the id's field";
-      throw mayIgnoreKey && idField.isEmpty() ? Refusal.advised(e, remedy) : e;
+      Remedy remedy = Remedy.of("%s to name the id's field", Remedy.option(FormatOptions.ID_FIELD));
+      throw mayIgnoreKey && idField.isEmpty() ? Refusal.or(e, remedy) : e;
     }
   }
 
@@ -119,24 +119,25 @@ final class RecordIds {
   private Found agreeing(Found keyed, String wanted, Map<?, ?> fields) {
     Found found = inValue(wanted, fields).orElse(keyed);
     if (!found.id().equals(keyed.id())) {
-      String remedy =
+      Remedy remedy =
           mayIgnoreKey
-              ? ", or " + Refusal.option(FormatOptions.ID_FIELD, found.field()) + " if it is the id"
-              : "";
-      throw Refusal.of(
-          "field '%s' is %s; expected %s as in the key%s"
-              .formatted(found.field(), found.id(), keyed.id(), remedy));
+              ? Remedy.of(
+                  ", or %s if it is the id", Remedy.set(FormatOptions.ID_FIELD, found.field()))
+              : Remedy.NONE;
+      throw Refusal.advising(
+          "field '%s' is %s; expected %s as in the key%s",
+          found.field(), found.id(), keyed.id(), remedy);
     }
     return found;
   }
 
   private VicinalException withoutId() {
     String problem = "no value in field '" + sources.get(0) + "'; expected the record's id";
-    return Refusal.of(
-        idField.isPresent()
-            ? problem
-            : "no key and %s, or the option '%s' to name the field that has it"
-                .formatted(problem, FormatOptions.ID_FIELD));
+    return idField.isPresent()
+        ? Refusal.of(problem)
+        : Refusal.advising(
+            "no key and %s, or %s to name the field that has it",
+            problem, Remedy.option(FormatOptions.ID_FIELD));
   }
 
   RecordId ofTombstone(@Nullable Object key) {
@@ -147,11 +148,10 @@ final class RecordIds {
   }
 
   static VicinalException tombstoneWithoutKey() {
-    return Refusal.of(
+    return Refusal.advising(
         "a tombstone without a key; expected the id of the record to delete, or deletes as rows"
-            + " with a flag that the option '"
-            + FormatOptions.DELETE_FIELD
-            + "' names");
+            + " with a flag that %s names",
+        Remedy.option(FormatOptions.DELETE_FIELD));
   }
 
   /** A key of more fields would make one record of many rows. */

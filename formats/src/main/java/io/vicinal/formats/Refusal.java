@@ -7,11 +7,20 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Errors about a message. They stay short whatever it holds: they end up in logs and headers. */
-final class Refusal {
+/**
+ * An error about a message, with the options that it advises. It stays short whatever the message
+ * holds: it ends up in logs and headers. It leaves a decoder as a plain {@link VicinalException}.
+ */
+final class Refusal extends VicinalException {
+  private static final long serialVersionUID = 1L;
   private static final int SHOWN_CHARACTERS = 80;
 
-  private Refusal() {}
+  private final transient List<Suggestion> suggestions;
+
+  private Refusal(ErrorCode code, Remedy words, @Nullable Throwable cause) {
+    super(code, words.text(), cause);
+    this.suggestions = words.suggestions();
+  }
 
   static VicinalException of(String problem) {
     return new VicinalException(ErrorCode.INVALID_RECORD, problem);
@@ -21,23 +30,34 @@ final class Refusal {
     return of(show(found) + "; expected " + expected);
   }
 
-  /** The words in which every message advises a value of an option, behind "expected". */
-  static String option(String name, String value) {
-    return "the option '%s' to be '%s'".formatted(name, value);
+  static VicinalException of(@Nullable Object found, Remedy expected) {
+    return advising("%s; expected %s", show(found), expected);
   }
 
-  static String option(String name, Enum<?> choice) {
-    return option(name, FormatOptions.nameOf(choice));
+  /** With the words and suggestions of {@link Remedy#of}. */
+  static VicinalException advising(String template, Object... parts) {
+    return withCode(ErrorCode.INVALID_RECORD, Remedy.of(template, parts));
   }
 
-  /** The same error, with a remedy behind it. */
-  static VicinalException advised(VicinalException error, String advice) {
-    return new VicinalException(error.code(), error.getMessage() + advice, error.getCause());
+  static VicinalException withCode(ErrorCode code, Remedy words) {
+    return new Refusal(code, words, null);
+  }
+
+  /** The same error, with a further remedy behind it. */
+  static VicinalException or(VicinalException error, Remedy remedy) {
+    return new Refusal(error.code(), words(error).or(remedy), error.getCause());
   }
 
   /** The same error, with where it happened in front. */
   static VicinalException at(String place, VicinalException error) {
-    return new VicinalException(error.code(), place + ": " + error.getMessage(), error.getCause());
+    return new Refusal(error.code(), Remedy.of("%s: %s", place, words(error)), error.getCause());
+  }
+
+  /** The message and the suggestions of any error. */
+  static Remedy words(VicinalException error) {
+    return new Remedy(
+        String.valueOf(error.getMessage()),
+        error instanceof Refusal refusal ? refusal.suggestions : List.of());
   }
 
   static String show(@Nullable Object value) {

@@ -49,10 +49,10 @@ final class TemporalValues {
   private static final int BASIC_DATE_LENGTH = "yyyyMMdd".length();
   private static final int BASIC_TIMESTAMP_LENGTH = "yyyyMMddHHmmss".length();
 
-  private static final String KEEP =
-      Refusal.option(FormatOptions.IMPLAUSIBLE_TIMES, ImplausibleTimes.KEEP);
+  private static final Remedy KEEP =
+      Remedy.waive(FormatOptions.IMPLAUSIBLE_TIMES, ImplausibleTimes.KEEP);
 
-  private static final String IF_MEANT = ", or " + KEEP + " if that time is meant";
+  private static final Remedy IF_MEANT = Remedy.of(", or %s if that time is meant", KEEP);
 
   private final String unitOption;
   private final boolean hasOwnUnit;
@@ -111,7 +111,9 @@ final class TemporalValues {
 
   private LocalDate ofTypedDays(LocalDate date) {
     LocalDate sane = ofDays(date.toEpochDay());
-    return sane != null ? sane : farDay(date.toEpochDay(), likely -> "the producer to send days");
+    return sane != null
+        ? sane
+        : farDay(date.toEpochDay(), likely -> Remedy.of("the producer to send days"));
   }
 
   private static @Nullable LocalDate ofDays(long days) {
@@ -123,16 +125,18 @@ final class TemporalValues {
         : null;
   }
 
-  private LocalDate farDay(long days, Function<ChronoUnit, String> remedy) {
+  private LocalDate farDay(long days, Function<ChronoUnit, Remedy> remedy) {
     if (keepsImplausible && days == (int) days) {
       return LocalDate.ofEpochDay(days);
     }
-    throw Refusal.of(
-        days
-            + " days since 1970 are beyond the year 9999"
-            + TimeCounts.likelyUnit(BigDecimal.valueOf(days))
-                .map(each -> ", and look like " + name(each) + "; expected " + remedy.apply(each))
-                .orElse("; expected fewer, or a date such as '2026-11-24'"));
+    throw Refusal.advising(
+        "%s days since 1970 are beyond the year 9999%s",
+        days,
+        TimeCounts.likelyUnit(BigDecimal.valueOf(days))
+            .map(
+                each ->
+                    Remedy.of(", and look like %s; expected %s", name(each), remedy.apply(each)))
+            .orElse(Remedy.of("; expected fewer, or a date such as '2026-11-24'")));
   }
 
   /** A time of day would be lost, and the day depends on the zone. */
@@ -156,8 +160,9 @@ final class TemporalValues {
             () ->
                 Refusal.of(
                     value,
-                    "midnight, in UTC or in the zone of the option '%s', or a timestamp column"
-                        .formatted(FormatOptions.TIME_ZONE)))
+                    Remedy.of(
+                        "midnight, in UTC or in the zone of %s, or a timestamp column",
+                        Remedy.option(FormatOptions.TIME_ZONE))))
         .toLocalDate();
   }
 
@@ -169,16 +174,16 @@ final class TemporalValues {
     if (zone.isEmpty()) {
       throw Refusal.of(
           value,
-          "a time with an offset, or %s or whichever zone is meant"
-              .formatted(Refusal.option(FormatOptions.TIME_ZONE, "UTC")));
+          Remedy.of(
+              "a time with an offset, or %s or whichever zone is meant",
+              Remedy.set(FormatOptions.TIME_ZONE, "UTC")));
     }
     if (zone.get().getRules().getValidOffsets(local).isEmpty()) {
-      throw Refusal.of(
-          "%s is skipped by the clocks of %s; expected the option '%s' to name the producer's zone"
-              .formatted(
-                  Refusal.show(value instanceof ZonelessTime ? local : value),
-                  zone.get(),
-                  FormatOptions.TIME_ZONE));
+      throw Refusal.advising(
+          "%s is skipped by the clocks of %s; expected %s to name the producer's zone",
+          Refusal.show(value instanceof ZonelessTime ? local : value),
+          zone.get(),
+          Remedy.option(FormatOptions.TIME_ZONE));
     }
     return local.atZone(zone.get()).toInstant();
   }
@@ -217,10 +222,10 @@ final class TemporalValues {
     Object time = PlainValues.numberIfText(value);
     if (time instanceof Number count) {
       if (!keepsImplausible && isCalendarDigits(value)) {
-        throw Refusal.of(
+        throw Refusal.advising(
             "%s looks like the digits of a date; expected a time such as '2026-11-24T12:00:00Z',"
-                    .formatted(Refusal.show(value))
-                + " or %s if it is a count since 1970".formatted(KEEP));
+                + " or %s if it is a count since 1970",
+            Refusal.show(value), KEEP);
       }
       return Double.isFinite(count.doubleValue())
           ? ofCount(new BigDecimal(count.toString()))
@@ -271,14 +276,13 @@ final class TemporalValues {
     if (instant == null || isDoubtful(instant)) {
       Optional<ChronoUnit> likely = TimeCounts.likelyUnit(count);
       if (instant == null || likely.isPresent()) {
-        throw Refusal.of(
-            "%s %s since 1970 is %s; expected %s%s"
-                .formatted(
-                    Refusal.show(count),
-                    name(given),
-                    instant == null ? "no time" : instant,
-                    likely.map(this::adviseUnit).orElse("a time up to the year 9999"),
-                    TimeCounts.isSane(instant) ? IF_MEANT : ""));
+        throw Refusal.advising(
+            "%s %s since 1970 is %s; expected %s%s",
+            Refusal.show(count),
+            name(given),
+            instant == null ? "no time" : instant,
+            likely.map(this::adviseUnit).orElse(Remedy.of("a time up to the year 9999")),
+            TimeCounts.isSane(instant) ? IF_MEANT : Remedy.NONE);
       }
     }
     return sane(instant);
@@ -292,13 +296,12 @@ final class TemporalValues {
     Optional<BigDecimal> count =
         isDoubtful(instant) ? TimeCounts.misreadCount(instant) : Optional.empty();
     if (count.isPresent()) {
-      throw Refusal.of(
-          "%s is %s, which looks like %s; expected the producer to count in its schema's unit%s"
-              .formatted(
-                  instant,
-                  count.get().toPlainString(),
-                  name(TimeCounts.likelyUnit(count.get()).orElseThrow()),
-                  TimeCounts.isSane(instant) ? IF_MEANT : ""));
+      throw Refusal.advising(
+          "%s is %s, which looks like %s; expected the producer to count in its schema's unit%s",
+          instant,
+          count.get().toPlainString(),
+          name(TimeCounts.likelyUnit(count.get()).orElseThrow()),
+          TimeCounts.isSane(instant) ? IF_MEANT : Remedy.NONE);
     }
     return sane(instant);
   }
@@ -309,25 +312,24 @@ final class TemporalValues {
 
   private Instant sane(Instant instant) {
     if (!keepsImplausible && !TimeCounts.isSane(instant)) {
-      throw Refusal.of(instant, "a time up to the year 9999" + IF_MEANT);
+      throw Refusal.of(instant, Remedy.of("a time up to the year 9999%s", IF_MEANT));
     }
     return instant.truncatedTo(ChronoUnit.MICROS);
   }
 
   private VicinalException withoutUnit(BigDecimal count) {
     String option = FormatOptions.TIMESTAMP_UNIT;
-    return Refusal.of(
-        "%s has no unit; expected %s"
-            .formatted(
-                Refusal.show(count),
-                TimeCounts.likelyUnit(count)
-                    .map(likely -> Refusal.option(option, likely))
-                    .orElse("the option '" + option + "' to name it")));
+    return Refusal.advising(
+        "%s has no unit; expected %s",
+        Refusal.show(count),
+        TimeCounts.likelyUnit(count)
+            .map(likely -> Remedy.set(option, likely))
+            .orElse(Remedy.of("%s to name it", Remedy.option(option))));
   }
 
   /** For this column alone: others may be right as they are. */
-  private String adviseUnit(ChronoUnit likely) {
-    return Refusal.option(unitOption, likely);
+  private Remedy adviseUnit(ChronoUnit likely) {
+    return Remedy.set(unitOption, likely);
   }
 
   private static String name(ChronoUnit unit) {

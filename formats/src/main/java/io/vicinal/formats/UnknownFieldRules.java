@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,7 +35,7 @@ final class UnknownFieldRules {
   private final CollectionSchema schema;
   private final FieldNames sources;
   private final Collection<String> columns;
-  private final Consumer<String> onDoubt;
+  private final DecodingListener listener;
   private final FlagGuesses guesses = new FlagGuesses();
   private final Set<String> warnedOf = new HashSet<>();
 
@@ -45,8 +44,8 @@ final class UnknownFieldRules {
       CollectionSchema schema,
       FieldNames sources,
       Collection<String> columns,
-      Consumer<String> onDoubt) {
-    this.onDoubt = onDoubt;
+      DecodingListener listener) {
+    this.listener = listener;
     this.options = options;
     this.schema = schema;
     this.sources = sources;
@@ -85,9 +84,9 @@ final class UnknownFieldRules {
           throw sources.unknown(name, fields.get(name), remedy(rename.get()));
         }
         if (rename.isPresent() && fails) {
-          String ignore = Refusal.option(FormatOptions.UNKNOWN_FIELDS, UnknownFields.IGNORE);
+          Remedy ignore = Remedy.waive(FormatOptions.UNKNOWN_FIELDS, UnknownFields.IGNORE);
           throw sources.unknown(
-              name, fields.get(name), remedy(rename.get()) + ", or else " + ignore);
+              name, fields.get(name), Remedy.of("%s, or else %s", remedy(rename.get()), ignore));
         }
       }
     }
@@ -97,15 +96,15 @@ final class UnknownFieldRules {
   }
 
   private void warn(String field, FlagGuesses.Sign sign) {
-    String warning =
-        "rows whose unknown field %s is %s are written, not deleted; leave it so, %s"
-            .formatted(
-                Refusal.show(sign.path()),
-                Refusal.show(sign.value()),
-                FlagGuesses.remedy(sign.path(), sign.value(), field));
-    onDoubt.accept(warning);
+    Remedy warning =
+        Remedy.of(
+            "rows whose unknown field %s is %s are written, not deleted; leave it so, %s",
+            Refusal.show(sign.path()),
+            Refusal.show(sign.value()),
+            FlagGuesses.remedy(sign.path(), sign.value(), field));
+    listener.mayBeDelete(warning.text(), warning.suggestions());
     if (warnedOf.size() < MOST_WARNINGS && warnedOf.add(sign.path())) {
-      logger.warn("{}", Printable.of(warning));
+      logger.warn("{}", Printable.of(warning.text()));
     }
   }
 
@@ -125,33 +124,41 @@ final class UnknownFieldRules {
 
   private VicinalException unknown(String name, @Nullable Object value, RecordId id) {
     boolean isFlat = !options.format.isDebezium();
-    String more = "";
+    VicinalException unknown = sources.unknown(name, value);
     if (options.idField.isEmpty()
         && schema.key().columns().size() == 1
         && (id.toString().equals(String.valueOf(value))
             || (isFlat && name.equalsIgnoreCase(schema.idColumn())))) {
-      more = ", or " + Refusal.option(FormatOptions.ID_FIELD, name) + " if it is the id";
-    } else if (isFlat && options.deleteField.isEmpty() && guesses.isOperation(name)) {
-      more =
-          ", or the option '%s' to name it and the option '%s' to name its word for a delete"
-              .formatted(FormatOptions.DELETE_FIELD, FormatOptions.DELETE_VALUE);
-    } else if (isFlat
+      return Refusal.or(
+          unknown, Remedy.of("%s if it is the id", Remedy.set(FormatOptions.ID_FIELD, name)));
+    }
+    if (isFlat && options.deleteField.isEmpty() && guesses.isOperation(name)) {
+      return Refusal.or(
+          unknown,
+          Remedy.of(
+              "%s to name it and %s to name its word for a delete",
+              Remedy.option(FormatOptions.DELETE_FIELD),
+              Remedy.option(FormatOptions.DELETE_VALUE)));
+    }
+    if (isFlat
         && options.deleteField.isEmpty()
         && value != null
         && PlainValues.truth(value) != null) {
-      more = ", or " + Refusal.option(FormatOptions.DELETE_FIELD, name) + " if it marks deletes";
+      return Refusal.or(
+          unknown,
+          Remedy.of("%s if it marks deletes", Remedy.set(FormatOptions.DELETE_FIELD, name)));
     }
-    return Refusal.advised(sources.unknown(name, value), more);
+    return unknown;
   }
 
-  private String remedy(Rename rename) {
+  private Remedy remedy(Rename rename) {
     String source = options.sourceOf(rename.column());
-    return "or %s%s if that is its value"
-        .formatted(
-            Refusal.option(FormatOptions.RENAME + rename.path(), rename.column()),
-            options.renames.containsKey(source)
-                ? " in place of '" + FormatOptions.RENAME + source + "'"
-                : "");
+    return Remedy.of(
+        "or %s%s if that is its value",
+        Remedy.set(FormatOptions.RENAME + rename.path(), rename.column()),
+        options.renames.containsKey(source)
+            ? " in place of '" + FormatOptions.RENAME + source + "'"
+            : "");
   }
 
   /** A value for a column that is empty: one of its name, or one as long as its vectors. */

@@ -48,13 +48,12 @@ final class UnloggedIds {
       return;
     }
     if (!logged) {
-      throw Refusal.of(
-          ("a delete of %s, which may be a filler since the key lacks '%s'; expected a table with"
-                  + " REPLICA IDENTITY FULL, or, if it has that, %s")
-              .formatted(
-                  Refusal.show(id.toString()),
-                  field,
-                  Refusal.option(FormatOptions.REPLICA_IDENTITY, ReplicaIdentity.FULL)));
+      throw Refusal.advising(
+          "a delete of %s, which may be a filler since the key lacks '%s'; expected a table with"
+              + " REPLICA IDENTITY FULL, or, if it has that, %s",
+          Refusal.show(id.toString()),
+          field,
+          Remedy.waive(FormatOptions.REPLICA_IDENTITY, ReplicaIdentity.FULL));
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.vicinal.formats;
 
 import io.vicinal.api.ErrorCode;
-import io.vicinal.api.VicinalException;
 import io.vicinal.formats.FormatOptions.Endianness;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -38,23 +37,21 @@ final class VectorBytes {
     bytes.order(big ? ByteOrder.BIG_ENDIAN : ByteOrder.LITTLE_ENDIAN).asFloatBuffer().get(floats);
     int absurd = absurdInThisOrderOnly(floats);
     if (absurd >= ENOUGH_TO_REFUSE) {
-      throw new VicinalException(ErrorCode.INVALID_VECTOR, doubt(floats));
+      throw Refusal.withCode(ErrorCode.INVALID_VECTOR, doubt(floats));
     }
     if (absurd > 0 && shouldWarn) {
-      logger.warn("{}", doubt(floats));
+      logger.warn("{}", doubt(floats).text());
       shouldWarn = false;
     }
     return floats;
   }
 
-  private String doubt(float[] floats) {
+  private Remedy doubt(float[] floats) {
     Endianness other =
         order == Endianness.BIG_ENDIAN ? Endianness.LITTLE_ENDIAN : Endianness.BIG_ENDIAN;
-    return "the bytes of a vector look swapped, and begin with %s as %s; expected %s"
-        .formatted(
-            floats[0],
-            FormatOptions.nameOf(order),
-            Refusal.option(FormatOptions.BYTE_ORDER, other));
+    return Remedy.of(
+        "the bytes of a vector look swapped, and begin with %s as %s; expected %s",
+        floats[0], FormatOptions.nameOf(order), Remedy.set(FormatOptions.BYTE_ORDER, other));
   }
 
   /** How many components are absurd, unless one would be so in the other order. */

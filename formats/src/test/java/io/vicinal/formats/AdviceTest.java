@@ -17,6 +17,7 @@ import io.vicinal.api.VicinalException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -155,5 +156,30 @@ class AdviceTest {
         .as(refusal.getMessage())
         .extracting(advice -> refused.read(advice.appliedTo(refused.options())))
         .containsExactlyElementsOf(refused.after());
+  }
+
+  @ParameterizedTest(name = "{index}")
+  @MethodSource({"keys", "fields", "values"})
+  void aListenerHearsTheOptionsThatTheTextAdvises(Case refused) {
+    List<Map.Entry<String, String>> heard = new ArrayList<>();
+    DecodingListener listener =
+        new DecodingListener() {
+          @Override
+          public void refused(List<Suggestion> remedies) {
+            remedies.forEach(
+                each ->
+                    each.value().ifPresent(value -> heard.add(Map.entry(each.option(), value))));
+          }
+        };
+    MessageDecoder decoder =
+        MessageFormat.of(refused.options()).decoder(refused.schema(), listener);
+
+    VicinalException refusal =
+        catchThrowableOfType(VicinalException.class, () -> decoder.decode(refused.message()));
+
+    assertThat(refusal).isExactlyInstanceOf(VicinalException.class);
+    assertThat(Advice.in(String.valueOf(refusal.getMessage())))
+        .flatMap(advice -> advice.options().entrySet())
+        .containsExactlyInAnyOrderElementsOf(heard);
   }
 }

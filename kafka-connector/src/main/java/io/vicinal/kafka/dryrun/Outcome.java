@@ -4,8 +4,10 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.formats.Message;
+import io.vicinal.formats.Suggestion;
 import io.vicinal.kafka.Unembedded;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,13 +23,15 @@ import java.util.stream.Stream;
  * @param change empty if it is refused, or passed over
  * @param ignored its fields that go nowhere
  * @param doubt the reader's warning that it may be meant as a delete
+ * @param suggestions those of the doubt, or else of the refusal
  */
 record Outcome(
     Message message,
     Optional<Unembedded> change,
     List<String> ignored,
     Optional<String> doubt,
-    Optional<VicinalException> refusal) {
+    Optional<VicinalException> refusal,
+    List<Suggestion> suggestions) {
   private static final int SHOWN_CHARACTERS = 100;
   private static final int SHOWN_BYTES = 32;
 
@@ -37,6 +41,21 @@ record Outcome(
 
   boolean isUpsert() {
     return change.filter(each -> each.change() instanceof Mutation.Upsert).isPresent();
+  }
+
+  /**
+   * Each option that is worth a try, with the values that are advised for it, which may be none. A
+   * waiver is not: that the message fits then proves nothing.
+   */
+  Map<String, List<String>> advice() {
+    Map<String, List<String>> advice = new LinkedHashMap<>();
+    for (Suggestion each : suggestions) {
+      if (each.kind() == Suggestion.Kind.READING) {
+        List<String> values = advice.computeIfAbsent(each.option(), none -> new ArrayList<>());
+        each.value().ifPresent(values::add);
+      }
+    }
+    return advice;
   }
 
   /** The refusal without the message's place. */

@@ -6,6 +6,7 @@ import io.vicinal.formats.DecodingListener;
 import io.vicinal.formats.Message;
 import io.vicinal.formats.MessageDecoder;
 import io.vicinal.formats.MessageFormat;
+import io.vicinal.formats.Suggestion;
 import io.vicinal.kafka.Preview;
 import io.vicinal.kafka.Unembedded;
 import java.util.LinkedHashSet;
@@ -47,13 +48,20 @@ final class Rehearsal {
   Outcome outcome(Message message) {
     notes.ignored.clear();
     notes.doubt = Optional.empty();
+    notes.suggestions = List.of();
     try {
       Optional<Unembedded> change = reader.apply(message);
       return new Outcome(
-          message, change, List.copyOf(notes.ignored), notes.doubt, Optional.empty());
+          message,
+          change,
+          List.copyOf(notes.ignored),
+          notes.doubt,
+          Optional.empty(),
+          notes.suggestions);
     } catch (VicinalException e) {
       requireBlamesMessage(e);
-      return new Outcome(message, Optional.empty(), List.of(), notes.doubt, Optional.of(e));
+      return new Outcome(
+          message, Optional.empty(), List.of(), notes.doubt, Optional.of(e), notes.suggestions);
     }
   }
 
@@ -81,6 +89,7 @@ final class Rehearsal {
   private static final class Notes implements DecodingListener {
     final Set<String> ignored = new LinkedHashSet<>();
     Optional<String> doubt = Optional.empty();
+    List<Suggestion> suggestions = List.of();
 
     @Override
     public void ignored(String field) {
@@ -88,8 +97,18 @@ final class Rehearsal {
     }
 
     @Override
-    public void mayBeDelete(String warning) {
-      doubt = doubt.or(() -> Optional.of(warning));
+    public void mayBeDelete(String warning, List<Suggestion> remedies) {
+      if (doubt.isEmpty()) {
+        doubt = Optional.of(warning);
+        suggestions = remedies;
+      }
+    }
+
+    @Override
+    public void refused(List<Suggestion> remedies) {
+      if (doubt.isEmpty()) {
+        suggestions = remedies;
+      }
     }
   }
 }

@@ -60,7 +60,7 @@ final class Remedies {
     if (!formats.isEmpty()) {
       return List.of(formats);
     }
-    Map<String, List<String>> advice = Advice.of(outcome, document);
+    Map<String, List<String>> advice = outcome.advice();
     List<List<Map<String, String>>> remedies = new ArrayList<>();
     if (outcome.doubt().isPresent()) {
       remedies.add(forUnknownField(advice));
@@ -176,7 +176,8 @@ final class Remedies {
   }
 
   private static List<Map<String, String>> choices(String option, Predicate<String> wanted) {
-    List<String> all = MessageFormat.choices(Advice.withoutField(option));
+    // An option may be for one field, as timestamp-unit.FIELD is.
+    List<String> all = MessageFormat.choices(option.replaceFirst("\\..*", ""));
     return settings(
         option, all.stream().filter(wanted.and(ALIAS.asMatchPredicate().negate())).toList());
   }
