@@ -1,25 +1,22 @@
 package io.vicinal.flink;
 
 import io.vicinal.api.VicinalException;
-import io.vicinal.protocol.Json;
+import io.vicinal.client.deadletter.DeadLetterFile;
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.UUID;
 import org.apache.flink.core.fs.FSDataOutputStream;
 import org.apache.flink.core.fs.FileSystem;
 import org.apache.flink.core.fs.Path;
 import org.apache.flink.util.function.SerializableFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Writes elements and their errors as lines of JSON: a new file for each checkpoint with any. */
+/** Gives refused elements to a {@link DeadLetterFile}, and finishes it at each checkpoint. */
 final class DeadLetterFiles<T> implements InvalidRecordHandler<T> {
   private static final long serialVersionUID = 1L;
 
   private final String folder;
   private final SerializableFunction<T, ?> content;
   private final Skip<T> log = new Skip<>();
-  private transient @Nullable FSDataOutputStream file;
+  private transient @Nullable DeadLetterFile<FSDataOutputStream> file;
 
   DeadLetterFiles(String folder, SerializableFunction<T, ?> content) {
     this.folder = folder;
@@ -36,41 +33,38 @@ final class DeadLetterFiles<T> implements InvalidRecordHandler<T> {
   }
 
   @Override
-  public void handle(T element, VicinalException error) throws IOException {
+  public void handle(T element, VicinalException error) {
     if (file == null) {
-      Path path = new Path(folder, UUID.randomUUID() + ".jsonl");
-      file = path.getFileSystem().create(path, FileSystem.WriteMode.NO_OVERWRITE);
+      file = new DeadLetterFile<>(new FlinkFolder(folder));
     }
-    Map<String, @Nullable Object> line = new LinkedHashMap<>();
-    line.put("code", error.code().name());
-    line.put("error", error.getMessage());
-    line.put("record", content.apply(element));
-    file.write(Json.write(line));
-    file.write('\n');
+    file.addElement(content.apply(element), error);
     log.handle(element, error);
   }
 
   @Override
-  public void flush() throws IOException {
+  public void flush() {
     if (file != null) {
-      file.flush();
-      file.sync();
-      closeFile();
+      file.finish();
     }
     log.flush();
   }
 
   @Override
-  public void close() throws IOException {
+  public void close() {
     log.close();
-    closeFile();
+    flush();
   }
 
-  private void closeFile() throws IOException {
-    FSDataOutputStream open = file;
-    file = null;
-    if (open != null) {
-      open.close();
+  private record FlinkFolder(String path) implements DeadLetterFile.Folder<FSDataOutputStream> {
+    @Override
+    public FSDataOutputStream create(String name) throws IOException {
+      Path file = new Path(path, name + ".jsonl");
+      return file.getFileSystem().create(file, FileSystem.WriteMode.NO_OVERWRITE);
+    }
+
+    @Override
+    public void sync(FSDataOutputStream file) throws IOException {
+      file.sync();
     }
   }
 }

@@ -1,7 +1,7 @@
 package io.vicinal.flink;
 
 import io.vicinal.api.VicinalException;
-import io.vicinal.formats.deadletter.RefusalLog;
+import io.vicinal.client.deadletter.RefusalLog;
 import java.io.Serializable;
 import org.apache.flink.util.function.SerializableFunction;
 import org.jspecify.annotations.Nullable;

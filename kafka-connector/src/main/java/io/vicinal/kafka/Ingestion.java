@@ -3,7 +3,7 @@ package io.vicinal.kafka;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.formats.deadletter.RefusalLog;
+import io.vicinal.client.deadletter.RefusalLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,8 +1,8 @@
 package io.vicinal.kafka;
 
 import io.vicinal.api.VicinalException;
+import io.vicinal.client.deadletter.RefusalLog;
 import io.vicinal.formats.deadletter.DeadLetters;
-import io.vicinal.formats.deadletter.RefusalLog;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -40,7 +40,7 @@ final class Lane<M> {
     this.feed = feed;
     this.embedding = embedding;
     this.limits = limits;
-    this.deadLetters = new DeadLetters<>(feed, log);
+    this.deadLetters = new DeadLetters<>(feed, log::refused);
     this.batch = new Batch(writer.stored());
     this.received = writer.stored();
   }
@@ -129,7 +129,7 @@ final class Lane<M> {
     batch.embed(embedding);
     batch.seal();
     writer.commit(destination.collection(), batch, deadLetters);
-    feed.committed(batch.summary(partition));
+    feed.progress().committed(batch.summary(partition));
     batch = new Batch(batch.next());
   }
 }

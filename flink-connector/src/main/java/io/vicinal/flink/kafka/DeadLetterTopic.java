@@ -1,11 +1,11 @@
 package io.vicinal.flink.kafka;
 
 import io.vicinal.api.VicinalException;
+import io.vicinal.client.deadletter.RefusalLog;
 import io.vicinal.flink.InvalidRecordHandler;
 import io.vicinal.formats.Letter;
 import io.vicinal.formats.Message;
 import io.vicinal.formats.deadletter.DeadLetters;
-import io.vicinal.formats.deadletter.RefusalLog;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Future;
@@ -38,7 +38,8 @@ final class DeadLetterTopic implements InvalidRecordHandler<Message> {
   public void open() {
     Producer<byte[], byte[]> producer = producers.get();
     RefusalLog log = new RefusalLog(System::nanoTime);
-    opened = new Opened(producer, new DeadLetters<>(new ToTopic(producer, topic), log), log);
+    opened =
+        new Opened(producer, new DeadLetters<>(new ToTopic(producer, topic), log::refused), log);
     producer.partitionsFor(topic);
   }
 

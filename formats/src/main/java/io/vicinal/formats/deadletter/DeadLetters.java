@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,13 +67,13 @@ public final class DeadLetters<M> {
   }
 
   private final Transport<M> transport;
-  private final RefusalLog log;
+  private final Consumer<VicinalException> log;
 
   /** Those that are not known to be durable, oldest first. */
   private final Queue<Pending> pending = new ArrayDeque<>();
 
-  /** With a log, which may have other writers in the same thread. */
-  public DeadLetters(Transport<M> transport, RefusalLog log) {
+  /** With a log, which is told the reason of each letter. */
+  public DeadLetters(Transport<M> transport, Consumer<VicinalException> log) {
     this.transport = transport;
     this.log = log;
   }
@@ -98,7 +99,7 @@ public final class DeadLetters<M> {
    */
   public void send(M message, String place, VicinalException reason) {
     pending.add(new Pending(message, place, reason));
-    log.refused(reason);
+    log.accept(reason);
   }
 
   /**

@@ -1,6 +1,6 @@
 /**
- * What every reader does with the messages that it refuses. Internal: the connectors share it, and
- * each adds only its transport.
+ * How refused messages reach a dead-letter topic. Internal: the connectors share it, and each adds
+ * only its transport.
  */
 @NullMarked
 package io.vicinal.formats.deadletter;

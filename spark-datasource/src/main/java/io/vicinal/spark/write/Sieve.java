@@ -32,16 +32,18 @@ import org.slf4j.LoggerFactory;
  * @param columns the columns of the rows that come
  * @param letters where refused rows go, if they are kept
  */
-record Sieve(String collection, StructType columns, OnError onError, @Nullable DeadLetters letters)
+record Sieve(
+    String collection, StructType columns, OnError onError, @Nullable DeadLetterFolder letters)
     implements Serializable {
   private static final long serialVersionUID = 1L;
   private static final Logger logger = LoggerFactory.getLogger(Sieve.class);
 
   /** On the driver, whose session says how file systems are reached. */
   static Sieve create(String collection, StructType columns, OnError onError) {
-    DeadLetters letters =
+    DeadLetterFolder letters =
         onError instanceof OnError.Keep keep
-            ? DeadLetters.create(keep.path(), SparkSession.active().sessionState().newHadoopConf())
+            ? DeadLetterFolder.create(
+                keep.path(), SparkSession.active().sessionState().newHadoopConf())
             : null;
     String shown = StagedName.parse(collection).map(StagedName::collection).orElse(collection);
     return new Sieve(shown, columns, onError, letters);
@@ -58,9 +60,7 @@ record Sieve(String collection, StructType columns, OnError onError, @Nullable D
   }
 
   private SiftingWriter sift(DataWriter<InternalRow> writer, String write) {
-    DeadLetterFile file =
-        letters == null ? null : new DeadLetterFile(letters, write, collection, columns);
-    return new SiftingWriter(writer, onError, file);
+    return new SiftingWriter(writer, this, write);
   }
 
   private void commit(

@@ -1,25 +1,38 @@
 package io.vicinal.spark.write;
 
+import io.vicinal.client.deadletter.DeadLetterFile;
+import io.vicinal.client.deadletter.RefusalLog;
+import io.vicinal.spark.interop.Seqs;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.expressions.json.StructsToJsonEvaluator;
 import org.apache.spark.sql.connector.metric.CustomTaskMetric;
 import org.apache.spark.sql.connector.write.DataWriter;
 import org.apache.spark.sql.connector.write.DeltaWriter;
 import org.apache.spark.sql.connector.write.WriterCommitMessage;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import scala.Option;
 
 /** Does what {@link OnError} says with the rows that the writer of a task refuses. */
 final class SiftingWriter implements DeltaWriter<InternalRow> {
-  private static final Logger logger = LoggerFactory.getLogger(SiftingWriter.class);
-  private static final int MOST_LOGGED = 10;
+  /** Spark would leave out nulls, and cut timestamps to milliseconds. */
+  private static final Map<String, String> ROW_FORMAT =
+      Map.of("ignoreNullFields", "false", "timestampFormat", "yyyy-MM-dd'T'HH:mm:ss.SSSSSSXXX");
 
   private final DataWriter<InternalRow> writer;
-  private final OnError onError;
-  private final @Nullable DeadLetterFile letters;
+  private final Sieve sieve;
+  private final String write;
+  private final RefusalLog log = new RefusalLog(System::nanoTime);
+  private final StructsToJsonEvaluator json;
+  private final @Nullable DeadLetterFile<?> letters;
+
+  /** The name of the finished file of letters. */
+  private @Nullable String file;
+
   private long refused;
 
   /**
@@ -35,10 +48,14 @@ final class SiftingWriter implements DeltaWriter<InternalRow> {
   }
 
   /** Around a writer, which is a {@link DeltaWriter} if rows are updated or deleted. */
-  SiftingWriter(DataWriter<InternalRow> writer, OnError onError, @Nullable DeadLetterFile letters) {
+  SiftingWriter(DataWriter<InternalRow> writer, Sieve sieve, String write) {
     this.writer = writer;
-    this.onError = onError;
-    this.letters = letters;
+    this.sieve = sieve;
+    this.write = write;
+    this.json =
+        new StructsToJsonEvaluator(Seqs.map(ROW_FORMAT), sieve.columns(), Option.apply("UTC"));
+    DeadLetterFolder folder = sieve.letters();
+    this.letters = folder == null ? null : new DeadLetterFile<>(folder.ofAttempts(write));
   }
 
   @Override
@@ -65,14 +82,18 @@ final class SiftingWriter implements DeltaWriter<InternalRow> {
   }
 
   private void refuse(InternalRow row, RefusedRowException refusal) {
-    if (onError instanceof OnError.Fail) {
+    if (sieve.onError() instanceof OnError.Fail) {
       throw refusal;
     }
-    if (++refused <= MOST_LOGGED) {
-      logger.warn("a row is left out (a task logs {}): {}", MOST_LOGGED, refusal.getMessage());
-    }
+    refused++;
+    log.refused(refusal);
     if (letters != null) {
-      letters.add(row, refusal);
+      letters.addRow(
+          sieve.collection(),
+          refusal.key(),
+          refusal.column(),
+          json.evaluate(row).toString(),
+          refusal);
     }
   }
 
@@ -85,7 +106,7 @@ final class SiftingWriter implements DeltaWriter<InternalRow> {
 
   @Override
   public WriterCommitMessage commit() throws IOException {
-    String file = letters == null ? null : letters.finish();
+    finishLetters();
     return new Sifted(writer.commit(), refused, file);
   }
 
@@ -94,14 +115,22 @@ final class SiftingWriter implements DeltaWriter<InternalRow> {
     try {
       writer.abort();
     } finally {
-      if (letters != null) {
-        letters.discard();
+      finishLetters();
+      if (file != null) {
+        Objects.requireNonNull(sieve.letters()).discard(write, file);
       }
+    }
+  }
+
+  private void finishLetters() {
+    if (letters != null && file == null) {
+      file = letters.finish().orElse(null);
     }
   }
 
   @Override
   public void close() throws IOException {
+    log.close();
     writer.close();
   }
 }

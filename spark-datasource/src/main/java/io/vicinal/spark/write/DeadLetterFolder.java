@@ -2,6 +2,7 @@ package io.vicinal.spark.write;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.client.deadletter.DeadLetterFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.Serializable;
@@ -28,25 +29,35 @@ import org.apache.spark.util.SerializableConfiguration;
  *
  * @param folder with scheme and authority
  */
-record DeadLetters(URI folder, SerializableConfiguration hadoop) implements Serializable {
+record DeadLetterFolder(URI folder, SerializableConfiguration hadoop) implements Serializable {
   private static final long serialVersionUID = 1L;
 
   /** Creates the folder if there is none, so that a wrong path fails before any task is run. */
-  static DeadLetters create(String path, Configuration hadoop) {
+  static DeadLetterFolder create(String path, Configuration hadoop) {
     try {
       Path given = new Path(path);
       FileSystem files = given.getFileSystem(hadoop);
       Path folder = files.makeQualified(given);
       require(files.mkdirs(folder), "cannot create " + folder);
-      return new DeadLetters(folder.toUri(), new SerializableConfiguration(hadoop));
+      return new DeadLetterFolder(folder.toUri(), new SerializableConfiguration(hadoop));
     } catch (IOException | IllegalArgumentException e) {
-      throw failure(path, e);
+      throw DeadLetterFile.failure(path, e);
     }
   }
 
-  /** A new file of an attempt, which the caller closes. */
-  OutputStream open(String write, String file) throws IOException {
-    return files().create(new Path(attempts(write), file), false);
+  /** Where the attempts of a write's tasks make their files. */
+  DeadLetterFile.Folder<OutputStream> ofAttempts(String write) {
+    return new DeadLetterFile.Folder<>() {
+      @Override
+      public String path() {
+        return folder.toString();
+      }
+
+      @Override
+      public OutputStream create(String name) throws IOException {
+        return files().create(new Path(attempts(write), name), false);
+      }
+    };
   }
 
   /** Takes the file of an attempt back. */
@@ -153,15 +164,7 @@ record DeadLetters(URI folder, SerializableConfiguration hadoop) implements Seri
     }
   }
 
-  VicinalException failure(IOException cause) {
-    return failure(folder.toString(), cause);
-  }
-
-  private static VicinalException failure(String path, Exception cause) {
-    return new VicinalException(
-        ErrorCode.STORAGE_FAILURE,
-        ("no dead letters can be kept in '" + path + "' (" + cause + "); expected a folder that")
-            + " the driver and all executors can write to",
-        cause);
+  private VicinalException failure(IOException cause) {
+    return DeadLetterFile.failure(folder.toString(), cause);
   }
 }

@@ -1,4 +1,4 @@
-package io.vicinal.formats.deadletter;
+package io.vicinal.client.deadletter;
 
 import io.vicinal.api.VicinalException;
 import java.time.Duration;
@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells of the messages that a reader has refused and gone past, in a bounded number of lines: the
- * reasons of the first ones and of the first of each kind, and the counts by kind once a minute and
- * at the end. For one thread.
+ * Tells of the messages or rows that a connector has refused and gone past, in a bounded number of
+ * lines: the reasons of the first ones and of the first of each kind, and the counts by kind once a
+ * minute and at the end. For one thread.
  */
 public final class RefusalLog implements AutoCloseable {
   static final int FIRST = 10;

@@ -1,4 +1,4 @@
-package io.vicinal.formats.deadletter;
+package io.vicinal.client.deadletter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What becomes of dead letters when the commit of their records fails. */
-final class DeadLettersTest {
+final class DeadLetterFolderTest {
   private final Path folder;
 
-  DeadLettersTest(@TempDir Path folder) {
+  DeadLetterFolderTest(@TempDir Path folder) {
     this.folder = folder;
   }
 
@@ -37,8 +37,8 @@ final class DeadLettersTest {
   }
 
   private void commitFailingWith(ErrorCode code) throws IOException {
-    DeadLetters letters = DeadLetters.create(folder.toString(), new Configuration());
-    letters.open("job", "attempt").close();
+    DeadLetterFolder letters = DeadLetterFolder.create(folder.toString(), new Configuration());
+    letters.ofAttempts("job").create("attempt").close();
     letters.commit(
         "job",
         Map.of(7, "attempt"),
