@@ -4,7 +4,6 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.Mutation;
 import io.vicinal.formats.deadletter.DeadLetters;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.function.Function;
@@ -33,9 +32,6 @@ public interface Feed<M> extends DeadLetters.Transport<Arrival<M>> {
   /** Messages of these partitions are to come, whether they did or not. */
   void resume(Collection<TopicPartition> partitions);
 
-  /** Tells of a transaction that is durable. */
-  default void committed(Committed transaction) {}
-
-  /** Tells after each turn for how long all attempts have failed; zero if the last one did not. */
-  default void stalled(Duration time) {}
+  /** Who is told of commits and stalls. */
+  Progress progress();
 }

@@ -154,7 +154,7 @@ public final class Ingestion<M> implements AutoCloseable {
     lanes.forEach((partition, lane) -> (lane.isBlocked() ? blocked : free).add(partition));
     feed.pause(blocked);
     feed.resume(free);
-    feed.stalled(outage.duration(nanoTime.getAsLong()));
+    feed.progress().stalled(outage.duration(nanoTime.getAsLong()));
     refusals.summarizeIfDue();
   }
 

@@ -119,8 +119,8 @@ final class ScriptedConsumer implements Feed<Supplier<Mutation>>, AutoCloseable 
   }
 
   @Override
-  public void committed(Committed transaction) {
-    transactions.add(transaction.changes());
+  public Progress progress() {
+    return transaction -> transactions.add(transaction.changes());
   }
 
   @Override

@@ -8,11 +8,9 @@ import io.vicinal.formats.Message;
 import io.vicinal.formats.MessageDecoder;
 import io.vicinal.formats.MessageFormat;
 import io.vicinal.kafka.Arrival;
-import io.vicinal.kafka.Committed;
 import io.vicinal.kafka.ConsumedMessages;
 import io.vicinal.kafka.DeadLetterTopic;
 import io.vicinal.kafka.Feed;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +30,7 @@ record ConsumerFeed(
     Consumer<byte[], byte[]> consumer,
     MessageFormat format,
     @Nullable DeadLetterTopic deadLetters,
-    IngestMetrics metrics)
+    IngestMetrics progress)
     implements Feed<ConsumerRecord<byte[], byte[]>> {
 
   @Override
@@ -80,15 +78,5 @@ record ConsumerFeed(
   @Override
   public void resume(Collection<TopicPartition> partitions) {
     consumer.resume(partitions);
-  }
-
-  @Override
-  public void committed(Committed transaction) {
-    metrics.committed(transaction);
-  }
-
-  @Override
-  public void stalled(Duration time) {
-    metrics.stalled(time);
   }
 }

@@ -179,11 +179,11 @@ public final class IngestCommand implements Callable<Integer> {
   private void ingest(IngestOptions options, Brokers brokers, ConsumerFeed feed) {
     try (var ingestion = new Ingestion<>(options, brokers, feed, System::nanoTime);
         MetricsEndpoint endpoint =
-            flags.metrics().map(at -> MetricsEndpoint.start(at, feed.metrics())).orElse(null)) {
+            flags.metrics().map(at -> MetricsEndpoint.start(at, feed.progress())).orElse(null)) {
       ingestion.check();
       BooleanSupplier done = done(ingestion, brokers);
       announce(options, endpoint);
-      new GroupMember(feed.consumer(), ingestion, feed.metrics()).run(flags.topics(), done);
+      new GroupMember(feed.consumer(), ingestion, feed.progress()).run(flags.topics(), done);
     }
   }
 

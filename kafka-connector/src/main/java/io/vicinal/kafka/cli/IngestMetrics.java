@@ -9,6 +9,7 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.vicinal.api.VicinalException;
 import io.vicinal.kafka.Brokers;
 import io.vicinal.kafka.Committed;
+import io.vicinal.kafka.Progress;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
@@ -18,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What the command has done, and how far it is behind. Thread safe. */
-final class IngestMetrics {
+final class IngestMetrics implements Progress {
   private static final Logger LOG = LoggerFactory.getLogger(IngestMetrics.class);
   private static final String[] LABELS = {"topic", "partition"};
 
@@ -53,7 +54,8 @@ final class IngestMetrics {
         .register(registry);
   }
 
-  void committed(Committed transaction) {
+  @Override
+  public void committed(Committed transaction) {
     String[] labels = labels(transaction.partition());
     records.labelValues(labels).inc(transaction.changes());
     deadLetters.labelValues(labels).inc(transaction.deadLetters());
@@ -62,7 +64,8 @@ final class IngestMetrics {
         .ifPresent(oldest -> freshness.observe(Math.max(0, clock.millis() - oldest) / 1e3));
   }
 
-  void stalled(Duration time) {
+  @Override
+  public void stalled(Duration time) {
     stalled.set(time.toMillis() / 1e3);
   }
 

@@ -1,6 +1,7 @@
 package io.vicinal.kafka.connect;
 
 import io.vicinal.kafka.Committed;
+import io.vicinal.kafka.Progress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -11,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What a task tells its worker. Written by the task's thread; reporters read from others. */
-final class TaskMetrics {
+final class TaskMetrics implements Progress {
   private static final Logger LOG = LoggerFactory.getLogger(TaskMetrics.class);
 
   private final AtomicLong records = new AtomicLong();
@@ -35,12 +36,14 @@ final class TaskMetrics {
     metrics.addMetric(metrics.metricName(name, help, new LinkedHashMap<>()), gauge);
   }
 
-  void committed(Committed transaction) {
+  @Override
+  public void committed(Committed transaction) {
     records.addAndGet(transaction.changes());
     deadLetters.addAndGet(transaction.deadLetters());
   }
 
-  void stalled(Duration time) {
+  @Override
+  public void stalled(Duration time) {
     stalledMillis.set(time.toMillis());
   }
 }

@@ -6,10 +6,9 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.formats.Letter;
 import io.vicinal.formats.MessageDecoder;
 import io.vicinal.kafka.Arrival;
-import io.vicinal.kafka.Committed;
 import io.vicinal.kafka.DeadLetterTopic;
 import io.vicinal.kafka.Feed;
-import java.time.Duration;
+import io.vicinal.kafka.Progress;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -106,13 +105,8 @@ final class WorkerFeed implements Feed<SinkRecord>, AutoCloseable {
   }
 
   @Override
-  public void committed(Committed transaction) {
-    metrics.committed(transaction);
-  }
-
-  @Override
-  public void stalled(Duration time) {
-    metrics.stalled(time);
+  public Progress progress() {
+    return metrics;
   }
 
   @Override

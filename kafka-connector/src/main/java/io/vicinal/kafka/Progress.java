@@ -1,0 +1,12 @@
+package io.vicinal.kafka;
+
+import java.time.Duration;
+
+/** Is told how an {@link Ingestion} fares, by the thread that calls it. */
+public interface Progress {
+  /** Tells of a transaction that is durable. */
+  void committed(Committed transaction);
+
+  /** Tells after each turn for how long all attempts have failed; zero if the last one did not. */
+  default void stalled(Duration time) {}
+}
