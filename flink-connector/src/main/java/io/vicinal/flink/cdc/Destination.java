@@ -52,18 +52,9 @@ record Destination(Configuration options, ZoneId zone) implements Serializable {
 
   /** The keys of the options that a pipeline may leave out, but for those of vectors. */
   static final List<String> OPTIONAL =
-      Stream.of(
-              VicinalTableOptions.API_KEY,
-              VicinalTableOptions.MAX_ROWS,
-              VicinalTableOptions.MAX_BYTES,
-              VicinalTableOptions.INTERVAL,
-              VicinalTableOptions.MAX_IN_FLIGHT,
-              VicinalTableOptions.RETRY_TIMEOUT,
-              VicinalTableOptions.REQUEST_TIMEOUT,
-              INVALID_RECORDS,
-              EXTRA_COLUMNS,
-              NULL_VECTORS,
-              TYPES)
+      Stream.concat(
+              VicinalTableOptions.OF_EVERY_SINK.stream(),
+              Stream.of(EXTRA_COLUMNS, NULL_VECTORS, TYPES))
           .map(ConfigOption::key)
           .toList();
 

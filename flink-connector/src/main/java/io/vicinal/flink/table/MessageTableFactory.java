@@ -70,22 +70,7 @@ public final class MessageTableFactory implements DynamicTableSinkFactory {
 
   @Override
   public Set<ConfigOption<?>> optionalOptions() {
-    return Set.of(
-        FORMAT,
-        DEAD_LETTER_TOPIC,
-        BOOTSTRAP_SERVERS,
-        VicinalTableOptions.API_KEY,
-        VicinalTableOptions.MAX_ROWS,
-        VicinalTableOptions.MAX_BYTES,
-        VicinalTableOptions.INTERVAL,
-        VicinalTableOptions.MAX_IN_FLIGHT,
-        VicinalTableOptions.RETRY_TIMEOUT,
-        VicinalTableOptions.REQUEST_TIMEOUT,
-        VicinalTableOptions.INVALID_RECORDS,
-        VicinalTableOptions.DELIVERY_GUARANTEE,
-        VicinalTableOptions.TRANSACTIONAL_ID,
-        VicinalTableOptions.TRANSACTION_TIMEOUT,
-        VicinalTableOptions.TRANSACTION_BYTES);
+    return VicinalTableOptions.ofTableSink(FORMAT, DEAD_LETTER_TOPIC, BOOTSTRAP_SERVERS);
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.transaction.TransactionOptions;
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -156,25 +157,20 @@ public final class VicinalTableOptions {
 
   static final List<ConfigOption<?>> REQUIRED = List.of(URI, COLLECTION);
 
-  static final List<ConfigOption<?>> OPTIONAL =
+  /** Those that every sink may be given: how it connects, batches and treats invalid records. */
+  public static final List<ConfigOption<?>> OF_EVERY_SINK =
       List.of(
           API_KEY,
-          PRIMARY_KEY,
           MAX_ROWS,
           MAX_BYTES,
           INTERVAL,
           MAX_IN_FLIGHT,
           RETRY_TIMEOUT,
           REQUEST_TIMEOUT,
-          INVALID_RECORDS,
-          CREATE_COLLECTION,
-          DELIVERY_GUARANTEE,
-          TRANSACTIONAL_ID,
-          TRANSACTION_TIMEOUT,
-          TRANSACTION_BYTES,
-          WRITE_MODE,
-          DEAD_LETTER_PATH,
-          PARALLELISM);
+          INVALID_RECORDS);
+
+  static final Set<ConfigOption<?>> OPTIONAL =
+      ofTableSink(PRIMARY_KEY, CREATE_COLLECTION, WRITE_MODE, DEAD_LETTER_PATH, PARALLELISM);
 
   private VicinalTableOptions() {}
 
@@ -234,5 +230,16 @@ public final class VicinalTableOptions {
 
   static Set<ConfigOption<?>> set(List<ConfigOption<?>> options) {
     return Set.copyOf(options);
+  }
+
+  /**
+   * The options that a table's sink may be given: those of every sink, of transactions, its own.
+   */
+  static Set<ConfigOption<?>> ofTableSink(ConfigOption<?>... own) {
+    Set<ConfigOption<?>> all = new HashSet<>(OF_EVERY_SINK);
+    all.addAll(
+        List.of(DELIVERY_GUARANTEE, TRANSACTIONAL_ID, TRANSACTION_TIMEOUT, TRANSACTION_BYTES));
+    all.addAll(List.of(own));
+    return Set.copyOf(all);
   }
 }
