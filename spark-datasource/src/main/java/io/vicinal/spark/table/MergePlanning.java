@@ -24,7 +24,6 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.Project;
 import org.apache.spark.sql.catalyst.plans.logical.V2WriteCommand;
 import org.apache.spark.sql.catalyst.plans.logical.WriteDelta;
-import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.catalyst.util.RowDeltaUtils;
 import org.apache.spark.sql.connector.write.RowLevelOperation.Command;
 import org.apache.spark.sql.connector.write.RowLevelOperationTable;
@@ -37,7 +36,7 @@ import scala.Option;
  * and after its rows were checked. The write that Spark makes of the statement in {@link
  * MergeAnalysis} reads nulls for the new columns, and gets a {@link PlannedWrite}.
  */
-final class MergePlanning extends Rule<LogicalPlan> {
+final class MergePlanning extends ResolvedWriteRule {
   private static final String TABLE = "table";
   private static final String CATALOG = "catalog";
 
@@ -48,14 +47,12 @@ final class MergePlanning extends Rule<LogicalPlan> {
   }
 
   @Override
-  public LogicalPlan apply(LogicalPlan plan) {
-    if (!(plan instanceof V2WriteCommand write
-        && plan.resolved()
-        && write.table() instanceof DataSourceV2Relation relation
-        && DraftCatalog.of(relation).isPresent())) {
+  LogicalPlan rewrite(V2WriteCommand write, DataSourceV2Relation relation) {
+    LogicalPlan plan = (LogicalPlan) write;
+    DraftCatalog catalog = DraftCatalog.of(relation).orElse(null);
+    if (catalog == null) {
       return plan;
     }
-    DraftCatalog catalog = DraftCatalog.of(relation).orElseThrow();
     LogicalPlan query =
         write
             .query()

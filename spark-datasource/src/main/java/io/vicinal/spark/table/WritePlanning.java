@@ -21,7 +21,6 @@ import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.plans.logical.OverwriteByExpression;
 import org.apache.spark.sql.catalyst.plans.logical.V2WriteCommand;
-import org.apache.spark.sql.catalyst.rules.Rule;
 import org.apache.spark.sql.classic.ExpressionUtils;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import org.apache.spark.sql.functions;
@@ -32,7 +31,7 @@ import scala.Option;
  * a plain overwrite whose table knows what to delete: Spark evaluates the condition, so it may be
  * any, and means what it means in a query.
  */
-final class WritePlanning extends Rule<LogicalPlan> {
+final class WritePlanning extends ResolvedWriteRule {
   private final SparkSession session;
 
   WritePlanning(SparkSession session) {
@@ -40,11 +39,9 @@ final class WritePlanning extends Rule<LogicalPlan> {
   }
 
   @Override
-  public LogicalPlan apply(LogicalPlan plan) {
-    if (!(plan instanceof V2WriteCommand write
-        && plan.resolved()
-        && write.table() instanceof DataSourceV2Relation relation
-        && relation.table() instanceof WriteTarget table
+  LogicalPlan rewrite(V2WriteCommand write, DataSourceV2Relation relation) {
+    LogicalPlan plan = (LogicalPlan) write;
+    if (!(relation.table() instanceof WriteTarget table
         && table.planned().equals(PlannedWrite.NONE))) {
       return plan;
     }
