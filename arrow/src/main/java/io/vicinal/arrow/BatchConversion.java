@@ -1,8 +1,10 @@
 package io.vicinal.arrow;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.RequestMeter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -76,6 +78,9 @@ final class BatchConversion {
 
   private void convert(Field field, IntFunction<String> owner) {
     FieldVector column = source.find(field.getName());
+    if (column == null) {
+      RequestMeter.current().take(rows * ColumnWidth.of(field));
+    }
     try {
       converted.put(
           field.getName(),
@@ -83,7 +88,7 @@ final class BatchConversion {
               ? absent(source.layout(), field, rows, allocator)
               : conversion.convert(column, field, owner));
     } catch (VicinalException e) {
-      if (e.code() == ErrorCode.TOO_LARGE) {
+      if (e.code() == ErrorCode.TOO_LARGE || e.category() != ErrorCategory.USER) {
         throw e;
       }
       faults.add(e);

@@ -4,6 +4,7 @@ import io.vicinal.api.AttributeType;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.LogicalType;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.RequestMeter;
 import java.time.DateTimeException;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -65,6 +66,7 @@ public final class ColumnConversion {
         source.makeTransferPair(target).transfer();
         return target;
       }
+      RequestMeter.current().take(rows * ColumnWidth.of(expected));
       if (target instanceof DensityAwareVector variable) {
         // Arrow would otherwise expect five elements for each one, at every level.
         variable.setInitialCapacity(rows, 1);

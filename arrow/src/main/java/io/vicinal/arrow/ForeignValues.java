@@ -3,6 +3,7 @@ package io.vicinal.arrow;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Variant;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.RequestMeter;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * ValueConversion}. For one thread.
  *
  * <p>Dictionaries, views and runs let a few bytes stand for any number, so all that is read is
- * counted against a limit. No offset or index is trusted.
+ * counted against a limit, and charged to the current request. No offset or index is trusted.
  */
 final class ForeignValues {
   /** What any batch may expand to. */
@@ -49,10 +50,20 @@ final class ForeignValues {
   /** What a value counts for beside its bytes. */
   private static final int VALUE_BYTES = 8;
 
+  /** What a value takes of the heap while its row is converted. */
+  private static final int OBJECT_BYTES = 64;
+
+  /** Charges are passed on to the meter in sums of about so many bytes. */
+  private static final int CHARGE_BYTES = 8 << 10;
+
+  private final RequestMeter meter = RequestMeter.current();
   private final DictionaryProvider dictionaries;
   private final long limit;
   private final Map<Field, Optional<TensorLayout>> tensors = new HashMap<>();
   private long expanded;
+  private long uncharged;
+  private long valuesOfRow;
+  private long valuesOfLargestRow;
 
   /** A reader for a batch of so many bytes. */
   ForeignValues(DictionaryProvider dictionaries, long bytes) {
@@ -66,18 +77,23 @@ final class ForeignValues {
    * @throws VicinalException {@link ErrorCode#INVALID_RECORD} or {@link ErrorCode#TOO_LARGE}
    */
   @Nullable Object read(FieldVector column, long row) {
+    valuesOfRow = 0;
+    return value(column, row);
+  }
+
+  private @Nullable Object value(FieldVector column, long row) {
     return read(column, column.getField(), row);
   }
 
   /** The field says what the values mean, which the vector of a dictionary does not. */
   private @Nullable Object read(FieldVector column, Field meaning, long index) {
-    count(VALUE_BYTES);
+    countValue();
     if (index < 0 || index >= column.getValueCount()) {
       throw malformed("index " + index + " of " + column.getValueCount() + " values");
     }
     int row = (int) index;
     if (column instanceof RunEndEncodedVector runs) {
-      return read(runs.getValuesVector(), runs.getPhysicalIndex(row));
+      return value(runs.getValuesVector(), runs.getPhysicalIndex(row));
     }
     if (column.isNull(row)) {
       return null;
@@ -104,7 +120,7 @@ final class ForeignValues {
       case List, LargeList, ListView, LargeListView -> list(column, row);
       case FixedSizeList -> tensor(list(column, row), meaning);
       case Map -> map(column, row);
-      case Struct -> ArrowTypes.isVariant(meaning) ? variant(column, row) : struct(column, row);
+      case Struct -> ArrowTypes.isVariant(meaning) ? parts(column, row) : struct(column, row);
       default ->
           throw new VicinalException(
               ErrorCode.INVALID_RECORD,
@@ -114,9 +130,11 @@ final class ForeignValues {
 
   /** The value in a row of a struct that has the parts of a variant. */
   @Nullable Variant variant(FieldVector column, int row) {
-    if (column.isNull(row)) {
-      return null;
-    }
+    valuesOfRow = 0;
+    return column.isNull(row) ? null : parts(column, row);
+  }
+
+  private Variant parts(FieldVector column, int row) {
     Map<?, ?> parts = struct(column, row);
     if (parts.get(ArrowSchemas.VARIANT_METADATA) instanceof ByteBuffer metadata
         && parts.get(ArrowSchemas.VARIANT_VALUE) instanceof ByteBuffer value) {
@@ -213,7 +231,7 @@ final class ForeignValues {
     Range range = Range.ofList(lists, elements, row);
     List<@Nullable Object> values = new ArrayList<>();
     for (int i = 0; i < range.length(); i++) {
-      values.add(read(elements, range.start() + i));
+      values.add(value(elements, range.start() + i));
     }
     return values;
   }
@@ -230,11 +248,11 @@ final class ForeignValues {
     Range range = Range.ofList(maps, entries, row);
     Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>();
     for (int i = 0; i < range.length(); i++) {
-      Object key = read(parts.get(0), range.start() + i);
+      Object key = value(parts.get(0), range.start() + i);
       if (map.containsKey(key)) {
         throw ValueConversion.refusal(key, "each key of a map once");
       }
-      map.put(key, read(parts.get(1), range.start() + i));
+      map.put(key, value(parts.get(1), range.start() + i));
     }
     return map;
   }
@@ -242,18 +260,41 @@ final class ForeignValues {
   private Map<?, ?> struct(FieldVector structs, int row) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     for (FieldVector field : structs.getChildrenFromFields()) {
-      fields.put(field.getName(), read(field, row));
+      fields.put(field.getName(), value(field, row));
     }
     return fields;
   }
 
+  /** A value is an object for the time of its row, and a few bytes of its column from then on. */
+  private void countValue() {
+    boolean larger = ++valuesOfRow > valuesOfLargestRow;
+    valuesOfLargestRow = Math.max(valuesOfLargestRow, valuesOfRow);
+    count(VALUE_BYTES, larger ? OBJECT_BYTES : Short.BYTES);
+  }
+
   private void count(long bytes) {
+    count(bytes, bytes);
+  }
+
+  private void count(long bytes, long charged) {
     expanded += bytes;
     if (expanded > limit) {
-      throw new VicinalException(
-          ErrorCode.TOO_LARGE,
-          "a batch whose values expand to more than " + limit + " bytes; expected smaller batches");
+      throw tooLarge(limit + " bytes; expected smaller batches");
     }
+    uncharged += charged;
+    if (uncharged >= CHARGE_BYTES) {
+      try {
+        meter.take(uncharged);
+      } catch (VicinalException e) {
+        throw e.code() == ErrorCode.TOO_LARGE ? tooLarge("fits: " + e.getMessage()) : e;
+      }
+      uncharged = 0;
+    }
+  }
+
+  private static VicinalException tooLarge(String most) {
+    return new VicinalException(
+        ErrorCode.TOO_LARGE, "a batch whose values expand to more than " + most);
   }
 
   static VicinalException malformed(String found) {

@@ -11,6 +11,8 @@ import io.vicinal.api.SparseVector;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.HeapSize;
+import io.vicinal.api.internal.RequestMeter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,8 +88,17 @@ public final class RecordBatches {
     }
   }
 
-  /** The record in a row; null fields are absent from it. */
+  /** The record in a row, charged to the current request; null fields are absent from it. */
   public VectorRecord read(VectorSchemaRoot batch, int row) {
+    VectorRecord record = record(batch, row);
+    RequestMeter meter = RequestMeter.current();
+    if (!meter.equals(RequestMeter.none())) {
+      meter.take(HeapSize.of(record));
+    }
+    return record;
+  }
+
+  private VectorRecord record(VectorSchemaRoot batch, int row) {
     return new VectorRecord(
         readId(batch, row),
         read(

@@ -10,6 +10,7 @@ import io.vicinal.api.Projection;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.RequestMeter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -128,7 +129,9 @@ public final class WriteBatches {
 
   /** A new batch, which the caller closes, of changes that fit the collection's schema. */
   public VectorSchemaRoot encode(List<Mutation> mutations, BufferAllocator allocator) {
-    VectorSchemaRoot batch = VectorSchemaRoot.create(schema(mutations), allocator);
+    Schema columns = schema(mutations);
+    RequestMeter.current().take(mutations.size() * ColumnWidth.of(columns.getFields()));
+    VectorSchemaRoot batch = VectorSchemaRoot.create(columns, allocator);
     try {
       batch.getFieldVectors().forEach(column -> column.setInitialCapacity(mutations.size()));
       batch.allocateNew();

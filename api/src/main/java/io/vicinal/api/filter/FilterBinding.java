@@ -10,6 +10,7 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.Filter.Operator;
+import io.vicinal.api.internal.RequestMeter;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -29,7 +30,13 @@ public final class FilterBinding {
    */
   public static final Object NO_ELEMENT = new Object();
 
+  /** Of the heap; each shard binds a copy of its own. */
+  private static final long CONDITION_BYTES = 64;
+
+  private static final long LITERAL_BYTES = 24;
+
   private final CollectionSchema schema;
+  private final RequestMeter meter = RequestMeter.current();
 
   private FilterBinding(CollectionSchema schema) {
     this.schema = schema;
@@ -57,6 +64,7 @@ public final class FilterBinding {
   }
 
   private Filter bind(Filter filter) {
+    meter.take(CONDITION_BYTES);
     if (filter instanceof Filter.Comparison comparison) {
       return comparison(comparison);
     }
@@ -116,6 +124,7 @@ public final class FilterBinding {
   }
 
   private Filter in(Filter.In filter) {
+    meter.take(LITERAL_BYTES * filter.literals().size());
     FieldReference field = resolve(filter.field());
     AttributeType type = comparable(field);
     List<Object> values = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.vicinal.api.filter;
 
+import io.vicinal.api.internal.RequestMeter;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -43,6 +44,9 @@ final class FilterLexer {
     }
   }
 
+  /** A token, its text and the references to it. */
+  private static final int TOKEN_BYTES = 80;
+
   private static final String ONE_CHARACTER_SYMBOLS = "(),.=<>?";
   private static final List<String> TWO_CHARACTER_SYMBOLS = List.of("<=", ">=", "<>", "!=");
   private static final String WITHOUT_BRACKETS =
@@ -60,8 +64,10 @@ final class FilterLexer {
   /** The tokens of a text; the last one is {@link Kind#END}. */
   static List<Token> tokens(String sql) {
     FilterLexer lexer = new FilterLexer(sql);
+    RequestMeter meter = RequestMeter.current();
     lexer.skipSpace();
     while (lexer.position < sql.length()) {
+      meter.take(TOKEN_BYTES);
       lexer.tokens.add(lexer.next());
       lexer.skipSpace();
     }

@@ -4,6 +4,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.Filter.Operator;
 import io.vicinal.api.filter.FilterLexer.Kind;
 import io.vicinal.api.filter.FilterLexer.Token;
+import io.vicinal.api.internal.RequestMeter;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Instant;
@@ -36,6 +37,9 @@ public final class FilterParser {
 
   /** What no record passes: each has an id. */
   static final Filter NOTHING = new Filter.IsNull(FieldReference.RECORD_ID);
+
+  /** Of the heap, for a parsed filter: a literal of a few characters is an object. */
+  private static final long BYTES_PER_CHARACTER = 12;
 
   private static final int DIGITS_OF_INT64 = 19;
 
@@ -76,6 +80,13 @@ public final class FilterParser {
       throw FilterErrors.invalid(
           "a filter of " + sql.length() + " characters; expected at most " + MAX_LENGTH);
     }
+    RequestMeter.current().take(BYTES_PER_CHARACTER * sql.length());
+    try (RequestMeter tokens = RequestMeter.current().part()) {
+      return tokens.call(() -> whole(sql, values));
+    }
+  }
+
+  private static Filter whole(String sql, List<Object> values) {
     FilterParser parser = new FilterParser(sql, values);
     Filter filter = parser.disjunction();
     if (parser.peek().kind() != Kind.END) {

@@ -4,6 +4,7 @@ import io.vicinal.api.SearchExplanation;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.Selection;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.internal.HeapSize;
 import io.vicinal.cluster.shard.SearchTrace;
 import io.vicinal.core.engine.Hit;
 import io.vicinal.core.engine.OpenGroups;
@@ -16,6 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A search of a replica here that asks the cache first. For one thread at a time. */
 final class CachedSearch implements ShardSearch {
+  private static final long REQUEST_BYTES = 640;
+  private static final long HIT_BYTES = 160;
+
+  /** A literal of a few characters is an object of its own. */
+  private static final long FILTER_CHARACTER_BYTES = 16;
+
   /** An answer is worth keeping if it took so many distances, and some more for each record. */
   private static final int LEAST_DISTANCES = 100;
 
@@ -73,11 +80,11 @@ final class CachedSearch implements ShardSearch {
 
   private void keep(SearchCache.Key key, long version, List<Hit> hits) {
     List<Hit> kept = new ArrayList<>();
-    long bytes = HeapSize.of(request);
+    long bytes = bytes(request);
     for (int i = 0; i < hits.size() && bytes <= cache.largestAnswer(); i++) {
       VectorRecord record = hits.get(i).read();
       kept.add(new CachedHit(hits.get(i).distance(), record));
-      bytes += HeapSize.of(record);
+      bytes += HIT_BYTES + HeapSize.of(record);
     }
     if (bytes <= cache.largestAnswer()) {
       cache.keep(key, new SearchCache.Answer(version, List.copyOf(kept), bytes));
@@ -102,5 +109,12 @@ final class CachedSearch implements ShardSearch {
   @Override
   public void close() {
     search.close();
+  }
+
+  private static long bytes(SearchRequest request) {
+    return REQUEST_BYTES
+        + HeapSize.ofValue(request.query())
+        + HeapSize.ofValue(request.projection().names())
+        + FILTER_CHARACTER_BYTES * request.filter().map(f -> f.toString().length()).orElse(0);
   }
 }

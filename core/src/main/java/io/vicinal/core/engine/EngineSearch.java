@@ -7,6 +7,7 @@ import io.vicinal.api.SearchExplanation.Source;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.core.hnsw.HnswResult;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A search of an engine as of one moment. Close it, or the memory of the view stays. */
 final class EngineSearch implements ShardSearch {
+  /** Of the heap: a hit, its id, and its place in the queues of the search that found it. */
+  private static final long HIT_BYTES = 112;
+
   private final SearchRequest request;
   private final CollectionSchema schema;
   private final AcceptedRows accepted;
@@ -44,13 +48,17 @@ final class EngineSearch implements ShardSearch {
   @Override
   public List<Hit> nearest(int wanted, @Nullable OpenGroups open) {
     List<Hit> hits = new ArrayList<>();
+    RequestMeter meter = RequestMeter.current();
     for (SegmentSearch segment : segments()) {
+      meter.requireWanted();
+      int before = hits.size();
       HnswResult scanned = scans.nearest(request, wanted, segment);
       if (scanned == null) {
         segment.addNearest(wanted, open, hits);
       } else {
         segment.addScanned(scanned, wanted, hits);
       }
+      meter.take(HIT_BYTES * (hits.size() - before));
     }
     hits.sort(Hit.NEAREST);
     return hits.subList(0, Math.min(wanted, hits.size()));

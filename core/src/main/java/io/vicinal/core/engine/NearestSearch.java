@@ -11,6 +11,7 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.SearchStatistics;
 import io.vicinal.api.Selection;
+import io.vicinal.api.internal.RequestMeter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -130,11 +131,19 @@ public final class NearestSearch {
    */
   private List<Hit> nearest(int wanted, @Nullable OpenGroups open) {
     rounds++;
+    // What each segment of each shard finds is charged until it is merged.
+    try (RequestMeter found = RequestMeter.current().part()) {
+      found.requireWanted();
+      return found.call(() -> merged(wanted, open, found.on(searchers)));
+    }
+  }
+
+  private List<Hit> merged(int wanted, @Nullable OpenGroups open, Executor threads) {
     List<CompletableFuture<List<Hit>>> others = new ArrayList<>();
     List<Hit> hits;
     try {
       for (ShardSearch shard : shards.subList(1, shards.size())) {
-        others.add(shard.nearestLater(wanted, open, searchers));
+        others.add(shard.nearestLater(wanted, open, threads));
       }
       hits = new ArrayList<>(shards.get(0).nearest(wanted, open));
     } finally {

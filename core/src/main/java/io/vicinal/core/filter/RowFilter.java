@@ -2,6 +2,7 @@ package io.vicinal.core.filter;
 
 import io.vicinal.api.filter.FieldReference;
 import io.vicinal.api.filter.Filter;
+import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.core.segment.RowChunk;
 import io.vicinal.core.segment.Rows;
 import java.util.BitSet;
@@ -84,8 +85,12 @@ public final class RowFilter {
     return matches;
   }
 
-  /** The filter as a test of the rows of one chunk. */
+  /**
+   * The filter as a test of the rows of one chunk. A long filter is slow, so a request that nobody
+   * waits for stops here.
+   */
   public IntPredicate on(RowChunk chunk) {
+    RequestMeter.current().requireWanted();
     return compile(filter, chunk, Answer.TRUE);
   }
 
