@@ -33,7 +33,7 @@ public record FlightCommand(@Nullable ScanDocument scan, @Nullable NearestDocume
 
   /** The command in a descriptor. */
   public static FlightCommand parse(byte[] json) {
-    return Json.read(json, FlightCommand.class, "command");
+    return Json.readRequest(json, FlightCommand.class, "command");
   }
 
   /**

@@ -8,12 +8,12 @@ import io.vicinal.api.BranchRank;
 import io.vicinal.api.FusedNeighbor;
 import io.vicinal.api.FusedResult;
 import io.vicinal.api.ScalarType;
-import java.util.List;
+import java.util.Iterator;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer of a fused search over REST.
+ * The answer of a fused search over REST. Its neighbours are encoded while it is written, once.
  *
  * @param neighbors the best first: {@code {"id": 1, "score": 0.03, "branches": [{"rank": 1,
  *     "distance": 0.5}, null], "attributes": {…}}}, with a null for a branch that did not find it
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param read which shards answered, and how; absent unless asked for
  */
 public record FusedAnswer(
-    List<? extends JsonNode> neighbors,
+    Iterator<JsonNode> neighbors,
     long distanceComputations,
     String plan,
     @Nullable ReportDocument read) {
@@ -31,16 +31,11 @@ public record FusedAnswer(
   private static final String RANK = "rank";
   private static final String DISTANCE = "distance";
 
-  /** Copies the list. */
-  public FusedAnswer {
-    neighbors = Required.elements(neighbors, "neighbors");
-    plan = Required.present(plan, "plan");
-  }
-
   /** The answer of a search in a collection that the codec writes the records of. */
   public static FusedAnswer of(FusedResult result, RecordCodec codec) {
     return new FusedAnswer(
-        result.neighbors().stream().map(neighbor -> encode(neighbor, codec)).toList(),
+        new OneByOne<FusedNeighbor, JsonNode>(
+            result.neighbors().iterator(), neighbor -> encode(neighbor, codec)),
         result.statistics().distanceComputations(),
         result.statistics().plan(),
         result.statistics().read().map(ReportDocument::of).orElse(null));

@@ -1,6 +1,8 @@
 package io.vicinal.protocol;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
@@ -15,6 +17,7 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.cfg.CoercionAction;
 import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
@@ -25,7 +28,11 @@ import com.fasterxml.jackson.databind.type.LogicalType;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VicinalException;
+import io.vicinal.protocol.TreeReader.Place;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
@@ -59,6 +66,12 @@ public final class Json {
 
   private static final ObjectMapper MAPPER = mapper();
 
+  private static final ObjectWriter STREAM_WRITER =
+      MAPPER
+          .writer()
+          .without(JsonGenerator.Feature.AUTO_CLOSE_TARGET)
+          .without(JsonGenerator.Feature.AUTO_CLOSE_JSON_CONTENT);
+
   private Json() {}
 
   /**
@@ -83,10 +96,67 @@ public final class Json {
   /** As {@link #read(byte[], Class, String)}, from a tree. */
   public static <T> T read(JsonNode json, Class<T> type, String what) {
     try {
-      return present(MAPPER.treeToValue(json, type), what);
+      return present(MAPPER.readValue(SharedNodes.parser(json, MAPPER), type), what);
     } catch (IOException e) {
       throw refusal(what, e, () -> json, type);
     }
+  }
+
+  /**
+   * As {@link #read(byte[], Class, String)}, of what a client sent. It is parsed as it arrives and
+   * charged to the current request, and its vectors are read as floats. The input stays open.
+   *
+   * @throws VicinalException also as {@link io.vicinal.api.internal.RequestMeter#take} does
+   */
+  public static <T> T readRequest(InputStream json, Class<T> type, String what) {
+    TreeReader reader = new TreeReader();
+    try (JsonParser parser = requestFactory().createParser(reader.watch(json))) {
+      return read(readRequest(reader, parser, what), type, what);
+    } catch (IOException e) {
+      throw refusal(what, e, MAPPER::missingNode, type);
+    }
+  }
+
+  /** As {@link #readRequest(InputStream, Class, String)}. */
+  public static <T> T readRequest(byte[] json, Class<T> type, String what) {
+    return readRequest(new ByteArrayInputStream(json), type, what);
+  }
+
+  private static JsonNode readRequest(TreeReader reader, JsonParser parser, String what)
+      throws IOException {
+    try {
+      if (parser.nextToken() == null) {
+        throw new VicinalException(
+            ErrorCode.INVALID_ARGUMENT, what + ": missing; expected a JSON object");
+      }
+      return whole(reader, parser, Place.REQUEST);
+    } catch (StreamConstraintsException e) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT, prefix(what, key(parser)) + ParserLimits.explain(e), e);
+    } catch (NumberFormatException e) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT, prefix(what, key(parser)) + OUT_OF_RANGE, e);
+    }
+  }
+
+  private static JsonNode whole(TreeReader reader, JsonParser parser, Place place)
+      throws IOException {
+    JsonNode tree = reader.read(parser, place);
+    if (parser.nextToken() != null) {
+      throw new JsonParseException(parser, "more than one value; expected the end");
+    }
+    return tree;
+  }
+
+  /** One for each request, as a factory keeps the keys that its parsers have seen. */
+  private static JsonFactory requestFactory() {
+    return JsonFactory.builder()
+        .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+        .disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)
+        .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
+        .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+        .streamReadConstraints(MAPPER.getFactory().streamReadConstraints())
+        .build();
   }
 
   /** Reads any JSON value; see {@link #read(byte[], Class, String)}. */
@@ -96,13 +166,16 @@ public final class Json {
 
   /** The JSON value that a text holds, if it holds one that is read here and can be written. */
   static Optional<JsonNode> tree(String text) {
-    try {
-      JsonNode tree = parse(text.getBytes(StandardCharsets.UTF_8), JsonNode.class);
+    try (JsonParser parser = MAPPER.createParser(text.getBytes(StandardCharsets.UTF_8))) {
+      if (parser.nextToken() == null) {
+        return Optional.empty();
+      }
+      JsonNode tree = whole(new TreeReader(), parser, Place.EXACT);
       // Only an escape can hide half a surrogate pair, which UTF-8 does not have.
       return !text.contains("\\u") || ScalarType.JSON.accepts(tree.toString())
           ? Optional.of(tree)
           : Optional.empty();
-    } catch (IOException e) {
+    } catch (IOException | NumberFormatException e) {
       return Optional.empty();
     }
   }
@@ -113,6 +186,33 @@ public final class Json {
       return MAPPER.writeValueAsBytes(document);
     } catch (JsonProcessingException e) {
       throw new VicinalException(ErrorCode.INTERNAL, "cannot write " + document + " as JSON", e);
+    }
+  }
+
+  /**
+   * Writes a document whose parts may be made meanwhile, and throws what they throw. The output
+   * stays open.
+   *
+   * @throws IOException if the output does
+   */
+  public static void write(Object document, OutputStream out) throws IOException {
+    try {
+      STREAM_WRITER.writeValue(out, document);
+    } catch (JsonProcessingException e) {
+      throw e.getCause() instanceof RuntimeException cause
+          ? cause
+          : new VicinalException(ErrorCode.INTERNAL, "cannot write an answer as JSON", e);
+    }
+  }
+
+  /** The first characters of a value, for a message; the rest is not written. */
+  static String beginning(JsonNode json, int characters) {
+    Excerpt text = new Excerpt(characters);
+    try {
+      MAPPER.writeValue(text, json);
+      return text.toString();
+    } catch (IOException full) {
+      return text + "…";
     }
   }
 
@@ -239,10 +339,22 @@ public final class Json {
 
   /** Where the parser was; it looks further into a document than the mapping does. */
   private static String path(JsonParseException malformed) {
-    StringBuilder path = new StringBuilder();
     JsonParser parser = malformed.getProcessor();
-    JsonStreamContext at = parser == null ? null : parser.getParsingContext();
-    for (; at != null && !at.inRoot(); at = at.getParent()) {
+    return parser == null ? "" : path(parser.getParsingContext());
+  }
+
+  /** Where the parser is, up to the last key. */
+  private static String key(JsonParser parser) {
+    JsonStreamContext at = parser.getParsingContext();
+    while (at.inArray()) {
+      at = at.getParent();
+    }
+    return path(at);
+  }
+
+  private static String path(JsonStreamContext innermost) {
+    StringBuilder path = new StringBuilder();
+    for (JsonStreamContext at = innermost; at != null && !at.inRoot(); at = at.getParent()) {
       if (at.inArray()) {
         path.insert(0, "[" + at.getCurrentIndex() + "]");
       } else if (at.getCurrentName() != null) {

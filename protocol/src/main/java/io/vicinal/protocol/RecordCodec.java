@@ -223,6 +223,9 @@ public final class RecordCodec {
    * @throws VicinalException {@link ErrorCode#INVALID_VECTOR}
    */
   public static DenseVector decodeVector(JsonNode json, String owner) {
+    if (json instanceof VectorNode packed) {
+      return packed.vector();
+    }
     if (!json.isArray()) {
       throw new VicinalException(
           ErrorCode.INVALID_VECTOR, owner + ": " + show(json) + "; expected an array of numbers");
@@ -294,8 +297,7 @@ public final class RecordCodec {
     if (json.isMissingNode()) {
       return "missing";
     }
-    String text = json.toString();
-    return text.length() <= 80 ? text : text.substring(0, 80) + "…";
+    return Json.beginning(json, 80);
   }
 
   static VicinalException invalid(String message) {

@@ -7,21 +7,17 @@ import io.vicinal.api.Grouping;
 import io.vicinal.api.Neighbor;
 import io.vicinal.api.NeighborGroup;
 import io.vicinal.api.SearchResult;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer of searches over REST.
+ * The answer of searches over REST. Its parts are made while it is written, once.
  *
  * @param results one for each query, in the order of the queries
  */
-public record SearchAnswer(List<QueryAnswer> results) {
-  /** Copies the list. */
-  public SearchAnswer {
-    results = Required.elements(results, "results");
-  }
-
+public record SearchAnswer(Iterator<QueryAnswer> results) {
   /**
    * The neighbours of one query.
    *
@@ -35,26 +31,17 @@ public record SearchAnswer(List<QueryAnswer> results) {
    * @param read which shards answered, and how; absent unless asked for
    */
   public record QueryAnswer(
-      @Nullable List<? extends JsonNode> neighbors,
-      @Nullable List<? extends JsonNode> groups,
+      @Nullable Iterator<JsonNode> neighbors,
+      @Nullable Iterator<GroupAnswer> groups,
       long distanceComputations,
       String plan,
       @Nullable ExplanationDocument explanation,
       @Nullable ReportDocument read) {
-    /** Copies the lists. */
-    public QueryAnswer {
-      neighbors = neighbors == null ? null : Required.elements(neighbors, "neighbors");
-      groups = groups == null ? null : Required.elements(groups, "groups");
-      plan = Required.present(plan, "plan");
-    }
-
     /** The answer of a search in a collection that the codec writes the records of. */
     public static QueryAnswer of(
         SearchResult result, Optional<Grouping> grouping, RecordCodec codec) {
-      List<ObjectNode> groups =
-          grouping
-              .map(by -> result.groups().stream().map(each -> encode(each, by, codec)).toList())
-              .orElse(null);
+      Iterator<GroupAnswer> groups =
+          grouping.map(by -> encode(result.groups(), by, codec)).orElse(null);
       return new QueryAnswer(
           groups == null ? encode(result.neighbors(), codec) : null,
           groups,
@@ -64,17 +51,18 @@ public record SearchAnswer(List<QueryAnswer> results) {
           result.statistics().read().map(ReportDocument::of).orElse(null));
     }
 
-    private static ObjectNode encode(NeighborGroup group, Grouping grouping, RecordCodec codec) {
-      ObjectNode json = JsonNodeFactory.instance.objectNode();
-      json.set("value", codec.encodeValue(grouping.attribute(), group.value()));
-      json.set(
-          "neighbors",
-          JsonNodeFactory.instance.arrayNode().addAll(encode(group.neighbors(), codec)));
-      return json;
+    private static Iterator<GroupAnswer> encode(
+        List<NeighborGroup> groups, Grouping grouping, RecordCodec codec) {
+      return new OneByOne<NeighborGroup, GroupAnswer>(
+          groups.iterator(),
+          group ->
+              new GroupAnswer(
+                  codec.encodeValue(grouping.attribute(), group.value()),
+                  encode(group.neighbors(), codec)));
     }
 
-    private static List<ObjectNode> encode(List<Neighbor> neighbors, RecordCodec codec) {
-      return neighbors.stream().map(neighbor -> encode(neighbor, codec)).toList();
+    private static Iterator<JsonNode> encode(List<Neighbor> neighbors, RecordCodec codec) {
+      return new OneByOne<Neighbor, JsonNode>(neighbors.iterator(), each -> encode(each, codec));
     }
 
     private static ObjectNode encode(Neighbor neighbor, RecordCodec codec) {
@@ -85,4 +73,12 @@ public record SearchAnswer(List<QueryAnswer> results) {
       return json;
     }
   }
+
+  /**
+   * The neighbours that share a value.
+   *
+   * @param value of the attribute that they are grouped by
+   * @param neighbors nearest first
+   */
+  public record GroupAnswer(JsonNode value, Iterator<JsonNode> neighbors) {}
 }

@@ -67,7 +67,7 @@ public record TicketDocument(
 
   /** The document in a ticket. */
   public static TicketDocument parse(byte[] json) {
-    return Json.read(json, TicketDocument.class, "ticket");
+    return Json.readRequest(json, TicketDocument.class, "ticket");
   }
 
   /**

@@ -117,14 +117,16 @@ final class ValueJson {
   }
 
   private static JsonNode variant(Variant variant) {
+    String text;
     try {
-      return tree(JsonText.of(variant).text());
+      text = JsonText.of(variant).text();
     } catch (VicinalException malformed) {
       return NODES
           .objectNode()
           .put("metadata", JsonText.plain(variant.metadata()))
           .put("value", JsonText.plain(variant.value()));
     }
+    return tree(text);
   }
 
   private static JsonNode tree(String text) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.module.SimpleModule;
@@ -61,6 +62,7 @@ final class ValueTypesModule extends SimpleModule {
     addSerializer(ListType.class, new NameSerializer<>(TypeNames::of));
     addSerializer(RecordId.class, new IdSerializer());
     addDeserializer(RecordId.class, new IdDeserializer());
+    addDeserializer(JsonNode.class, new SharedNodes());
     addSerializer(Projection.class, new ProjectionSerializer());
     addDeserializer(Projection.class, new ProjectionDeserializer());
   }

@@ -38,10 +38,13 @@ class JsonTest {
         "{'vector': [1e99999999999], 'k': 1}  | body, at vector: a number whose exponent is out",
         "{'vector': [1], 'k': 1, 'mode': 'x'} | 'x'; expected one of 'approximate', 'exact'",
         "[1]                                  | body: [1]; expected a JSON object",
+        "{'vector': [1], 'k': 1} {}           | more than one value; expected the end",
+        "{'vector': [1], 'k': 1               | malformed JSON, line 1, column ",
+        "null                                 | body: null; expected a JSON object",
         "7                                    | body: 7; expected a JSON object",
       })
   void refusesASearchAndSaysWhy(String json, String reason) {
-    assertThatThrownBy(() -> Json.read(json.replace('\'', '"'), SearchDocument.class, "body"))
+    assertThatThrownBy(() -> search(json.replace('\'', '"')))
         .isInstanceOfSatisfying(
             VicinalException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT))
         .hasMessageStartingWith("body")
@@ -51,9 +54,7 @@ class JsonTest {
   @ParameterizedTest
   @CsvSource({"NaN", "Infinity", "-Infinity", "+1", ".5", "1.", "01", "/* one */ 1", "#"})
   void saysWhatIsWrongAndNotHowToProgramTheParser(String number) {
-    assertThatThrownBy(
-            () ->
-                Json.read("{\"vector\": [" + number + "], \"k\": 1}", SearchDocument.class, "body"))
+    assertThatThrownBy(() -> search("{\"vector\": [" + number + "], \"k\": 1}"))
         .hasMessageStartingWith("body, at vector")
         .hasMessageContaining("malformed JSON, line 1, column ")
         .hasMessageNotContainingAny("enable", "Feature", "ALLOW", "`");
@@ -76,7 +77,7 @@ class JsonTest {
 
   private static void assertBeyond(String vector, String reason) {
     String json = "{\"vector\": " + vector + ", \"k\": 1}";
-    assertThatThrownBy(() -> Json.read(json, SearchDocument.class, "body"))
+    assertThatThrownBy(() -> search(json))
         .isInstanceOfSatisfying(
             VicinalException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT))
         .hasMessage("body, at vector: " + reason);
@@ -143,5 +144,9 @@ class JsonTest {
     assertThat(NearestName.hint("colour", List.of("k", "ef"))).isEqualTo("expected one of k, ef");
     assertThat(NearestName.hint("colour", List.of())).isEqualTo("expected none");
     assertThat(NearestName.mistakes("kitten", "sitting")).isEqualTo(3);
+  }
+
+  private static SearchDocument search(String json) {
+    return Json.readRequest(json.getBytes(UTF_8), SearchDocument.class, "body");
   }
 }

@@ -22,6 +22,7 @@ import io.vicinal.core.memory.MemoryLimits;
 import io.vicinal.protocol.ClusterDocument;
 import io.vicinal.server.access.Gate;
 import io.vicinal.server.access.GuardedDatabase;
+import io.vicinal.server.admission.Admission;
 import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.NodeVersion;
 import io.vicinal.server.config.Options;
@@ -46,6 +47,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import org.apache.arrow.memory.RootAllocator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -67,6 +69,7 @@ public final class Node implements AutoCloseable {
 
   private final NodeConfiguration configuration;
   private final MemoryBudget budget = MemoryBudget.of(MemoryLimits.ofProcess());
+  private final Admission admission;
   private final Readiness readiness = new Readiness();
   private final Gate gate;
   private final RemoteClusters remotes;
@@ -84,7 +87,9 @@ public final class Node implements AutoCloseable {
   private boolean ready;
   private boolean released;
 
-  private Node(NodeConfiguration configuration) {
+  /** A node whose requests are charged to the budget that a function makes of its own. */
+  Node(NodeConfiguration configuration, UnaryOperator<MemoryBudget> ofRequests) {
+    this.admission = new Admission(ofRequests.apply(budget));
     this.configuration = configuration;
     this.gate = Gate.of(this::apiKeys, configuration.access().adminKeyFile());
     this.remotes = RemoteClusters.read(configuration.federation().clustersFile());
@@ -118,7 +123,7 @@ public final class Node implements AutoCloseable {
 
   /** A node that has not started, and can be told to stop while it does. */
   public static Node of(NodeConfiguration configuration) {
-    return new Node(configuration);
+    return new Node(configuration, UnaryOperator.identity());
   }
 
   /**
@@ -209,7 +214,8 @@ public final class Node implements AutoCloseable {
                 this::apiKeys,
                 this::clusterStatus,
                 this::clusterChanges,
-                this::flightPort),
+                this::flightPort,
+                admission),
             readiness,
             metrics);
     NodeMembership link = NodeMembership.open(configuration);
@@ -235,7 +241,8 @@ public final class Node implements AutoCloseable {
             authorization -> new GuardedDatabase(batches, gate.identify(authorization)),
             options,
             opened.allocator(),
-            new ObservedCalls(metrics));
+            new ObservedCalls(metrics),
+            admission);
     readiness.serving();
   }
 

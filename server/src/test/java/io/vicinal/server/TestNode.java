@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.client.RetryPolicy;
+import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.Setting;
 import io.vicinal.server.config.Settings;
@@ -36,6 +37,13 @@ public final class TestNode implements AutoCloseable {
   /** Starts a node; settings as in {@code rest.max-body=1KiB}. */
   public static TestNode start(Path data, String... settings) {
     return new TestNode(Node.start(configuration(data, settings)));
+  }
+
+  /** Starts a node whose requests, and not its data, are charged to a budget. */
+  public static TestNode start(Path data, MemoryBudget requests) {
+    Node node = new Node(configuration(data), own -> requests);
+    node.open();
+    return new TestNode(node);
   }
 
   /** A configuration with free ports. */

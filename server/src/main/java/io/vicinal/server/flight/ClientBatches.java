@@ -1,6 +1,7 @@
 package io.vicinal.server.flight;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.arrow.TableView;
 import java.util.Optional;
 import java.util.concurrent.Future;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A reader may wait for its client without end, so a stop interrupts it, but only while it
  * waits: what it does with a batch is finished.
+ *
+ * <p>What the reader charges to its meter for a batch is given back when it asks for the next.
  */
 final class ClientBatches implements AutoCloseable {
   /** How often a reader without a first message is looked after. */
@@ -33,6 +36,12 @@ final class ClientBatches implements AutoCloseable {
   private final ScheduledExecutorService watch;
   private final Thread reader = Thread.currentThread();
   private final StreamDictionaries dictionaries = new StreamDictionaries();
+  private final CallMemory memory = CallMemory.current();
+  private final RequestMeter meter = RequestMeter.current();
+
+  /** What the meter had taken before the first batch; -1 until then. */
+  private long lastingBytes = -1;
+
   private boolean waiting;
   private @Nullable Supplier<RuntimeException> stopped;
 
@@ -56,8 +65,7 @@ final class ClientBatches implements AutoCloseable {
    * @throws org.apache.arrow.flight.FlightRuntimeException CANCELLED once the client is gone
    */
   FlightDescriptor descriptor() {
-    InboundMessages.current()
-        .ifPresent(messages -> messages.onBadSchema(error -> stop(() -> error)));
+    memory.onRefusal(error -> stop(() -> error));
     Future<?> looks =
         watch.scheduleWithFixedDelay(
             this::stopIfCancelled, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
@@ -75,7 +83,8 @@ final class ClientBatches implements AutoCloseable {
    *     node stops
    */
   boolean next() {
-    boolean more = await(this::load);
+    finishBatch();
+    boolean more = await(() -> BatchLoads.run(stream::next, this::clear));
     if (more) {
       InboundMessages.current()
           .ifPresent(
@@ -86,15 +95,23 @@ final class ClientBatches implements AutoCloseable {
     return more;
   }
 
-  private boolean load() {
-    try {
-      return stream.next();
-    } catch (IpcDecompression.Failure e) {
-      root().clear();
-      loaded().getDictionaryIds().forEach(id -> loaded().lookup(id).getVector().clear());
-      e.release();
-      throw e;
+  private void finishBatch() {
+    if (lastingBytes < 0) {
+      lastingBytes = meter.taken();
+      return;
     }
+    if (stream.hasRoot()) {
+      root().clear();
+    }
+    meter.giveBack(meter.taken() - lastingBytes);
+    InboundMessages.current().ifPresent(InboundMessages::finishBatch);
+    dictionaries.charge();
+    memory.account().trim();
+  }
+
+  private void clear() {
+    root().clear();
+    loaded().getDictionaryIds().forEach(id -> loaded().lookup(id).getVector().clear());
   }
 
   /** What the encoded columns of the present batch refer to. */

@@ -1,11 +1,11 @@
 package io.vicinal.server.flight;
 
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Projection;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.HeapSize;
+import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.protocol.SortKey;
 import java.util.ArrayList;
@@ -31,23 +31,21 @@ import org.jspecify.annotations.Nullable;
  * their keys alone, and only those that are still among the first after their batch become records.
  */
 final class FirstRecords implements Reduction {
-  /** What the records of one scan may take of the heap, as {@link RecordSize} counts. */
-  static final long MAX_BYTES = 256L << 20;
+  /** A candidate, its array of keys and its entry in the set. */
+  private static final long CANDIDATE_BYTES = 112;
 
   private final List<OrderedField> keys;
   private final Projection fields;
   private final RecordBatches layout;
   private final long limit;
-  private final long maxBytes;
+  private final RequestMeter kept = RequestMeter.current().part();
   private final Comparator<Candidate> order;
   private final NavigableSet<Candidate> first;
   private long seen;
-  private long bytes;
 
-  /** The first records of a request that has a limit, unless they take more than so many bytes. */
-  FirstRecords(CollectionSchema schema, List<SortKey> wanted, ScanRequest request, long maxBytes) {
+  /** The first records of a request that has a limit; they are charged to the current request. */
+  FirstRecords(CollectionSchema schema, List<SortKey> wanted, ScanRequest request) {
     List<SortKey> orderBy = deciding(wanted);
-    this.maxBytes = maxBytes;
     this.keys = orderBy.stream().map(key -> OrderedField.of(schema, key.field())).toList();
     this.layout = RecordBatches.of(schema, request.projection());
     this.limit = request.limit().orElseThrow();
@@ -106,7 +104,8 @@ final class FirstRecords implements Reduction {
     }
     for (Candidate candidate : entered) {
       if (order.compare(candidate, first.last()) <= 0) {
-        keep(candidate, layout.read(batch, (int) (candidate.number - seen)));
+        int row = (int) (candidate.number - seen);
+        keep(candidate, RequestMeter.none().call(() -> layout.read(batch, row)));
       }
     }
     seen += batch.getRowCount();
@@ -115,18 +114,10 @@ final class FirstRecords implements Reduction {
   private void keep(Candidate candidate, VectorRecord record) {
     candidate.record = record;
     candidate.bytes =
-        RecordSize.of(record)
-            + Arrays.stream(candidate.values)
-                .filter(Objects::nonNull)
-                .mapToLong(RecordSize::ofValue)
-                .sum();
-    bytes += candidate.bytes;
-    if (bytes > maxBytes) {
-      throw new VicinalException(
-          ErrorCode.TOO_LARGE,
-          ("the first " + limit + " records in an order take more than " + maxBytes + " bytes;")
-              + " expected a smaller limit, fewer fields, or a scan without an order");
-    }
+        CANDIDATE_BYTES
+            + HeapSize.of(record)
+            + Arrays.stream(candidate.values).mapToLong(HeapSize::ofValue).sum();
+    kept.take(candidate.bytes);
   }
 
   private @Nullable Object[] values(List<FieldVector> columns, int row) {
@@ -143,7 +134,7 @@ final class FirstRecords implements Reduction {
       if (order.compare(candidate, first.last()) > 0) {
         return false;
       }
-      bytes -= Objects.requireNonNull(first.pollLast()).bytes;
+      kept.giveBack(Objects.requireNonNull(first.pollLast()).bytes);
     }
     return first.add(candidate);
   }
@@ -161,6 +152,7 @@ final class FirstRecords implements Reduction {
           public VectorRecord next() {
             Candidate next = first.first();
             first.remove(next);
+            kept.giveBack(next.bytes);
             return Objects.requireNonNull(next.record);
           }
         };

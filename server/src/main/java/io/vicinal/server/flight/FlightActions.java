@@ -86,21 +86,24 @@ final class FlightActions {
   Object run(String type, byte[] body) {
     return switch (type) {
       case Actions.CREATE_COLLECTION -> {
-        CollectionSpec spec = Json.read(body, CollectionDocument.class, "collection").toSpec();
+        CollectionSpec spec =
+            Json.readRequest(body, CollectionDocument.class, "collection").toSpec();
         yield CollectionDescription.of(database.createCollection(spec));
       }
       case Actions.CREATE_FEDERATION ->
-          Json.read(body, FederationDocument.class, "federation").createIn(database);
+          Json.readRequest(body, FederationDocument.class, "federation").createIn(database);
       case Actions.DROP_COLLECTION -> {
         CollectionReference reference = reference(body);
         database.dropCollection(reference.collection());
         yield reference;
       }
-      case Actions.ADD_ATTRIBUTES -> add(Json.read(body, AttributeAddition.class, "body"));
-      case Actions.ALTER_COLLECTION -> alter(Json.read(body, CollectionDocument.class, "body"));
-      case Actions.STAGE_COLLECTION -> stage(Json.read(body, CollectionStaging.class, "body"));
+      case Actions.ADD_ATTRIBUTES -> add(Json.readRequest(body, AttributeAddition.class, "body"));
+      case Actions.ALTER_COLLECTION ->
+          alter(Json.readRequest(body, CollectionDocument.class, "body"));
+      case Actions.STAGE_COLLECTION ->
+          stage(Json.readRequest(body, CollectionStaging.class, "body"));
       case Actions.PUBLISH_COLLECTION ->
-          publish(Json.read(body, CollectionPublication.class, "body"));
+          publish(Json.readRequest(body, CollectionPublication.class, "body"));
       case Actions.LIST_COLLECTIONS -> new CollectionList(database.collectionNames());
       case Actions.DESCRIBE_COLLECTION ->
           CollectionDescription.of(database.collection(reference(body).collection()));
@@ -111,11 +114,12 @@ final class FlightActions {
         database.collection(reference.collection()).awaitLatest();
         yield reference;
       }
-      case Actions.LAST_COMMITTED -> lastCommitted(Json.read(body, WriterReference.class, "body"));
-      case Actions.CLAIM_WRITER -> claim(Json.read(body, WriterReference.class, "body"));
-      case Actions.COMMIT_PARTS -> commit(Json.read(body, CommitDocument.class, "body"));
-      case Actions.LIST_PARTS -> parts(Json.read(body, OwnerReference.class, "body"));
-      case Actions.DISCARD_PARTS -> discard(Json.read(body, PartsReference.class, "body"));
+      case Actions.LAST_COMMITTED ->
+          lastCommitted(Json.readRequest(body, WriterReference.class, "body"));
+      case Actions.CLAIM_WRITER -> claim(Json.readRequest(body, WriterReference.class, "body"));
+      case Actions.COMMIT_PARTS -> commit(Json.readRequest(body, CommitDocument.class, "body"));
+      case Actions.LIST_PARTS -> parts(Json.readRequest(body, OwnerReference.class, "body"));
+      case Actions.DISCARD_PARTS -> discard(Json.readRequest(body, PartsReference.class, "body"));
       case Actions.FLUSH -> {
         CollectionReference reference = reference(body);
         database.collection(reference.collection()).flush();
@@ -124,21 +128,23 @@ final class FlightActions {
       case Actions.COMPACT -> new CompactionDocument(batches(body).compact());
       case Actions.LIST_SHARDS -> batches(body).describeShards();
       case Actions.CREATE_SNAPSHOT ->
-          createSnapshot(Json.read(body, SnapshotCreation.class, "body"));
+          createSnapshot(Json.readRequest(body, SnapshotCreation.class, "body"));
       case Actions.LIST_SNAPSHOTS ->
           SnapshotList.of(database.collection(reference(body).collection()).snapshots());
       case Actions.VERIFY_SNAPSHOT -> {
-        SnapshotReference verified = Json.read(body, SnapshotReference.class, "body");
+        SnapshotReference verified = Json.readRequest(body, SnapshotReference.class, "body");
         database.collection(verified.collection()).verifySnapshot(verified.snapshot());
         yield verified;
       }
       case Actions.DELETE_SNAPSHOT -> {
-        SnapshotReference deleted = Json.read(body, SnapshotReference.class, "body");
+        SnapshotReference deleted = Json.readRequest(body, SnapshotReference.class, "body");
         database.collection(deleted.collection()).deleteSnapshot(deleted.snapshot());
         yield deleted;
       }
-      case Actions.RESTORE_COLLECTION -> restore(Json.read(body, RestoreDocument.class, "body"));
-      case Actions.COUNT_CHANGES -> count(Json.read(body, ChangeRangeDocument.class, "body"));
+      case Actions.RESTORE_COLLECTION ->
+          restore(Json.readRequest(body, RestoreDocument.class, "body"));
+      case Actions.COUNT_CHANGES ->
+          count(Json.readRequest(body, ChangeRangeDocument.class, "body"));
       default ->
           throw new VicinalException(
               ErrorCode.INVALID_ARGUMENT,
@@ -213,6 +219,6 @@ final class FlightActions {
   }
 
   private static CollectionReference reference(byte[] body) {
-    return Json.read(body, CollectionReference.class, "body");
+    return Json.readRequest(body, CollectionReference.class, "body");
   }
 }

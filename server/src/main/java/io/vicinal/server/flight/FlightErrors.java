@@ -1,15 +1,19 @@
 package io.vicinal.server.flight;
 
+import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.ErrorHeader;
+import io.vicinal.server.admission.AbandonedRequestException;
 import java.util.UUID;
 import org.apache.arrow.flight.CallStatus;
 import org.apache.arrow.flight.ErrorFlightMetadata;
 import org.apache.arrow.flight.FlightRuntimeException;
 import org.apache.arrow.flight.FlightStatusCode;
+import org.apache.arrow.flight.grpc.StatusUtils;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +42,9 @@ final class FlightErrors {
    * defect: it does so too, and the client gets a reference to look for there.
    */
   static FlightRuntimeException of(Throwable error) {
+    if (isAbandoned(error)) {
+      return gone();
+    }
     if (error instanceof VicinalException known) {
       if (status(known.code()) == FlightStatusCode.INTERNAL) {
         LOG.error("a call failed with {}", known.code(), known);
@@ -49,11 +56,26 @@ final class FlightErrors {
     }
     if (error instanceof StatusRuntimeException told
         && told.getStatus().getCode() == Status.Code.CANCELLED) {
-      return CallStatus.CANCELLED.withDescription("the client is gone").toRuntimeException();
+      return gone();
     }
     String reference = UUID.randomUUID().toString();
     LOG.error("internal error {}", reference, error);
     return of(ErrorCode.INTERNAL, "internal error; the server's log has it as " + reference, error);
+  }
+
+  /** Ends a call that Flight has not seen yet. */
+  static void close(ServerCall<?, ?> call, VicinalException reason) {
+    Throwable told = StatusUtils.toGrpcException(of(reason));
+    call.close(Status.fromThrowable(told), Status.trailersFromThrowable(told));
+  }
+
+  private static boolean isAbandoned(@Nullable Throwable error) {
+    return error != null
+        && (error instanceof AbandonedRequestException || isAbandoned(error.getCause()));
+  }
+
+  private static FlightRuntimeException gone() {
+    return CallStatus.CANCELLED.withDescription("the client is gone").toRuntimeException();
   }
 
   private static FlightRuntimeException of(ErrorCode code, String message, Throwable cause) {

@@ -3,6 +3,8 @@ package io.vicinal.server.flight;
 import io.grpc.netty.NettyServerBuilder;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.server.admission.Admission;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -39,12 +41,18 @@ public final class FlightService implements AutoCloseable {
   }
 
   /**
-   * As {@link #start(FlightAccess, FlightOptions, BufferAllocator, CallObserver)}, for whoever
-   * calls, and unobserved.
+   * As {@link #start(FlightAccess, FlightOptions, BufferAllocator, CallObserver, Admission)}, for
+   * whoever calls, and unobserved.
    */
   public static FlightService start(
       BatchDatabase database, FlightOptions options, BufferAllocator parent) {
     return start(authorization -> database, options, parent, CallObserver.NONE);
+  }
+
+  /** As below, within the memory budget of the process. */
+  public static FlightService start(
+      FlightAccess access, FlightOptions options, BufferAllocator parent, CallObserver observer) {
+    return start(access, options, parent, observer, new Admission(MemoryBudget.shared()));
   }
 
   /**
@@ -52,24 +60,33 @@ public final class FlightService implements AutoCloseable {
    *
    * @param parent where batches live; the endpoint takes a child of it
    * @param observer is told about calls
+   * @param admission to the memory for requests
    * @throws VicinalException {@link ErrorCode#ADDRESS_IN_USE} if something else listens there
    */
   public static FlightService start(
-      FlightAccess access, FlightOptions options, BufferAllocator parent, CallObserver observer) {
-    BufferAllocator allocator = parent.newChildAllocator("flight", 0, Long.MAX_VALUE);
+      FlightAccess access,
+      FlightOptions options,
+      BufferAllocator parent,
+      CallObserver observer,
+      Admission admission) {
+    BufferAllocator allocator =
+        parent.newChildAllocator("flight", BatchLoads.LISTENER, 0, Long.MAX_VALUE);
     FlightThreads threads = FlightThreads.start(options.searchThreads());
     RunningCalls calls = new RunningCalls(observer);
     AtomicReference<Location> location = new AtomicReference<>(location(options, options.port()));
     VicinalFlightProducer producer =
-        new VicinalFlightProducer(access, options, allocator, threads, calls, location::get);
+        new VicinalFlightProducer(
+            access, options, allocator, threads, calls, location::get, admission);
     FlightServer.Builder builder =
         FlightServer.builder(
                 allocator, Location.forGrpcInsecure(options.host(), options.port()), producer)
             .executor(threads.streams())
             .maxInboundMessageSize(options.maxMessageBytes())
+            .backpressureThreshold(ScanStream.backlogBytes(admission))
             .middleware(CallOrigin.key(), CallOrigin::onCallStarted);
     builder.transportHint(
-        "grpc.builderConsumer", (Consumer<NettyServerBuilder>) grpc -> configure(grpc, options));
+        "grpc.builderConsumer",
+        (Consumer<NettyServerBuilder>) grpc -> configure(grpc, options, admission));
     FlightServer server = builder.build();
     FlightService endpoint = new FlightService(server, options, allocator, threads, calls);
     try {
@@ -83,8 +100,10 @@ public final class FlightService implements AutoCloseable {
     return endpoint;
   }
 
-  private static void configure(NettyServerBuilder grpc, FlightOptions options) {
-    grpc.intercept(InboundMessages.interceptor(options.maxMessageBytes()));
+  private static void configure(
+      NettyServerBuilder grpc, FlightOptions options, Admission admission) {
+    grpc.addStreamTracerFactory(CallMemory.factory(admission));
+    grpc.intercept(new CallAdmission(admission, options.maxMessageBytes()));
     // Flight's own way to have TLS reads the certificate once and for all.
     options.tls().ifPresent(tls -> grpc.sslContext(tls.forFlight()));
   }

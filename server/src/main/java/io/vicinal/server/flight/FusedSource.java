@@ -2,6 +2,8 @@ package io.vicinal.server.flight;
 
 import io.vicinal.api.FusedNeighbor;
 import io.vicinal.api.FusedResult;
+import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.arrow.ColumnWidth;
 import io.vicinal.protocol.FusedBatches;
 import java.util.List;
 import org.apache.arrow.memory.BufferAllocator;
@@ -49,9 +51,12 @@ final class FusedSource implements BatchSource {
   private int rowsOfNext() {
     int most = Math.min(RecordSource.MAX_ROWS, neighbors.size() - sent);
     int rows = 0;
-    for (long bytes = 0; rows < most && bytes < RecordSize.MESSAGE_BYTES; rows++) {
-      bytes += RecordSize.of(neighbors.get(sent + rows).record());
+    long rowBytes = ColumnWidth.of(root.getSchema().getFields());
+    long bytes = 0;
+    for (; rows < most && bytes < RecordSize.MESSAGE_BYTES; rows++) {
+      bytes += RecordSize.of(neighbors.get(sent + rows).record(), rowBytes);
     }
+    RequestMeter.current().take(bytes);
     return rows;
   }
 }

@@ -6,7 +6,6 @@ import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.NarrowDecimals;
@@ -14,7 +13,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import org.apache.arrow.flatbuf.DictionaryBatch;
@@ -40,30 +38,36 @@ final class InboundMessages {
     OVERWRITTEN
   }
 
+  /** A batch, with the bytes of its messages and the dictionaries that came before it. */
+  private record Batch(long bytes, Map<Long, DictionaryUpdate> updates) {}
+
   private final long maxBytes;
-  private final CompletableFuture<VicinalException> badSchema = new CompletableFuture<>();
+  private final CallMemory memory = CallMemory.current();
+  private final ReadAhead<?, ?> readAhead;
 
   /** An element for each batch that the reader has not taken. */
-  private final Queue<Map<Long, DictionaryUpdate>> updates = new ConcurrentLinkedQueue<>();
+  private final Queue<Batch> batches = new ConcurrentLinkedQueue<>();
 
   /** Since the last batch; gRPC's thread only. */
   private final Map<Long, DictionaryUpdate> pending = new HashMap<>();
 
-  private InboundMessages(long maxBytes) {
+  /** Since the last batch; gRPC's thread only. */
+  private long pendingBytes;
+
+  /** Of the batch that the reader has taken; its thread only. */
+  private long takenBytes;
+
+  private InboundMessages(long maxBytes, ReadAhead<?, ?> readAhead) {
     this.maxBytes = maxBytes;
+    this.readAhead = readAhead;
   }
 
-  /** Watches every call; a message has at most so many bytes, also once it is decompressed. */
-  static ServerInterceptor interceptor(long maxBytes) {
-    return new ServerInterceptor() {
-      @Override
-      public <Q, A> ServerCall.Listener<Q> interceptCall(
-          ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        InboundMessages messages = new InboundMessages(maxBytes);
-        Context context = Context.current().withValue(KEY, messages);
-        return messages.watch(Contexts.interceptCall(context, call, headers, next));
-      }
-    };
+  /** Starts a stream; a message has at most so many bytes, also once it is decompressed. */
+  static <Q, A> ServerCall.Listener<Q> watch(
+      ReadAhead<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next, long maxBytes) {
+    InboundMessages messages = new InboundMessages(maxBytes, call);
+    Context context = Context.current().withValue(KEY, messages);
+    return messages.watch(Contexts.interceptCall(context, call, headers, next));
   }
 
   /** Those of the call that this thread works for. */
@@ -75,22 +79,28 @@ final class InboundMessages {
     return maxBytes;
   }
 
-  /** Tells of a schema that Arrow does not read, for which the stream would wait in vain. */
-  void onBadSchema(Consumer<VicinalException> listener) {
-    var unused = badSchema.thenAccept(listener);
+  /** Says that the reader has finished with the batch that it took last. */
+  void finishBatch() {
+    readAhead.finished(takenBytes);
+    takenBytes = 0;
   }
 
   /** The dictionaries that came before the batch that the reader has just taken, by their ids. */
   Map<Long, DictionaryUpdate> takeDictionaryUpdates() {
-    return updates.remove();
+    Batch taken = batches.remove();
+    takenBytes = taken.bytes();
+    return taken.updates();
   }
 
   private <Q> ServerCall.Listener<Q> watch(ServerCall.Listener<Q> listener) {
     return new SimpleForwardingServerCallListener<>(listener) {
       @Override
       public void onMessage(Q request) {
+        pendingBytes += memory.endMessage();
+        long before = pendingBytes;
         FlightMessage.of(request)
             .ifPresentOrElse(message -> forward(message, this::deliver), () -> deliver(request));
+        readAhead.received(before - pendingBytes);
       }
 
       @SuppressWarnings("unchecked") // A request is replaced only by one of its class.
@@ -109,12 +119,16 @@ final class InboundMessages {
     }
     try {
       Schema schema = (Schema) header.header(new Schema());
+      StreamSchemas.charge(schema, memory.account().meter());
       reader.accept(
           NarrowDecimals.occurIn(schema)
               ? message.withSchema(NarrowDecimals.readSchema(schema), header.version())
               : message.request());
+    } catch (VicinalException e) {
+      memory.refuse(e);
     } catch (IllegalArgumentException | UnsupportedOperationException e) {
-      badSchema.complete(
+      // The stream would wait for it in vain.
+      memory.refuse(
           new VicinalException(
               ErrorCode.INVALID_RECORD,
               "a schema that cannot be read ("
@@ -136,7 +150,8 @@ final class InboundMessages {
       pending.put(dictionary.id(), dictionary.isDelta() ? delta : DictionaryUpdate.WHOLE);
     } else if (type == MessageHeader.RecordBatch
         || (type == MessageHeader.NONE && message.hasMetadata())) {
-      updates.add(Map.copyOf(pending));
+      batches.add(new Batch(pendingBytes, Map.copyOf(pending)));
+      pendingBytes = 0;
       pending.clear();
     }
   }

@@ -6,8 +6,6 @@ import io.vicinal.api.VicinalException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.ArrayList;
-import java.util.List;
 import org.apache.arrow.memory.ArrowBuf;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.compression.AbstractCompressionCodec;
@@ -43,31 +41,9 @@ public final class IpcDecompression implements CompressionCodec.Factory {
     return createCodec(type);
   }
 
-  /** A message that was refused. Arrow's loader leaks the buffers that it had in hand. */
-  static final class Failure extends VicinalException {
-    private static final long serialVersionUID = 1L;
-
-    private final transient List<ArrowBuf> buffers;
-
-    private Failure(VicinalException reason, List<ArrowBuf> buffers) {
-      super(reason.code(), String.valueOf(reason.getMessage()), reason.getCause());
-      this.buffers = buffers;
-    }
-
-    /** Frees the message, once no column refers to it. */
-    void release() {
-      for (ArrowBuf buffer : buffers) {
-        while (buffer.refCnt() > 0) {
-          buffer.close();
-        }
-      }
-    }
-  }
-
   private static final class Codec extends AbstractCompressionCodec {
     private final CodecType type;
     private final long limit;
-    private final List<ArrowBuf> buffers = new ArrayList<>();
     private long expanded;
 
     Codec(CodecType type, long limit) {
@@ -87,16 +63,12 @@ public final class IpcDecompression implements CompressionCodec.Factory {
 
     @Override
     protected ArrowBuf doDecompress(BufferAllocator allocator, ArrowBuf compressed) {
-      buffers.add(compressed);
-      try {
-        long length = reserve(readUncompressedLength(compressed));
-        ArrowBuf plain = allocator.buffer(length);
-        buffers.add(plain);
-        fill(plain, length, compressed);
-        return plain.writerIndex(length);
-      } catch (VicinalException e) {
-        throw new Failure(e, buffers);
-      }
+      BatchLoads.track(compressed);
+      long length = reserve(readUncompressedLength(compressed));
+      ArrowBuf plain = allocator.buffer(length);
+      BatchLoads.track(plain);
+      fill(plain, length, compressed);
+      return plain.writerIndex(length);
     }
 
     private long reserve(long length) {

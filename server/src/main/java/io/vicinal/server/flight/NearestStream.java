@@ -11,6 +11,8 @@ import io.vicinal.api.SearchStatistics;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.arrow.ColumnWidth;
 import io.vicinal.protocol.ExplanationDocument;
 import io.vicinal.protocol.FlightCommand.NearestDocument;
 import io.vicinal.protocol.NearestProgress;
@@ -18,6 +20,7 @@ import io.vicinal.protocol.NearestQuery;
 import io.vicinal.protocol.NeighborBatch;
 import io.vicinal.protocol.ReportDocument;
 import io.vicinal.protocol.SearchOptions;
+import io.vicinal.server.admission.RequestAccount;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -53,6 +56,9 @@ final class NearestStream {
   private final ParallelSearch search;
   private final BufferAllocator allocator;
   private final int maxBatchRows;
+  private final long requestBytes;
+  private final RequestAccount account = CallMemory.current().account();
+  private final RequestMeter message = account.meter();
   private final Thread worker = Thread.currentThread();
   private final ReentrantLock streamLock = new ReentrantLock();
   private final Object readiness = new Object();
@@ -83,6 +89,7 @@ final class NearestStream {
             : new ParallelSearch(collection, options, searches, limits.searchThreads());
     this.allocator = limits.allocator();
     this.maxBatchRows = limits.maxBatchRows();
+    this.requestBytes = limits.admission().largeBytes();
   }
 
   /** Answers a stream of queries on the calling thread; returns when the call is over. */
@@ -140,7 +147,8 @@ final class NearestStream {
         return;
       }
       VectorField field = options.vectorField(schema);
-      QueryGroups groups = new QueryGroups(options.selection().size(), options.projection());
+      QueryGroups groups =
+          new QueryGroups(options.selection().size(), options.projection(), requestBytes);
       for (List<NearestQuery> batch = readBatch(field); batch != null; batch = readBatch(field)) {
         answerBatch(batch, groups, neighbors);
       }
@@ -162,9 +170,7 @@ final class NearestStream {
     SearchRequest request = options.toRequest(collection.schema(), query);
     if (!cancelled) {
       SearchResult result = collection.search(request);
-      if (awaitReady()) {
-        send(List.of(result), neighbors);
-      }
+      sendAll(List.of(result), neighbors);
     }
   }
 
@@ -172,33 +178,51 @@ final class NearestStream {
     int from = 0;
     while (from < batch.size() && !cancelled) {
       int to = Math.min(batch.size(), from + groups.next());
-      List<SearchResult> results = search.run(batch.subList(from, to), () -> cancelled);
-      groups.found(results);
-      sendAll(results, neighbors);
+      try (RequestMeter group = account.meter()) {
+        Optional<List<SearchResult>> results = searchIfItFits(batch.subList(from, to), group);
+        if (results.isEmpty()) {
+          groups.tooLarge(to - from);
+          continue;
+        }
+        groups.found(results.get());
+        sendAll(results.get(), neighbors);
+      }
       from = to;
     }
   }
 
+  /** Empty if the queries take too much memory together, and are several. */
+  private Optional<List<SearchResult>> searchIfItFits(List<NearestQuery> some, RequestMeter meter) {
+    try {
+      return Optional.of(meter.call(() -> search.run(some, () -> cancelled)));
+    } catch (VicinalException e) {
+      if (e.code() == ErrorCode.TOO_LARGE && some.size() > 1) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /** A message has one result at least: all neighbours of a query are in one message. */
   private void sendAll(List<SearchResult> results, NeighborBatch neighbors) {
+    long rowBytes = ColumnWidth.of(neighbors.root().getSchema().getFields());
+    long messageBytes = Math.min(RecordSize.MESSAGE_BYTES, requestBytes / 16);
     int from = 0;
     while (from < results.size() && awaitReady()) {
-      int to = endOfMessage(results, from);
+      int to = from;
+      long bytes = 0;
+      for (; to < results.size() && bytes < messageBytes; to++) {
+        for (Neighbor neighbor : results.get(to).neighbors()) {
+          bytes += RecordSize.of(neighbor.record(), rowBytes);
+        }
+      }
+      // The batch, and gRPC's copy of it.
+      message.clear();
+      message.take(2 * bytes);
+      account.beginAnswer();
       send(results.subList(from, to), neighbors);
       from = to;
     }
-  }
-
-  /**
-   * The results that fill a message, one at least: all neighbours of a query are in one message.
-   */
-  private static int endOfMessage(List<SearchResult> results, int from) {
-    int to = from;
-    for (long bytes = 0; to < results.size() && bytes < RecordSize.MESSAGE_BYTES; to++) {
-      for (Neighbor neighbor : results.get(to).neighbors()) {
-        bytes += RecordSize.of(neighbor.record());
-      }
-    }
-    return to;
   }
 
   private void send(List<SearchResult> results, NeighborBatch neighbors) {

@@ -1,10 +1,13 @@
 package io.vicinal.server.flight;
 
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.Neighbor;
 import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.VectorCollection;
+import io.vicinal.api.internal.HeapSize;
+import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.protocol.NearestQuery;
 import io.vicinal.protocol.SearchOptions;
 import java.util.Arrays;
@@ -24,6 +27,9 @@ final class ParallelSearch {
    * Queries that a thread takes at once, at most: they share scans, and a cancel waits for them.
    */
   private static final int MOST_TOGETHER = 128;
+
+  /** A result without its neighbours. */
+  private static final long RESULT_BYTES = 128;
 
   private final VectorCollection collection;
   private final SearchRequest template;
@@ -48,6 +54,7 @@ final class ParallelSearch {
     @Nullable SearchResult[] results = new SearchResult[queries.size()];
     AtomicInteger next = new AtomicInteger();
     int together = Math.min(MOST_TOGETHER, (results.length + threads - 1) / threads);
+    RequestMeter meter = RequestMeter.current();
     Runnable worker =
         () -> {
           for (int from = next.getAndAdd(together);
@@ -55,7 +62,7 @@ final class ParallelSearch {
               from = next.getAndAdd(together)) {
             int to = Math.min(results.length, from + together);
             List<SearchResult> found =
-                NearestQuery.search(template, queries.subList(from, to), collection::searchEach);
+                NearestQuery.search(template, queries.subList(from, to), this::searchEach);
             for (int i = from; i < to; i++) {
               results[i] = found.get(i - from);
             }
@@ -63,7 +70,7 @@ final class ParallelSearch {
         };
     CompletableFuture<?>[] workers =
         IntStream.range(0, Math.min(threads, results.length))
-            .mapToObj(i -> CompletableFuture.runAsync(worker, executor))
+            .mapToObj(i -> CompletableFuture.runAsync(worker, meter.on(executor)))
             .toArray(CompletableFuture<?>[]::new);
     try {
       CompletableFuture.allOf(workers).join();
@@ -74,5 +81,22 @@ final class ParallelSearch {
       throw e;
     }
     return Arrays.stream(results).filter(Objects::nonNull).map(Objects::requireNonNull).toList();
+  }
+
+  /** Of what a search takes, only its results stay. */
+  private List<SearchResult> searchEach(SearchRequest request, List<DenseVector> queries) {
+    List<SearchResult> results;
+    try (RequestMeter search = RequestMeter.current().part()) {
+      results = search.call(() -> collection.searchEach(request, queries));
+    }
+    long bytes = 0;
+    for (SearchResult result : results) {
+      bytes += RESULT_BYTES + HeapSize.ofValue(result.statistics().plan());
+      for (Neighbor neighbor : result.neighbors()) {
+        bytes += HeapSize.of(neighbor.record());
+      }
+    }
+    RequestMeter.current().take(bytes);
+    return results;
   }
 }

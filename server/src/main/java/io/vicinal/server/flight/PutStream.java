@@ -70,7 +70,7 @@ final class PutStream implements Runnable {
   }
 
   private static TransactionId transaction(byte[] metadata) {
-    return Json.read(metadata, TransactionDocument.class, "transaction").toId();
+    return Json.readRequest(metadata, TransactionDocument.class, "transaction").toId();
   }
 
   private void acknowledge(PutAcknowledgement acknowledgement) {

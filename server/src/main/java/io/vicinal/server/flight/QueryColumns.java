@@ -5,6 +5,8 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.HeapSize;
+import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.ColumnConversion;
 import io.vicinal.arrow.ColumnNames;
@@ -37,6 +39,7 @@ final class QueryColumns {
       long first,
       BufferAllocator allocator) {
     VectorSchemaRoot batch = sent.root();
+    RequestMeter meter = RequestMeter.current();
     List<NearestQuery> queries = new ArrayList<>(batch.getRowCount());
     ColumnConversion conversion = new ColumnConversion(batch, sent.dictionaries(), allocator);
     IntFunction<String> owner = row -> "query " + (first + row);
@@ -58,7 +61,9 @@ final class QueryColumns {
         DenseVector query = ColumnValues.readVector(vectors, row);
         field.check(query, "query " + (first + row));
         Object filter = filters == null ? null : filters.getObject(row);
-        queries.add(new NearestQuery(query, filter == null ? null : filter.toString()));
+        String sql = filter == null ? null : filter.toString();
+        meter.take(HeapSize.ofValue(query) + HeapSize.ofValue(sql));
+        queries.add(new NearestQuery(query, sql));
       }
     }
     return queries;

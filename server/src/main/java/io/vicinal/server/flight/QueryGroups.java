@@ -16,9 +16,13 @@ final class QueryGroups {
   private static final int FIRST_ROWS = 256;
 
   private final int rowsOfAQuery;
+  private final long mostBytes;
+  private long mostRows = MOST_ROWS;
   private long rows;
 
-  QueryGroups(int rowsOfAQuery, Projection fields) {
+  /** The groups of a request that may hold so many bytes; they take a small part of these. */
+  QueryGroups(int rowsOfAQuery, Projection fields, long requestBytes) {
+    this.mostBytes = Math.min(MOST_BYTES, requestBytes / 16);
     this.rowsOfAQuery = rowsOfAQuery;
     this.rows = fields.equals(Projection.ID_ONLY) ? MOST_ROWS : FIRST_ROWS;
   }
@@ -28,12 +32,18 @@ final class QueryGroups {
     return (int) Math.max(1, rows / rowsOfAQuery);
   }
 
+  /** Learns that a group of so many queries takes too much: later ones have an eighth at most. */
+  void tooLarge(int queries) {
+    mostRows = (long) queries * rowsOfAQuery / 8;
+    rows = Math.min(rows, mostRows);
+  }
+
   /** Learns from the results of a group. */
   void found(List<SearchResult> results) {
     results.stream()
         .flatMap(result -> result.neighbors().stream())
         .mapToLong(neighbor -> RecordSize.of(neighbor.record()))
         .max()
-        .ifPresent(largest -> rows = Math.min(MOST_ROWS, MOST_BYTES / largest));
+        .ifPresent(largest -> rows = Math.min(mostRows, mostBytes / largest));
   }
 }

@@ -33,8 +33,13 @@ public final class RecordSize {
     return bytes;
   }
 
+  /** The same in a batch whose rows are so wide, as they are even where vectors are absent. */
+  static long of(VectorRecord record, long rowBytes) {
+    return Math.max(rowBytes, of(record));
+  }
+
   /** As {@link #of}, of the value of an attribute. */
-  static long ofValue(@Nullable Object value) {
+  private static long ofValue(@Nullable Object value) {
     if (value instanceof String text) {
       return SCALAR_BYTES + text.length();
     }

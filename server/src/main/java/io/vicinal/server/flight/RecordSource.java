@@ -1,6 +1,8 @@
 package io.vicinal.server.flight;
 
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.arrow.ColumnWidth;
 import io.vicinal.arrow.RecordBatches;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -74,12 +76,14 @@ final class RecordSource implements BatchSource {
 
   private List<VectorRecord> gather() {
     List<VectorRecord> batch = new ArrayList<>();
+    long rowBytes = ColumnWidth.of(batches.schema().getFields());
     long bytes = 0;
     while (batch.size() < maxRows && bytes < RecordSize.MESSAGE_BYTES && records.hasNext()) {
       VectorRecord record = records.next();
-      bytes += RecordSize.of(record);
+      bytes += RecordSize.of(record, rowBytes);
       batch.add(record);
     }
+    RequestMeter.current().take(bytes);
     return batch;
   }
 

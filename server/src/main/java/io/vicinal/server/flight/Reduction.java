@@ -24,7 +24,7 @@ interface Reduction {
       return Optional.of(new Aggregates(schema, scan.aggregates()));
     }
     return Optional.ofNullable(scan.orderBy())
-        .map(order -> new FirstRecords(schema, order, scan.toRequest(), FirstRecords.MAX_BYTES));
+        .map(order -> new FirstRecords(schema, order, scan.toRequest()));
   }
 
   /** The fields that it has to see. */

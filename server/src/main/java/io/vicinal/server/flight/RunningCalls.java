@@ -30,8 +30,10 @@ final class RunningCalls {
     private final long startedNanos = System.nanoTime();
     private Runnable onStop = () -> {};
     private Runnable onAbandon = () -> {};
+    private final Runnable onEnd;
 
-    private Call(String method, String requestId) {
+    private Call(String method, String requestId, Runnable onEnd) {
+      this.onEnd = onEnd;
       this.method = method;
       this.requestId = requestId;
     }
@@ -66,6 +68,7 @@ final class RunningCalls {
         }
         RunningCalls.this.notifyAll();
       }
+      onEnd.run();
       Duration duration = Duration.ofNanos(System.nanoTime() - startedNanos);
       observer.ended(new EndedCall(method, status, requestId, duration));
     }
@@ -74,10 +77,11 @@ final class RunningCalls {
   /**
    * Begins a call.
    *
+   * @param onEnd runs once, when it ends
    * @throws VicinalException {@link ErrorCode#UNAVAILABLE} if the node stops
    */
-  Call begin(String method, String requestId) {
-    Call call = new Call(method, requestId);
+  Call begin(String method, String requestId, Runnable onEnd) {
+    Call call = new Call(method, requestId, onEnd);
     synchronized (this) {
       requireNotStopping();
       running.add(call);

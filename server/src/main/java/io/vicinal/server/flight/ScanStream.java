@@ -1,5 +1,6 @@
 package io.vicinal.server.flight;
 
+import io.vicinal.server.admission.Admission;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * may come after that, when the executor takes nothing any more: they find the scan closed.
  */
 final class ScanStream {
+  /** Flight's default. */
+  private static final int MOST_BACKLOG_BYTES = 10 << 20;
+
   private final Supplier<BatchSource> opening;
   private final ServerStreamListener client;
   private final Executor executor;
@@ -39,6 +43,11 @@ final class ScanStream {
     this.client = client;
     this.executor = executor;
     this.call = call;
+  }
+
+  /** How much gRPC may hold for a client before the next batch waits. */
+  static int backlogBytes(Admission admission) {
+    return (int) Math.max(1, Math.min(MOST_BACKLOG_BYTES, admission.smallBytes()));
   }
 
   /** Sends what a scan, which is opened and closed on the executor, has. Returns at once. */
@@ -113,15 +122,19 @@ final class ScanStream {
   private boolean sendWhileReady() {
     while (!client.isCancelled() && !abandoned) {
       BatchSource open = scan;
+      boolean first = open == null;
       if (open == null) {
         open = opening.get();
         scan = open;
-        client.start(open.root());
-      }
-      if (!client.isReady()) {
+      } else if (!client.isReady()) {
         return false;
       }
-      if (!open.loadNext()) {
+      // A scan is admitted with its first batch, and clients retry only until they have a schema.
+      boolean loaded = open.loadNext();
+      if (first) {
+        client.start(open.root());
+      }
+      if (!loaded) {
         return true;
       }
       client.putNext();

@@ -2,6 +2,7 @@ package io.vicinal.server.flight;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.arrow.ChunkedDictionary;
 import io.vicinal.server.flight.InboundMessages.DictionaryUpdate;
 import java.util.HashMap;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamDictionaries implements DictionaryProvider, AutoCloseable {
   private final Map<Long, ChunkedDictionary> dictionaries = new HashMap<>();
+  private final RequestMeter held = RequestMeter.current().part();
 
   /**
    * Takes what the reader has loaded for the present batch, and leaves it empty vectors.
@@ -45,6 +47,12 @@ final class StreamDictionaries implements DictionaryProvider, AutoCloseable {
             earlier.close();
           }
         });
+  }
+
+  /** Charges those that it has, when the messages that brought them are charged no longer. */
+  void charge() {
+    held.clear();
+    held.take(dictionaries.values().stream().mapToLong(ChunkedDictionary::bytes).sum());
   }
 
   @Override

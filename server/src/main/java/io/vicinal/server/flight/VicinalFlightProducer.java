@@ -1,5 +1,6 @@
 package io.vicinal.server.flight;
 
+import io.grpc.Context;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
@@ -10,6 +11,7 @@ import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.FilterBinding;
+import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.arrow.TableView;
@@ -25,6 +27,9 @@ import io.vicinal.protocol.ScanDocument;
 import io.vicinal.protocol.StageCommand;
 import io.vicinal.protocol.TicketDocument;
 import io.vicinal.protocol.TicketDocument.RecordsDocument;
+import io.vicinal.server.admission.Admission;
+import io.vicinal.server.admission.Remedy;
+import io.vicinal.server.admission.RequestAccount;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -59,6 +64,9 @@ final class VicinalFlightProducer implements FlightProducer {
   /** What FlightInfo says where nothing was counted. */
   private static final long UNKNOWN = -1;
 
+  /** What any call takes of the heap: its objects in gRPC and Flight. */
+  private static final long CALL_BYTES = 16 << 10;
+
   private final FlightAccess access;
   private final FlightLimits limits;
   private final WriterFences fences = new WriterFences();
@@ -81,9 +89,11 @@ final class VicinalFlightProducer implements FlightProducer {
       BufferAllocator allocator,
       FlightThreads threads,
       RunningCalls calls,
-      Supplier<Location> location) {
+      Supplier<Location> location,
+      Admission admission) {
     this.access = access;
-    this.limits = new FlightLimits(allocator, options.maxBatchRows(), options.searchThreads());
+    this.limits =
+        new FlightLimits(allocator, options.maxBatchRows(), options.searchThreads(), admission);
     this.streams = threads.streams();
     this.searches = threads.searches();
     this.watch = threads.watch();
@@ -125,14 +135,31 @@ final class VicinalFlightProducer implements FlightProducer {
   public void getStream(CallContext context, Ticket ticket, ServerStreamListener listener) {
     RunningCalls.Call call = begin(context, FlightMethod.DO_GET);
     try {
-      TicketDocument wanted = TicketDocument.parse(ticket.getBytes());
-      BatchDatabase batches = batches(context);
-      Supplier<BatchSource> stored = open(batches, wanted);
-      TableView view = view(context, batches, wanted);
-      ScanStream.send(() -> new TableSource(stored.get(), view), listener, streams, call);
+      meter().run(() -> send(context, TicketDocument.parse(ticket.getBytes()), listener, call));
     } catch (RuntimeException | Error e) {
       throw failed(call, e);
     }
+  }
+
+  private void send(
+      CallContext context,
+      TicketDocument wanted,
+      ServerStreamListener listener,
+      RunningCalls.Call call) {
+    RequestAccount account = CallMemory.current().account();
+    account.advise(
+        wanted.records() != null
+            ? Remedy.GET
+            : wanted.fused() != null ? Remedy.SEARCH : Remedy.SCAN);
+    BatchDatabase batches = batches(context);
+    Supplier<BatchSource> stored = open(batches, wanted);
+    TableView view = view(context, batches, wanted);
+    int backlog = ScanStream.backlogBytes(limits.admission());
+    ScanStream.send(
+        () -> MeteredSource.open(() -> new TableSource(stored.get(), view), account, backlog),
+        listener,
+        streams,
+        call);
   }
 
   @Override
@@ -156,7 +183,8 @@ final class VicinalFlightProducer implements FlightProducer {
       BatchDatabase batches, ClientBatches sent, StreamListener<PutResult> acknowledgements) {
     FlightDescriptor descriptor = sent.descriptor();
     if (descriptor.isCommand()) {
-      StageCommand command = Json.read(descriptor.getCommand(), StageCommand.class, "command");
+      StageCommand command =
+          Json.readRequest(descriptor.getCommand(), StageCommand.class, "command");
       new StageStream(
               batches.collection(command.collection()), sent, acknowledgements, limits, watch)
           .run(command);
@@ -443,11 +471,22 @@ final class VicinalFlightProducer implements FlightProducer {
   }
 
   private RunningCalls.Call begin(CallContext context, FlightMethod method) {
+    CallMemory memory = CallMemory.current();
+    memory.account().abandonWhen(Context.current()::isCancelled);
+    memory.retain();
     try {
-      return calls.begin(method.name(), CallOrigin.id(context));
+      return calls.begin(method.name(), CallOrigin.id(context), memory::release);
     } catch (VicinalException e) {
+      memory.release();
       throw FlightErrors.of(e);
     }
+  }
+
+  /** The meter for the work of the call that this thread has begun. */
+  private static RequestMeter meter() {
+    RequestMeter meter = CallMemory.current().account().meter();
+    meter.take(CALL_BYTES);
+    return meter;
   }
 
   private void answer(CallContext context, FlightMethod method, Runnable work) {
@@ -466,7 +505,7 @@ final class VicinalFlightProducer implements FlightProducer {
   /** Does what a call asks for, and ends it. */
   private static <T> T finish(RunningCalls.Call call, Supplier<T> work) {
     try {
-      T result = work.get();
+      T result = meter().call(work);
       call.end(FlightErrors.OK);
       return result;
     } catch (RuntimeException | Error e) {

@@ -13,6 +13,7 @@ import io.vicinal.protocol.CollectionReference;
 import io.vicinal.protocol.FederationDocument;
 import io.vicinal.protocol.NewAttributes;
 import io.vicinal.server.access.Caller;
+import io.vicinal.server.admission.Remedy;
 import java.util.List;
 import java.util.function.Function;
 
@@ -45,6 +46,7 @@ final class CollectionRoutes {
   }
 
   private void create(Exchange exchange) {
+    exchange.advise(Remedy.SCHEMA);
     exchange.allowParameters();
     CollectionSpec spec = exchange.body(CollectionDocument.class).toSpec();
     exchange.answer(201, describe(database.apply(exchange.caller()).createCollection(spec)));
@@ -69,6 +71,7 @@ final class CollectionRoutes {
   }
 
   private void addAttributes(Exchange exchange) {
+    exchange.advise(Remedy.SCHEMA);
     exchange.allowParameters();
     List<Attribute> added = exchange.body(NewAttributes.class).toAttributes();
     VectorDatabase allowed = database.apply(exchange.caller());
@@ -76,6 +79,7 @@ final class CollectionRoutes {
   }
 
   private void alter(Exchange exchange) {
+    exchange.advise(Remedy.SCHEMA);
     exchange.allowParameters();
     CollectionDocument wanted = exchange.body(CollectionDocument.class);
     if (!wanted.name().equals(exchange.collectionName())) {

@@ -6,25 +6,53 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.Json;
 import io.vicinal.protocol.NearestName;
 import io.vicinal.server.access.Caller;
+import io.vicinal.server.admission.Admission;
+import io.vicinal.server.admission.Remedy;
+import io.vicinal.server.admission.RequestAccount;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.List;
-import java.util.Locale;
-import java.util.zip.GZIPInputStream;
-import java.util.zip.ZipException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A request and its answer, as the routes see them. */
 final class Exchange {
   private static final String JSON = "application/json";
+  private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
+
+  /** The most of a streamed answer that is held back. */
+  private static final long MOST_HELD_BYTES = 16 << 20;
 
   private final Context context;
   private final Caller caller;
-  private final long maxBodyBytes;
+  private final RequestBody body;
+  private final ClientConnection connection;
+  private final RequestAccount account;
+  private final long mostHeld;
 
-  Exchange(Context context, Caller caller, long maxBodyBytes) {
+  Exchange(Context context, Caller caller, long maxBodyBytes, Admission admission) {
     this.context = context;
     this.caller = caller;
-    this.maxBodyBytes = maxBodyBytes;
+    this.body = new RequestBody(context, maxBodyBytes);
+    this.connection = new ClientConnection(context);
+    this.account = admission.open();
+    this.mostHeld = Math.min(MOST_HELD_BYTES, admission.largeBytes() / 32);
+  }
+
+  /** Runs the action of a route, once, and charges what it takes to this request. */
+  void run(Route.Action action) {
+    try (account) {
+      account.abandonWhen(connection::isGone);
+      account.meter().run(() -> action.answer(this));
+    } finally {
+      connection.stopWatching();
+      body.discard();
+    }
+  }
+
+  /** Says how the request is divided if it can never fit. */
+  void advise(Remedy remedy) {
+    account.advise(remedy);
   }
 
   /** Who asks. */
@@ -77,15 +105,44 @@ final class Exchange {
   /**
    * The document in the body.
    *
-   * @throws VicinalException {@link ErrorCode#TOO_LARGE} or {@link ErrorCode#INVALID_ARGUMENT}
+   * @throws VicinalException as {@link RequestBody#read} does
    */
   <T> T body(Class<T> type) {
-    byte[] body = readBody();
-    if (body.length == 0) {
-      throw new VicinalException(
-          ErrorCode.INVALID_ARGUMENT, "the body is empty; expected a JSON object");
+    T document = body.read(type);
+    body.discard();
+    connection.watch();
+    return document;
+  }
+
+  /**
+   * Answers a read with a document whose parts are made while it is written. A failure after the
+   * answer has begun breaks the connection.
+   */
+  void stream(Object document) {
+    AnswerStream answer = new AnswerStream(mostHeld, this::beginAnswer);
+    try {
+      Json.write(document, answer);
+      answer.send();
+    } catch (IOException gone) {
+      LOG.debug("the client of request {} did not take its answer", requestId(), gone);
+      connection.abort(gone);
+    } catch (RuntimeException | Error e) {
+      if (answer.hasBegun()) {
+        LOG.warn("the answer of request {} is broken off: {}", requestId(), e.toString());
+        connection.abort(e);
+      }
+      throw e;
     }
-    return Json.read(body, type, "body");
+  }
+
+  private OutputStream beginAnswer() {
+    connection.stopWatching();
+    account.beginAnswer();
+    return context.status(200).contentType(JSON).outputStream();
+  }
+
+  private String requestId() {
+    return RequestTrace.of(context).id();
   }
 
   void answer(int status, Object document) {
@@ -98,50 +155,5 @@ final class Exchange {
 
   void answerText(int status, String text) {
     context.status(status).contentType("text/plain; charset=utf-8").result(text);
-  }
-
-  /** The length that is announced may be absent or wrong, so what is read is counted too. */
-  private byte[] readBody() {
-    if (context.req().getContentLengthLong() > maxBodyBytes) {
-      throw tooLarge(context.req().getContentLengthLong() + " bytes");
-    }
-    try (InputStream plain = plainBody()) {
-      int limit = (int) Math.min(maxBodyBytes, Integer.MAX_VALUE - 16);
-      byte[] body = plain.readNBytes(limit + 1);
-      if (body.length > limit) {
-        throw tooLarge("more than " + limit + " bytes");
-      }
-      return body;
-    } catch (ZipException e) {
-      throw new VicinalException(
-          ErrorCode.INVALID_ARGUMENT,
-          "the body is no gzip, as its Content-Encoding says (" + e.getMessage() + ")",
-          e);
-    } catch (IOException e) {
-      throw new VicinalException(
-          ErrorCode.INVALID_ARGUMENT, "the body ended early (" + e.getMessage() + ")", e);
-    }
-  }
-
-  private InputStream plainBody() throws IOException {
-    String encoding = header("Content-Encoding").toLowerCase(Locale.ROOT);
-    return switch (encoding) {
-      case "", "identity" -> context.bodyInputStream();
-      case "gzip", "x-gzip" -> new GZIPInputStream(context.bodyInputStream());
-      default ->
-          throw new VicinalException(
-              ErrorCode.INVALID_ARGUMENT,
-              "Content-Encoding is '" + encoding + "'; expected gzip, or none");
-    };
-  }
-
-  private VicinalException tooLarge(String found) {
-    return new VicinalException(
-        ErrorCode.TOO_LARGE,
-        "a body of "
-            + found
-            + "; expected at most "
-            + maxBodyBytes
-            + " (rest.max-body). Send smaller batches, or use Arrow Flight");
   }
 }

@@ -2,7 +2,6 @@ package io.vicinal.server.rest;
 
 import static io.vicinal.server.rest.CollectionRoutes.COLLECTION;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
@@ -22,7 +21,7 @@ import io.vicinal.protocol.TransactionDocument;
 import io.vicinal.protocol.UpsertDocument;
 import io.vicinal.protocol.WriteDocument;
 import io.vicinal.server.access.Caller;
-import java.util.ArrayList;
+import io.vicinal.server.admission.Remedy;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -55,6 +54,7 @@ final class RecordRoutes {
   }
 
   private void upsert(Exchange exchange) {
+    exchange.advise(Remedy.WRITE);
     exchange.allowParameters();
     VectorCollection collection = collection(exchange);
     RecordCodec codec = new RecordCodec(collection.schema());
@@ -62,6 +62,7 @@ final class RecordRoutes {
   }
 
   private void write(Exchange exchange) {
+    exchange.advise(Remedy.WRITE);
     exchange.allowParameters();
     VectorCollection collection = collection(exchange);
     WriteDocument write = exchange.body(WriteDocument.class);
@@ -88,6 +89,7 @@ final class RecordRoutes {
   }
 
   private void get(Exchange exchange) {
+    exchange.advise(Remedy.GET);
     exchange.allowParameters();
     IdsDocument wanted = exchange.body(IdsDocument.class);
     VectorCollection collection = collection(exchange);
@@ -99,6 +101,7 @@ final class RecordRoutes {
   }
 
   private void getByParameters(Exchange exchange) {
+    exchange.advise(Remedy.GET);
     exchange.allowParameters(ID, FIELDS);
     VectorCollection collection = collection(exchange);
     get(exchange, collection, ids(exchange, collection), projection(exchange));
@@ -108,11 +111,11 @@ final class RecordRoutes {
       Exchange exchange, VectorCollection collection, List<RecordId> ids, Projection projection) {
     projection.check(collection.schema());
     RecordCodec codec = new RecordCodec(collection.schema());
-    List<ObjectNode> found = collection.get(ids, projection).stream().map(codec::encode).toList();
-    exchange.answer(200, new RecordList(found, null));
+    exchange.stream(RecordList.of(collection.get(ids, projection), codec));
   }
 
   private void delete(Exchange exchange) {
+    exchange.advise(Remedy.WRITE);
     exchange.allowParameters();
     VectorCollection collection = collection(exchange);
     IdCodec ids = new IdCodec(collection.schema());
@@ -120,12 +123,14 @@ final class RecordRoutes {
   }
 
   private void deleteByParameters(Exchange exchange) {
+    exchange.advise(Remedy.WRITE);
     exchange.allowParameters(ID);
     VectorCollection collection = collection(exchange);
     exchange.answer(200, collection.delete(ids(exchange, collection)));
   }
 
   private void scan(Exchange exchange) {
+    exchange.advise(Remedy.SCAN);
     UnaryOperator<VectorCollection> reading = Consistency.ofScan(exchange);
     ScanRequest request = exchange.body(ScanOptions.class).toRequest();
     VectorCollection collection = collection(exchange);
@@ -140,18 +145,9 @@ final class RecordRoutes {
               + scanLimit
               + " (rest.scan-limit). Arrow Flight streams as many as there are");
     }
-    exchange.answer(200, scan(reading.apply(collection), request, limit));
-  }
-
-  private static RecordList scan(VectorCollection collection, ScanRequest request, long limit) {
-    RecordCodec codec = new RecordCodec(collection.schema());
-    List<ObjectNode> records = new ArrayList<>();
     // One more than wanted tells whether there are more.
-    try (RecordCursor cursor = collection.scan(request.limit(limit + 1))) {
-      while (cursor.hasNext() && records.size() < limit) {
-        records.add(codec.encode(cursor.next()));
-      }
-      return new RecordList(records, !cursor.hasNext());
+    try (RecordCursor cursor = reading.apply(collection).scan(request.limit(limit + 1))) {
+      exchange.stream(RecordList.ofScan(cursor, limit, new RecordCodec(collection.schema())));
     }
   }
 

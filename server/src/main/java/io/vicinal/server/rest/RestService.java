@@ -20,7 +20,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +34,13 @@ public final class RestService implements AutoCloseable {
   private static final Set<String> METHODS =
       Set.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS");
 
+  /** Each request has a thread, however slowly its client sends or reads. */
+  static final int MAX_REQUESTS = 1024;
+
+  /** For Jetty itself, for probes and metrics, and to refuse the requests beyond. */
+  private static final int SPARE_THREADS = 128;
+
+  private final Semaphore turns = new Semaphore(MAX_REQUESTS);
   private final NodeConfiguration.Rest configuration;
   private final Optional<TlsIdentity> tls;
   private final NodeMetrics metrics;
@@ -49,7 +58,7 @@ public final class RestService implements AutoCloseable {
     this.tls = tls;
     this.metrics = metrics;
     List<Route> routes = routes(configuration, served, readiness, metrics);
-    this.server = Javalin.create(config -> configure(config, routes, served.gate()));
+    this.server = Javalin.create(config -> configure(config, routes, served));
   }
 
   /**
@@ -124,7 +133,10 @@ public final class RestService implements AutoCloseable {
     server.stop();
   }
 
-  private void configure(JavalinConfig config, List<Route> routes, Gate gate) {
+  private void configure(JavalinConfig config, List<Route> routes, Served served) {
+    QueuedThreadPool threads = new QueuedThreadPool(MAX_REQUESTS + SPARE_THREADS);
+    threads.setName("rest");
+    config.jetty.threadPool = threads;
     config.startup.showJavalinBanner = false;
     config.startup.startupWatcherEnabled = false;
     config.startup.showOldJavalinVersionWarning = false;
@@ -143,14 +155,7 @@ public final class RestService implements AutoCloseable {
     config.routes.before("/v1/*", context -> refuseWhileDraining());
     for (Route route : routes) {
       config.routes.addHttpHandler(
-          route.method(),
-          route.path(),
-          context ->
-              route
-                  .action()
-                  .answer(
-                      new Exchange(
-                          context, caller(route, context, gate), configuration.maxBodyBytes())));
+          route.method(), route.path(), context -> answer(route, context, served));
     }
     config.routes.exception(VicinalException.class, ProblemAnswers::answer);
     config.routes.exception(HttpResponseException.class, ProblemAnswers::answer);
@@ -158,6 +163,22 @@ public final class RestService implements AutoCloseable {
     config.router.javaLangErrorHandler(
         (response, error) -> LOG.error("a request failed with {}", error.toString(), error));
     config.requestLogger.http((context, millis) -> end(context));
+  }
+
+  /** Probes and metrics are neither counted nor refused. */
+  private void answer(Route route, Context context, Served served) {
+    boolean counted = route.path().startsWith("/v1/");
+    if (counted && !turns.tryAcquire()) {
+      throw new VicinalException(
+          ErrorCode.OVERLOADED, MAX_REQUESTS + " requests are running already; try again later");
+    }
+    try {
+      Caller caller = caller(route, context, served.gate());
+      new Exchange(context, caller, configuration.maxBodyBytes(), served.admission())
+          .run(route.action());
+    } finally {
+      turns.release(counted ? 1 : 0);
+    }
   }
 
   private static Caller caller(Route route, Context context, Gate gate) {

@@ -4,33 +4,31 @@ import static io.vicinal.server.rest.CollectionRoutes.COLLECTION;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
-import io.vicinal.api.ErrorCode;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
+import io.vicinal.api.Grouping;
 import io.vicinal.api.SearchQuery;
-import io.vicinal.api.SearchResult;
-import io.vicinal.api.Selection;
+import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
-import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.FusedAnswer;
 import io.vicinal.protocol.FusedDocument;
+import io.vicinal.protocol.OneByOne;
 import io.vicinal.protocol.RecordCodec;
 import io.vicinal.protocol.SearchAnswer;
 import io.vicinal.protocol.SearchAnswer.QueryAnswer;
 import io.vicinal.protocol.SearchDocument;
 import io.vicinal.protocol.SearchOptions;
 import io.vicinal.server.access.Caller;
-import java.util.ArrayList;
+import io.vicinal.server.admission.Remedy;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** Searches, one query after the other, and those that are fused. */
 final class SearchRoutes {
-  /** The answer is built in memory, so all queries of a request together have a limit. */
-  static final long MAX_NEIGHBORS = 100_000;
-
   private final Function<Caller, VectorDatabase> database;
 
   SearchRoutes(Function<Caller, VectorDatabase> database) {
@@ -44,6 +42,7 @@ final class SearchRoutes {
   }
 
   private void search(Exchange exchange) {
+    exchange.advise(Remedy.SEARCH);
     UnaryOperator<VectorCollection> reading = Consistency.ofSearch(exchange);
     SearchDocument document = exchange.body(SearchDocument.class);
     VectorCollection collection =
@@ -51,19 +50,21 @@ final class SearchRoutes {
     CollectionSchema schema = collection.schema();
     SearchOptions options = document.options();
     List<? extends SearchQuery> queries = document.queries(schema);
-    checkSize(queries.size(), options.selection());
+    Optional<Grouping> grouping = options.selection().grouping();
     for (int i = 0; i < queries.size(); i++) {
       if (queries.get(i) instanceof DenseVector vector) {
         checkVector(vector, i, options, schema);
       }
     }
-    RecordCodec codec = new RecordCodec(schema);
-    List<QueryAnswer> answers = new ArrayList<>();
-    for (SearchQuery query : queries) {
-      SearchResult result = collection.search(options.toRequest(schema, query));
-      answers.add(QueryAnswer.of(result, options.grouping(), codec));
+    if (queries.isEmpty()) {
+      exchange.stream(new SearchAnswer(Collections.emptyIterator()));
+      return;
     }
-    exchange.answer(200, new SearchAnswer(answers));
+    RecordCodec codec = new RecordCodec(schema);
+    SearchRequest request = options.toRequest(schema, queries.get(0));
+    Function<SearchQuery, QueryAnswer> search =
+        query -> QueryAnswer.of(collection.search(request.withQuery(query)), grouping, codec);
+    exchange.stream(new SearchAnswer(new OneByOne<>(queries.iterator(), search)));
   }
 
   /** Names the query; a vector that a sparse field was sent is refused by the search. */
@@ -75,6 +76,7 @@ final class SearchRoutes {
   }
 
   private void searchFused(Exchange exchange) {
+    exchange.advise(Remedy.SEARCH);
     UnaryOperator<VectorCollection> reading = Consistency.ofSearch(exchange);
     FusedDocument document = exchange.body(FusedDocument.class);
     VectorCollection collection =
@@ -82,20 +84,6 @@ final class SearchRoutes {
     CollectionSchema schema = collection.schema();
     FusedRequest request = document.toRequest(schema);
     FusedResult result = collection.searchFused(request);
-    exchange.answer(200, FusedAnswer.of(result, new RecordCodec(schema)));
-  }
-
-  private static void checkSize(int queries, Selection wanted) {
-    if ((long) queries * wanted.depth() > MAX_NEIGHBORS) {
-      throw new VicinalException(
-          ErrorCode.TOO_LARGE,
-          queries
-              + " queries for "
-              + wanted.depth()
-              + " neighbours each; expected at most "
-              + MAX_NEIGHBORS
-              + " neighbours a request, those before an offset included. Send fewer queries, or use"
-              + " Arrow Flight, which streams");
-    }
+    exchange.stream(FusedAnswer.of(result, new RecordCodec(schema)));
   }
 }

@@ -6,6 +6,7 @@ import io.vicinal.cluster.ClusterChanges;
 import io.vicinal.protocol.ClusterDocument;
 import io.vicinal.server.access.Caller;
 import io.vicinal.server.access.Gate;
+import io.vicinal.server.admission.Admission;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -21,6 +22,7 @@ import java.util.function.Supplier;
  * @param cluster how the nodes and their logs are doing
  * @param clusterChanges changes which nodes there are, and which have which shards
  * @param flightPort where Arrow Flight listens
+ * @param admission to the memory for requests
  */
 public record Served(
     Gate gate,
@@ -29,4 +31,5 @@ public record Served(
     Supplier<ApiKeys> keys,
     Supplier<ClusterDocument> cluster,
     Supplier<ClusterChanges> clusterChanges,
-    IntSupplier flightPort) {}
+    IntSupplier flightPort,
+    Admission admission) {}

@@ -16,7 +16,7 @@ class QueryGroupsTest {
   /** 3,000 queries for ten records of 100 kB each were one group, and more than the heap. */
   @Test
   void theLargerTheRecordsTheFewerQueriesAreAnsweredTogether() {
-    QueryGroups groups = new QueryGroups(10, Projection.ALL);
+    QueryGroups groups = new QueryGroups(10, Projection.ALL, 4L << 30);
     assertThat(groups.next()).isEqualTo(25);
 
     groups.found(withText(10));

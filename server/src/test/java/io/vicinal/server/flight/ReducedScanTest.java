@@ -15,9 +15,12 @@ import io.vicinal.arrow.RecordBatches;
 import io.vicinal.client.BatchStream;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.ScanEndpoint;
+import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.protocol.AggregateDocument;
 import io.vicinal.protocol.AggregateDocument.Kind;
 import io.vicinal.protocol.SortKey;
+import io.vicinal.server.admission.Admission;
+import io.vicinal.server.admission.RequestAccount;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -109,17 +112,22 @@ final class ReducedScanTest {
 
   @Test
   void onlyTheRecordsThatAreStillAmongTheFirstCountAsKept() {
-    long enoughForTen = 10 * RecordSize.of(FlightFixture.point(RECORDS));
+    long ofFiveMore = keptBy(10) - keptBy(5);
 
-    keepLast(5, enoughForTen);
-    assertThatThrownBy(() -> keepLast(20, enoughForTen))
-        .hasMessageContaining("the first 20 records in an order take more than " + enoughForTen);
+    assertThat(ofFiveMore).isGreaterThan(5 * RecordSize.of(FlightFixture.point(RECORDS)));
+    assertThat(keptBy(5)).isLessThan(2 * ofFiveMore);
   }
 
-  private void keepLast(int limit, long maxBytes) {
+  private long keptBy(int limit) {
+    try (RequestAccount account = new Admission(MemoryBudget.ofHeap(1 << 30)).open()) {
+      account.meter().run(() -> keepLast(limit));
+      return account.used();
+    }
+  }
+
+  private void keepLast(int limit) {
     List<SortKey> order = List.of(new SortKey("id", true, null));
-    Reduction last =
-        new FirstRecords(points.schema(), order, ScanRequest.ALL.limit(limit), maxBytes);
+    Reduction last = new FirstRecords(points.schema(), order, ScanRequest.ALL.limit(limit));
     try (BatchStream stream = points.openScan(points.planScan(ScanRequest.ALL).get(0))) {
       while (stream.loadNext()) {
         last.add(stream.root());

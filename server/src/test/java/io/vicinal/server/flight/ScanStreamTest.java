@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class ScanStreamTest {
   private final BufferAllocator memory = new RootAllocator();
   private final RunningCalls calls = new RunningCalls(CallObserver.NONE);
-  private final RunningCalls.Call call = calls.begin("DO_GET", "1");
+  private final RunningCalls.Call call = calls.begin("DO_GET", "1", () -> {});
   private final Client client = new Client();
   private final Threads threads = new Threads();
   private final VectorCollection points =
@@ -53,7 +53,8 @@ class ScanStreamTest {
     calls.abandon();
     threads.run();
     assertThat(memory.getAllocatedMemory()).isZero();
-    assertThatThrownBy(() -> calls.begin("DO_GET", "2")).isInstanceOf(VicinalException.class);
+    assertThatThrownBy(() -> calls.begin("DO_GET", "2", () -> {}))
+        .isInstanceOf(VicinalException.class);
   }
 
   /** The late event was refused by the executor, and the scan stayed open. */

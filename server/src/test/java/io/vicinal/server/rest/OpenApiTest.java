@@ -8,6 +8,7 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.ApiKeys;
 import io.vicinal.cluster.ClusterChanges;
+import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.protocol.AliasDocument;
 import io.vicinal.protocol.BackupDocument;
 import io.vicinal.protocol.BackupList;
@@ -57,6 +58,7 @@ import io.vicinal.protocol.UpsertDocument;
 import io.vicinal.protocol.VersionsDocument;
 import io.vicinal.protocol.WriteDocument;
 import io.vicinal.server.access.Caller;
+import io.vicinal.server.admission.Admission;
 import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.NodeVersion;
 import io.vicinal.server.health.Readiness;
@@ -163,7 +165,8 @@ class OpenApiTest {
                     OpenApiTest::noKeys,
                     () -> new ClusterDocument(null, List.of(), List.of()),
                     OpenApiTest::noCluster,
-                    () -> 1),
+                    () -> 1,
+                    new Admission(MemoryBudget.shared())),
                 new Readiness(),
                 NodeMetrics.create("0", Optional::empty, List::of))
             .stream()

@@ -300,12 +300,6 @@ class RestErrorsTest {
             400,
             "INVALID_ARGUMENT",
             "'fast'; expected one of 'approximate', 'exact'"),
-        post(
-            search,
-            "{'vectors': [[1, 0], [0, 1]], 'k': 60000}",
-            413,
-            "TOO_LARGE",
-            "2 queries for 60000 neighbours each; expected at most 100000"),
         post(scan, "{'limit': 4}", 400, "INVALID_ARGUMENT", "limit is 4; expected at most 3"),
         post(scan, "{'limit': -1}", 400, "INVALID_ARGUMENT", "limit is -1; expected 0 or more"),
         post(scan, "{'fields': ['w']}", 400, "UNKNOWN_FIELD", "no field 'w'; the fields are [id, "),
@@ -315,12 +309,6 @@ class RestErrorsTest {
   static Stream<Arguments> selections() {
     String search = P + "/search";
     return Stream.of(
-        post(
-            search,
-            "{'vectors': [[1, 0], [0, 1]], 'k': 10, 'offset': 60000}",
-            413,
-            "TOO_LARGE",
-            "2 queries for 60010 neighbours each"),
         post(
             search,
             "{'vector': [1, 0], 'k': 1, 'offset': -1}",

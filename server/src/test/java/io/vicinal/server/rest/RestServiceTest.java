@@ -9,8 +9,10 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.cluster.ApiKeys;
 import io.vicinal.cluster.ClusterChanges;
+import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.protocol.ClusterDocument;
 import io.vicinal.server.access.Caller;
+import io.vicinal.server.admission.Admission;
 import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.health.Readiness;
 import io.vicinal.server.metrics.NodeMetrics;
@@ -47,7 +49,8 @@ class RestServiceTest {
               RestServiceTest::noKeys,
               () -> new ClusterDocument(null, List.of(), List.of()),
               RestServiceTest::noCluster,
-              () -> 1),
+              () -> 1,
+              new Admission(MemoryBudget.shared())),
           readiness,
           NodeMetrics.create("0", Optional::empty, List::of));
 

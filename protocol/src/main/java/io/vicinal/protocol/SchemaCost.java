@@ -1,0 +1,20 @@
+package io.vicinal.protocol;
+
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.internal.RequestMeter;
+
+/** Charges the columns that a request declares: a few bytes each become objects in every shard. */
+final class SchemaCost {
+  /** In the catalog, its log entry and the answer. */
+  private static final long COLUMN_BYTES = 8 << 10;
+
+  private static final long COLUMN_BYTES_OF_SHARD = 1 << 10;
+
+  private SchemaCost() {}
+
+  /** A number of shards that is out of range is left to the error that names it. */
+  static void charge(int columns, int shards) {
+    int copies = shards > CollectionSpec.MAX_SHARDS ? 1 : Math.max(1, shards);
+    RequestMeter.current().take(columns * (COLUMN_BYTES + copies * COLUMN_BYTES_OF_SHARD));
+  }
+}

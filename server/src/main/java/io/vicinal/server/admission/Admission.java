@@ -1,0 +1,73 @@
+package io.vicinal.server.admission;
+
+import static io.vicinal.core.memory.MemoryBudget.describe;
+import static io.vicinal.core.memory.MemoryPart.REQUESTS;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.memory.Reservation;
+
+/**
+ * Divides the memory that a node has for requests among them. Nobody waits for it. Thread safe.
+ *
+ * <p>Large requests may fill seven eighths. The rest is for small ones, so that ordinary searches
+ * go on beside them. A request whose answer has begun cannot be refused cleanly, and may overdraw
+ * by a quarter, which the budget's margin for the collector bears.
+ */
+public final class Admission {
+  private final MemoryBudget budget;
+  private final long limit;
+
+  /** The admission to a budget's share for requests. */
+  public Admission(MemoryBudget budget) {
+    this.budget = budget;
+    this.limit = budget.limit(REQUESTS);
+  }
+
+  /** The account of a new request, which holds nothing yet. The caller closes it. */
+  public RequestAccount open() {
+    return new RequestAccount(this, budget.charge(REQUESTS, 0));
+  }
+
+  /** The most bytes that one request may hold. */
+  public long largeBytes() {
+    return limit - limit / 8;
+  }
+
+  /** The most bytes that a request holds which counts as small. */
+  public long smallBytes() {
+    return limit / 128;
+  }
+
+  /** Whether there is memory to spare for what only makes a request faster. */
+  public boolean hasSpare() {
+    return budget.used(REQUESTS) < limit / 4;
+  }
+
+  /**
+   * Lets a reservation grow to so many bytes, or empties it: of several requests that grow at once,
+   * the others find the room of the first that is refused.
+   */
+  synchronized boolean growOrRevoke(Reservation held, long bytes, boolean answering) {
+    long ceiling = answering ? limit + limit / 4 : bytes <= smallBytes() ? limit : largeBytes();
+    boolean fits = budget.used(REQUESTS) - held.bytes() + bytes <= ceiling;
+    held.set(fits ? bytes : 0);
+    return fits;
+  }
+
+  VicinalException overloaded(long bytes) {
+    return new VicinalException(
+        ErrorCode.OVERLOADED,
+        ("not enough memory for this request at present: it needs %s or more, and other requests"
+                + " hold %s of %s; try again later")
+            .formatted(describe(bytes), describe(budget.used(REQUESTS)), describe(limit)));
+  }
+
+  VicinalException tooLarge(String remedy) {
+    return new VicinalException(
+        ErrorCode.TOO_LARGE,
+        "this request needs more than the %s of memory that one request may take; %s, or %s"
+            .formatted(describe(largeBytes()), remedy, budget.moreMemory()));
+  }
+}

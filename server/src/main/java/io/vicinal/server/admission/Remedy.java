@@ -1,0 +1,21 @@
+package io.vicinal.server.admission;
+
+/** How a request that can never fit is divided. */
+public enum Remedy {
+  ANY("send less at a time"),
+  WRITE("send fewer records or ids at a time"),
+  GET("ask for fewer ids or fields at a time"),
+  SEARCH("send fewer queries at a time, with a smaller k, fewer fields or a shorter filter"),
+  SCAN("ask for fewer fields, with a smaller limit or a shorter filter"),
+  SCHEMA("declare fewer fields or shards");
+
+  private final String text;
+
+  Remedy(String text) {
+    this.text = text;
+  }
+
+  String text() {
+    return text;
+  }
+}

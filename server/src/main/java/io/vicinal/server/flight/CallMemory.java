@@ -1,0 +1,139 @@
+package io.vicinal.server.flight;
+
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.server.admission.Admission;
+import io.vicinal.server.admission.Remedy;
+import io.vicinal.server.admission.RequestAccount;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * The account of a call, from its first byte until both its work and its transport have ended: the
+ * last batch of a slow reader outlasts the work, and a cancelled search the transport. Thread safe.
+ *
+ * <p>gRPC hands a message over only when it is whole. A tracer sees it arrive, and so can refuse
+ * the call in the middle of one.
+ */
+final class CallMemory extends ServerStreamTracer {
+  private static final Context.Key<CallMemory> KEY = Context.key("vicinal-memory");
+
+  private final RequestAccount account;
+  private final RequestMeter messages;
+  private final int copies;
+  private final CompletableFuture<VicinalException> refusal = new CompletableFuture<>();
+  private long wireBytes;
+  private long plainBytes;
+  private int users = 1;
+
+  private CallMemory(RequestAccount account, String method) {
+    this.account = account;
+    this.messages = account.meter();
+    boolean put = method.endsWith("/DoPut");
+    boolean exchange = method.endsWith("/DoExchange");
+    // Batches stay in one buffer; other messages are copied from protobuf's array to ours.
+    this.copies = put || exchange ? 1 : 2;
+    account.advise(put ? Remedy.WRITE : exchange ? Remedy.SEARCH : Remedy.ANY);
+  }
+
+  static ServerStreamTracer.Factory factory(Admission admission) {
+    return new ServerStreamTracer.Factory() {
+      @Override
+      public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+        return new CallMemory(admission.open(), method);
+      }
+    };
+  }
+
+  /** That of the call that this thread works for. */
+  static CallMemory current() {
+    return Objects.requireNonNull(KEY.get(), "not a thread of a call");
+  }
+
+  RequestAccount account() {
+    return account;
+  }
+
+  /** Keeps the account open until {@link #release}. */
+  synchronized void retain() {
+    users++;
+  }
+
+  synchronized void release() {
+    if (--users == 0) {
+      account.close();
+    }
+  }
+
+  /** Ends the call for what its client sent; the first reason counts. */
+  void refuse(VicinalException reason) {
+    refusal.complete(reason);
+  }
+
+  boolean isRefused() {
+    return refusal.isDone();
+  }
+
+  /** The listener runs on the thread that refuses, which may be the transport's. */
+  void onRefusal(Consumer<VicinalException> listener) {
+    var unused = refusal.thenAccept(listener);
+  }
+
+  /** Says that the message which was arriving is whole; returns its bytes, for {@link #free}. */
+  synchronized long endMessage() {
+    long bytes = arriving();
+    wireBytes = 0;
+    plainBytes = 0;
+    return bytes;
+  }
+
+  void free(long messageBytes) {
+    messages.giveBack(messageBytes);
+  }
+
+  @Override
+  public Context filterContext(Context context) {
+    return context.withValue(KEY, this);
+  }
+
+  @Override
+  public void inboundWireSize(long bytes) {
+    charge(add(bytes, 0));
+  }
+
+  @Override
+  public void inboundUncompressedSize(long bytes) {
+    charge(add(0, bytes));
+  }
+
+  @Override
+  public void streamClosed(Status status) {
+    release();
+  }
+
+  private synchronized long add(long wire, long plain) {
+    long before = arriving();
+    wireBytes += wire;
+    plainBytes += plain;
+    return arriving() - before;
+  }
+
+  private long arriving() {
+    return copies * Math.max(wireBytes, plainBytes);
+  }
+
+  private void charge(long bytes) {
+    try {
+      if (!isRefused()) {
+        messages.take(bytes);
+      }
+    } catch (VicinalException e) {
+      refuse(e);
+    }
+  }
+}

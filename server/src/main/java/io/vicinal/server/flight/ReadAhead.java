@@ -1,0 +1,59 @@
+package io.vicinal.server.flight;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ServerCall;
+import io.vicinal.server.admission.Admission;
+
+/**
+ * A stream that receives one message at a time, and ahead of its reader only as far as there is
+ * memory. Flight alone asks for five messages whatever their size. Thread safe.
+ */
+final class ReadAhead<Q, A> extends SimpleForwardingServerCall<Q, A> {
+  private final Admission admission;
+  private final CallMemory memory;
+  private long wanted;
+  private boolean receiving;
+
+  /** Of whole batches that the reader has not finished with. */
+  private long waitingBytes;
+
+  ReadAhead(ServerCall<Q, A> call, Admission admission, CallMemory memory) {
+    super(call);
+    this.admission = admission;
+    this.memory = memory;
+  }
+
+  @Override
+  public void request(int messages) {
+    update(messages, 0);
+  }
+
+  /** Says that a message was delivered, and the bytes of the batch that it completed, if any. */
+  void received(long batchBytes) {
+    synchronized (this) {
+      receiving = false;
+      waitingBytes += batchBytes;
+    }
+    update(0, 0);
+  }
+
+  /** Says that the reader has finished with a batch. */
+  void finished(long batchBytes) {
+    memory.free(batchBytes);
+    update(0, batchBytes);
+  }
+
+  private void update(int moreMessages, long finishedBytes) {
+    synchronized (this) {
+      wanted += moreMessages;
+      waitingBytes -= finishedBytes;
+      boolean hasRoom = waitingBytes <= admission.smallBytes() || admission.hasSpare();
+      if (receiving || wanted == 0 || !hasRoom || memory.isRefused()) {
+        return;
+      }
+      wanted--;
+      receiving = true;
+    }
+    super.request(1);
+  }
+}
