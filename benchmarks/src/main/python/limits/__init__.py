@@ -1,0 +1,1 @@
+"""The command bin/bench limits: the worst requests that the limits allow, and those beyond."""
