@@ -59,8 +59,7 @@ final class DatabaseThreads implements AutoCloseable {
 
   /** Threads, each of which starts with its first task; that of merges has one at once. */
   static DatabaseThreads start(ShardedOptions options) {
-    ExecutorService builders =
-        Executors.newFixedThreadPool(Math.max(1, options.buildThreads() - 1), named("build"));
+    ExecutorService builders = Executors.newFixedThreadPool(options.buildThreads(), named("build"));
     ExecutorService sealers = Executors.newSingleThreadExecutor(named("seal"));
     ExecutorService mergers = Executors.newSingleThreadExecutor(named("merge"));
     mergers.execute(Kernels::warmUp);

@@ -139,6 +139,11 @@ final class OpenCollections {
         .reduce(MemoryUse.NONE, MemoryUse::plus);
   }
 
+  /** Vectors of all shards that are in no graph yet. */
+  long unindexedRows() {
+    return shards().stream().mapToLong(shard -> shard.engine().unindexedRows()).sum();
+  }
+
   /** What the logs of all shards need of the disk. */
   List<LogStorage> logStorage() {
     return shards().stream().map(Shard::logStorage).toList();

@@ -91,7 +91,9 @@ final class Shard implements ShardAccess {
     this.witness = witness;
     this.membership = home.context().membership();
     this.begun = home.context().begun();
-    this.writes = new WriteGathering(name, log, home.context().budget());
+    this.writes =
+        new WriteGathering(
+            name, log, home.context().budget(), engine.admission()::turn, home.context().openers());
     MemberLog known = new MemberLog(log, membership.node(), entry -> seen.addHere(entry));
     LeaderCalls leader = new LeaderCalls(known, peers, membership, this::answer);
     this.changes = new ShardChanges(name, group, leader, home.context().forwarded());

@@ -49,7 +49,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import org.apache.arrow.memory.BufferAllocator;
-import org.apache.arrow.memory.RootAllocator;
 
 /**
  * The database of a node: collections in shards, each behind a replicated log of its own, and one
@@ -110,7 +109,7 @@ public final class ShardedDatabase implements VectorDatabase {
    *     ErrorCode#INVALID_CONFIGURATION} when it is not encrypted as the options say
    */
   public static ShardedDatabase open(Path path, ShardedOptions options) {
-    return open(path, options, Membership.ALONE, new RootAllocator());
+    return open(path, options, Membership.ALONE, DatabaseMemory.newAllocator());
   }
 
   /**
@@ -447,6 +446,11 @@ public final class ShardedDatabase implements VectorDatabase {
   /** Memory that the records of all collections take. */
   public MemoryUse memoryUse() {
     return collections.memoryUse();
+  }
+
+  /** Vectors on this node that searches scan, since they are in no graph yet. */
+  public long unindexedRows() {
+    return collections.unindexedRows();
   }
 
   /** The staged parts of transactions on this node, by the names of the open collections. */

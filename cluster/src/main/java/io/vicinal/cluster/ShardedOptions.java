@@ -18,7 +18,7 @@ import java.time.Duration;
  * @param replay how much a restart may have to replay
  * @param maxWriteBytes bytes of writes to all shards together that wait for the logs on the heap, 1
  *     or more; a write beyond them is refused with OVERLOADED, unless it comes alone
- * @param buildThreads threads that insert the vectors of a large batch, 1..256
+ * @param buildThreads threads that build graphs, 1..256
  * @param searchThreads threads that search shards beside that of the caller, 1..256
  * @param encryption whether the files are encrypted, and under which key; settled by the first
  *     opening

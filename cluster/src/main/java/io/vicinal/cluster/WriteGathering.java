@@ -20,7 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +40,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A step of a transaction is an entry by itself. It waits its turn, lest it come between slices.
  *
+ * <p>While too many rows wait for their graph, writes wait here for their turn. So the log and its
+ * state machine never do, and reads that wait for the last entry are not held up.
+ *
  * <p>Thread safe. The monitor guards the queue and is never held while the log is called.
  */
 final class WriteGathering {
@@ -51,6 +57,9 @@ final class WriteGathering {
   private final ReplicatedLog log;
   private final WriteBudget budget;
   private final Queue<Waiting> queue = new ArrayDeque<>();
+  private final Supplier<CompletableFuture<Void>> turns;
+  private final Executor resumer;
+  private boolean paused;
   private int underway;
   private boolean slicing;
   private @Nullable Ending ending;
@@ -78,7 +87,25 @@ final class WriteGathering {
   private record WholeEntry(LogEntry entry, long bytes, CompletableFuture<Applied> result)
       implements Waiting {}
 
+  /** For a log whose writes never wait for a turn. */
   WriteGathering(String name, ReplicatedLog log, WriteBudget budget) {
+    this(name, log, budget, () -> CompletableFuture.completedFuture(null), Runnable::run);
+  }
+
+  /**
+   * For the log of a shard.
+   *
+   * @param turns each completes when the next write may be logged
+   * @param resumer submits the writes that had to wait for that
+   */
+  WriteGathering(
+      String name,
+      ReplicatedLog log,
+      WriteBudget budget,
+      Supplier<CompletableFuture<Void>> turns,
+      Executor resumer) {
+    this.turns = turns;
+    this.resumer = resumer;
     this.name = name;
     this.log = log;
     this.budget = budget;
@@ -161,8 +188,42 @@ final class WriteGathering {
   }
 
   private void submitWaiting() {
-    for (Group group = take(); !group.writes().isEmpty(); group = take()) {
+    while (hasTurn()) {
+      Group group = take();
+      if (group.writes().isEmpty()) {
+        return;
+      }
       submit(group);
+    }
+  }
+
+  /** Whether the next entry may be submitted; if not, that is done when it may. */
+  private boolean hasTurn() {
+    CompletableFuture<Void> turn = turns.get();
+    synchronized (this) {
+      // Decisions bring no rows with them, and other shards wait for them.
+      if (turn.isDone()
+          || (queue.peek() instanceof WholeEntry step && step.entry().type() != EntryType.STAGE)) {
+        return true;
+      }
+      if (paused || queue.isEmpty()) {
+        return false;
+      }
+      paused = true;
+    }
+    CompletableFuture<?> unused = turn.thenRun(this::resumeLater);
+    return false;
+  }
+
+  private void resumeLater() {
+    synchronized (this) {
+      paused = false;
+    }
+    try {
+      resumer.execute(this::submitWaiting);
+    } catch (RejectedExecutionException | OutOfMemoryError e) {
+      // Also where no thread can be started: the callers wait.
+      submitWaiting();
     }
   }
 

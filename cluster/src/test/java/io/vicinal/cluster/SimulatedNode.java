@@ -62,7 +62,7 @@ final class SimulatedNode {
     this.context =
         home ->
             new ShardContext(
-                EngineOptions.of(storage, 1, Runnable::run, background::add, background::add),
+                EngineOptions.of(storage, 1, background::add, background::add, background::add),
                 memory,
                 new WriteBudget(Long.MAX_VALUE),
                 new WriteBudget(Long.MAX_VALUE),

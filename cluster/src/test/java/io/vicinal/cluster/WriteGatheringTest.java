@@ -174,6 +174,22 @@ class WriteGatheringTest {
   }
 
   @Test
+  void writesWaitForTheirTurnOutsideTheLogAndKeepTheirOrder() {
+    CompletableFuture<Void> turn = new CompletableFuture<>();
+    WriteGathering paced = new WriteGathering("sizes", log, budget, () -> turn, Runnable::run);
+    List<CompletableFuture<WriteResult>> results =
+        List.of(
+            paced.write(ByteBuffer.allocate(5), false), paced.write(ByteBuffer.allocate(7), false));
+    assertThat(machine.entries).isEmpty();
+    assertThat(results).noneMatch(CompletableFuture::isDone);
+
+    turn.complete(null);
+
+    assertThat(results).allMatch(CompletableFuture::isDone);
+    assertThat(machine.entries).containsExactly(List.of(5, 7));
+  }
+
+  @Test
   void sharesABudgetWithOtherShards() {
     SimulatedReplicatedLog other =
         SimulatedReplicatedLogs.create(MAX_ENTRY_BYTES).open(new UUID(0, 2), "other", new Sizes());

@@ -15,7 +15,7 @@ import java.time.Duration;
  * @param storage limits of collections in memory and on disk
  * @param maxGrowingAge how long after a write what is in memory is sealed, however little it is, so
  *     that an opening has no more to replay; positive
- * @param buildThreads threads that insert the vectors of a large batch, 1..256
+ * @param buildThreads threads that build graphs, 1..256
  * @param encryption whether the files are encrypted, and under which key; settled by the first
  *     opening
  */

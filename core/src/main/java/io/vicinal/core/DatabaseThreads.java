@@ -50,8 +50,7 @@ final class DatabaseThreads implements AutoCloseable {
 
   /** Threads, each of which starts with its first task; that of merges has one at once. */
   static DatabaseThreads start(int buildThreads) {
-    ExecutorService builders =
-        Executors.newFixedThreadPool(Math.max(1, buildThreads - 1), named("build"));
+    ExecutorService builders = Executors.newFixedThreadPool(buildThreads, named("build"));
     ScheduledExecutorService sealers = Executors.newSingleThreadScheduledExecutor(named("seal"));
     ExecutorService mergers = Executors.newSingleThreadExecutor(named("merge"));
     mergers.execute(Kernels::warmUp);
@@ -68,9 +67,14 @@ final class DatabaseThreads implements AutoCloseable {
 
   /** None: the caller does everything, in an order that repeats. Nothing is periodic. */
   static DatabaseThreads none() {
+    return none(Runnable::run);
+  }
+
+  /** As above, with graphs built when that executor says. */
+  static DatabaseThreads none(Executor builders) {
     Executor caller = Runnable::run;
     return new DatabaseThreads(
-        1, caller, caller, caller, SyncTimer.byCaller(), Optional.empty(), List.of());
+        1, builders, caller, caller, SyncTimer.byCaller(), Optional.empty(), List.of());
   }
 
   /** For all collections of a database: what they share is in here. */

@@ -36,7 +36,6 @@ import java.util.SortedMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.apache.arrow.memory.RootAllocator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -116,7 +115,7 @@ public final class EmbeddedDatabase implements VectorDatabase {
   static EmbeddedDatabase open(
       StorageDirectory directory, DatabaseOptions options, DatabaseThreads threads) {
     DirectoryLock lock = lock(directory, threads);
-    DatabaseMemory memory = new DatabaseMemory(directory.location(), new RootAllocator());
+    DatabaseMemory memory = new DatabaseMemory(directory.location(), DatabaseMemory.newAllocator());
     try {
       KeyRing keys = options.encryption().open(directory);
       EmbeddedDatabase database = new EmbeddedDatabase(keys, options, lock, threads, memory);

@@ -100,6 +100,7 @@ final class LoggedWrites {
   WriteResult write(EntryBatch batch) {
     engine.admission().check(batch);
     ByteBuffer payload = EntryBatchFormat.encode(batch);
+    engine.admission().turn().join();
     PendingWrite write = append(batch, payload);
     try {
       log.commit(write.sequenceNumber);

@@ -177,7 +177,9 @@ final class DatabaseLife {
   }
 
   static EmbeddedDatabase open(FaultyDirectory disk, Encryption encryption) {
-    return EmbeddedDatabase.open(disk, OPTIONS.withEncryption(encryption), DatabaseThreads.none());
+    // No graph is built before its segment is sealed, so that every crash meets a tail.
+    return EmbeddedDatabase.open(
+        disk, OPTIONS.withEncryption(encryption), DatabaseThreads.none(task -> {}));
   }
 
   private static List<Mutation> mutations(int write) {

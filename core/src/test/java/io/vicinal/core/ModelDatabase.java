@@ -6,6 +6,8 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.log.LogOptions;
 import io.vicinal.testkit.ModelSubject;
+import java.util.ArrayDeque;
+import java.util.Queue;
 
 /**
  * An embedded database on a disk in memory, whose segments are sealed and merged all the time by
@@ -15,16 +17,29 @@ final class ModelDatabase implements ModelSubject {
   /** Operations on each collection. */
   static final int LIFE = 1000;
 
+  /** Each so many-th run of linking is late, so that operations meet a graph and a tail. */
+  private static final int LATE = 5;
+
   private static final DatabaseOptions OPTIONS =
       DatabaseOptions.DEFAULT
           .withLog(LogOptions.DEFAULT.withFileBytes(16 << 10))
           .withGrowingLimits(100, 1L << 20);
 
   private final FaultyDirectory disk = FaultyDirectory.create();
+  private final Queue<Runnable> builds = new ArrayDeque<>();
+  private int runs;
   private EmbeddedDatabase database = open();
 
   private EmbeddedDatabase open() {
-    return EmbeddedDatabase.open(disk, OPTIONS, DatabaseThreads.none());
+    return EmbeddedDatabase.open(disk, OPTIONS, DatabaseThreads.none(this::build));
+  }
+
+  private void build(Runnable run) {
+    if (++runs % LATE == 0) {
+      builds.add(run);
+    } else {
+      run.run();
+    }
   }
 
   @Override
@@ -39,6 +54,9 @@ final class ModelDatabase implements ModelSubject {
 
   @Override
   public void compact(String collection) {
+    for (Runnable run = builds.poll(); run != null; run = builds.poll()) {
+      run.run();
+    }
     database.collection(collection).compact();
   }
 

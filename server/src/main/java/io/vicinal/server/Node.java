@@ -16,6 +16,7 @@ import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.encryption.Encryption.KeyChange;
 import io.vicinal.core.encryption.KeyEncryptionKey;
 import io.vicinal.core.encryption.KeyReference;
+import io.vicinal.core.engine.DatabaseMemory;
 import io.vicinal.core.engine.MemoryUse;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryLimits;
@@ -48,7 +49,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
-import org.apache.arrow.memory.RootAllocator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,6 +98,8 @@ public final class Node implements AutoCloseable {
     this.metrics.observeCopies(this::openDatabase, this::newestBackups);
     this.metrics.observeCache(
         () -> Optional.ofNullable(database).map(ShardedDatabase::cacheUse).orElse(CacheUse.NONE));
+    this.metrics.observeUnindexedRows(
+        () -> Optional.ofNullable(database).map(ShardedDatabase::unindexedRows).orElse(0L));
     this.metrics.observeStaging(
         () -> Optional.ofNullable(database).map(ShardedDatabase::stagedUse).orElse(Map.of()));
     this.metrics.observeMemory(
@@ -284,7 +286,7 @@ public final class Node implements AutoCloseable {
               .withSearchCache(configuration.engine().searchCacheBytes())
               .withEncryption(encryption),
           membership,
-          new RootAllocator());
+          DatabaseMemory.newAllocator());
     } catch (VicinalException e) {
       // In a cluster it may as well be about the members.
       if (e.code() == ErrorCode.INVALID_CONFIGURATION && configuration.keys().key().isPresent()) {

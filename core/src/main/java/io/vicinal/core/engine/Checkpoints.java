@@ -310,6 +310,7 @@ final class Checkpoints {
   }
 
   private SegmentView seal(SegmentView frozen, GrowingSegment growing) {
+    state.linker().finish(growing.indexes());
     SealedSegment segment =
         writer.write(
             growing.id(),

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * <p>Whoever drives it
  *
  * <ol>
- *   <li>has the {@link #admission} check a batch before it is logged,
+ *   <li>has the {@link #admission} check a batch before it is logged, and waits for its turn,
  *   <li>{@link #apply}s the entries in the order of the log, each once, by one thread at a time,
  *   <li>after a restart applies again what is beyond {@link #durableSequence}, and then has it
  *       {@link #deleteOrphans}, and
@@ -40,8 +40,8 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * <p>Reads may be made by any thread at any time. Each sees the state after some entry and before
- * the next, and keeps seeing it until it ends. The growing segment is sealed in the background when
- * it is full, and small segments are merged there.
+ * the next, and keeps seeing it until it ends. The graphs of the growing segment are built in the
+ * background ({@link Linker}). It is sealed there when it is full, and small segments are merged.
  */
 public final class CollectionEngine implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(CollectionEngine.class);
@@ -133,8 +133,9 @@ public final class CollectionEngine implements AutoCloseable {
     try {
       IndexBuilders builders = new IndexBuilders(options.buildExecutor(), options.buildThreads());
       SavedState saved = Checkpoints.open(directory, manifests, schema, memory, builders);
-      EngineState state = EngineState.of(schema, memory, builders, saved, freed);
       Lifetime lifetime = new Lifetime();
+      Linker linker = new Linker(directory.location(), builders, lifetime, Linker.FULL_TAIL);
+      EngineState state = EngineState.of(schema, memory, linker, saved, freed);
       SegmentWriter writer = new SegmentWriter(directory, schema, memory, lifetime::requireOpen);
       Checkpoints checkpoints =
           new Checkpoints(directory, state, manifests, writer, options.deletionClock(), saved);
@@ -209,7 +210,7 @@ public final class CollectionEngine implements AutoCloseable {
     if (isFull(BACK_PRESSURE)) {
       checkpoints.checkpoint();
     }
-    T outcome = entry.get();
+    T outcome = state.linker().append(entry);
     if (isFull(1)) {
       sealLater();
     }
@@ -452,8 +453,14 @@ public final class CollectionEngine implements AutoCloseable {
         state.growingBytes(), state.sealedMemory(), snapshotViews.bytes(), rowSets.bytes());
   }
 
+  /** Vectors that searches scan, since they are in no graph yet; asking waits for nobody. */
+  public long unindexedRows() {
+    return state.linker().tailRows();
+  }
+
   /** Has the segments tried that cannot say how wide to search; later searches are faster. */
   private void tryLater(EngineSearch search) {
+    state.linker().searched();
     if (search.isTrialDue() && trying.compareAndSet(false, true)) {
       String field = search.field().name();
       inBackground(options.mergeExecutor(), "trying searches", () -> trySearches(field), trying);
@@ -487,6 +494,7 @@ public final class CollectionEngine implements AutoCloseable {
     snapshotViews.close();
     rowSets.close();
     checkpoints.close(how);
+    state.linker().close();
   }
 
   private boolean isFull(int factor) {

@@ -1,7 +1,9 @@
 package io.vicinal.core.engine;
 
 import io.vicinal.core.segment.ReferenceCount;
+import org.apache.arrow.memory.AllocationListener;
 import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.memory.RootAllocator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,6 +13,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class DatabaseMemory {
   private static final Logger logger = LoggerFactory.getLogger(DatabaseMemory.class);
+
+  private static final long LEAST_STEP = 16;
+
+  /** Larger buffers come from no pool, and are not rounded. */
+  private static final long POOLED_BYTES = 16L << 20;
 
   private final String location;
   private final BufferAllocator allocator;
@@ -25,6 +32,20 @@ public final class DatabaseMemory {
   public DatabaseMemory(String location, BufferAllocator allocator) {
     this.location = location;
     this.allocator = allocator;
+  }
+
+  /**
+   * An allocator for a database. Arrow's own rounds buffers up to powers of two, and a column of
+   * vectors with its validity bits is mostly just above one. This one rounds to quarters of them,
+   * as the pool below it does.
+   */
+  public static BufferAllocator newAllocator() {
+    return new RootAllocator(AllocationListener.NOOP, Long.MAX_VALUE, DatabaseMemory::rounded);
+  }
+
+  private static long rounded(long bytes) {
+    long step = Math.max(LEAST_STEP, Long.highestOneBit(bytes) / 4);
+    return bytes > POOLED_BYTES ? bytes : (bytes + step - 1) / step * step;
   }
 
   /** The allocator, for users. */

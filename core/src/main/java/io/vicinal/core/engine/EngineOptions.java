@@ -13,8 +13,8 @@ import java.util.concurrent.Executor;
  * the pace of merges and the memory for snapshots and filters.
  *
  * @param storage limits of each engine
- * @param buildThreads threads that insert the vectors of a large batch, 1..256
- * @param buildExecutor where all but one of them run, as far as it has threads free
+ * @param buildThreads threads that build a graph together, 1..256
+ * @param buildExecutor where graphs are built, behind the writes; best with that many threads
  * @param sealExecutor where growing segments are sealed; writes wait while it is late
  * @param mergeExecutor where segments are merged and searches tried, which can take minutes:
  *     nothing else may wait for its threads
@@ -46,8 +46,8 @@ public record EngineOptions(
   /**
    * Options for the engines of one database.
    *
-   * @param buildThreads threads that insert the vectors of a large batch
-   * @param buildExecutor has all but one of them
+   * @param buildThreads threads that build a graph together
+   * @param buildExecutor has them
    * @param sealExecutor seals growing segments
    * @param mergeExecutor merges segments
    */

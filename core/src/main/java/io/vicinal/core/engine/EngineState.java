@@ -43,7 +43,7 @@ final class EngineState {
   private final CollectionSchema schema;
   private final Schema columns;
   private final BufferAllocator allocator;
-  private final IndexBuilders builders;
+  private final Linker linker;
   private final ReferenceCount memory;
   private final CommitHistory history = new CommitHistory();
 
@@ -57,14 +57,14 @@ final class EngineState {
   private EngineState(
       CollectionSchema schema,
       BufferAllocator allocator,
-      IndexBuilders builders,
+      Linker linker,
       SavedState saved,
       GrowingSegment growing,
       Runnable freed) {
     this.schema = schema;
     this.columns = SegmentSchema.of(schema);
     this.allocator = allocator;
-    this.builders = builders;
+    this.linker = linker;
     this.memory =
         new ReferenceCount(
             () -> {
@@ -77,6 +77,7 @@ final class EngineState {
     segments.add(empty(growing));
     memory.retain();
     this.view = EngineView.of(saved.position(), saved.ledger(), segments, memory::release);
+    linker.follow(growing.indexes());
   }
 
   /**
@@ -88,11 +89,11 @@ final class EngineState {
   static EngineState of(
       CollectionSchema schema,
       BufferAllocator allocator,
-      IndexBuilders builders,
+      Linker linker,
       SavedState saved,
       Runnable freed) {
     GrowingSegment growing = GrowingSegment.create(saved.nextSegmentId(), schema, allocator);
-    return new EngineState(schema, allocator, builders, saved, growing, freed);
+    return new EngineState(schema, allocator, linker, saved, growing, freed);
   }
 
   /** The present view; the caller closes it. */
@@ -121,6 +122,11 @@ final class EngineState {
 
   Ledger ledger() {
     return view.ledger();
+  }
+
+  /** Builds the graphs of the segments that are not sealed. */
+  Linker linker() {
+    return linker;
   }
 
   /** The states before the latest commits. */
@@ -177,8 +183,7 @@ final class EngineState {
 
   private <T> T change(LogPosition position, Function<ViewDraft, T> work) {
     try (ViewDraft draft =
-        new ViewDraft(
-            position.sequenceNumber(), view, growing, schema, columns, allocator, builders)) {
+        new ViewDraft(position.sequenceNumber(), view, growing, schema, columns, allocator)) {
       return work.apply(draft);
     } catch (RuntimeException | Error e) {
       // Rows may have been appended that no key addresses: only a replay gets this right again.
@@ -283,6 +288,7 @@ final class EngineState {
     memory.retain();
     view = EngineView.of(position, ledger, segments, memory::release);
     growingBytes = growing().mapToLong(GrowingSegment::bytes).sum();
+    linker.follow(growing().flatMap(segment -> segment.indexes().stream()).toList());
     before.close();
   }
 

@@ -16,10 +16,9 @@ import org.apache.arrow.vector.types.pojo.Schema;
 /**
  * One log entry on its way into the segments of a collection. For one thread.
  *
- * <p>First the new rows are appended and indexed, which no reader sees because its view ends before
- * them. Then the changes are gone through in their order: each deletes the row that its id
- * addresses, and an upsert makes the id address its own row. The caller publishes the outcome in
- * one step.
+ * <p>First the new rows are appended, which no reader sees because its view ends before them. Then
+ * the changes are gone through in their order: each deletes the row that its id addresses, and an
+ * upsert makes the id address its own row. The caller publishes the outcome in one step.
  */
 final class EntryApplication {
   private final long sequenceNumber;
@@ -41,13 +40,12 @@ final class EntryApplication {
     this.nextRow = growing.rows().count();
   }
 
-  /** Appends and indexes the rows of all upserts. */
+  /** Appends the rows of all upserts. */
   void appendRows(
       List<VectorSchemaRoot> batches,
       CollectionSchema schema,
       Schema columns,
-      BufferAllocator allocator,
-      IndexBuilders builders) {
+      BufferAllocator allocator) {
     List<RowChunk> chunks;
     try (RowGathering rows = new RowGathering(columns, ChunkLimits.of(schema), allocator)) {
       for (VectorSchemaRoot batch : batches) {
@@ -56,7 +54,7 @@ final class EntryApplication {
       chunks = rows.finish();
     }
     if (!chunks.isEmpty()) {
-      growing.append(chunks, builders);
+      growing.append(chunks);
     }
     int last = segments.size() - 1;
     segments.set(last, segments.get(last).with(growing, growing.rows()));

@@ -28,18 +28,23 @@ import org.apache.arrow.vector.FieldVector;
 /**
  * The segment that takes the writes, in memory.
  *
- * <p>Its chunks never change. Small ones are merged as they come, the last ones into one, like the
- * carries of a binary counter: a row is copied a logarithmic number of times, and the number of
- * chunks stays small. Readers go on with the chunks of their view.
+ * <p>Its chunks never change. Small ones are merged as they come, eight of a size into one, like
+ * the carries of an octal counter: the rows of a batch of a thousand are copied once, a single row
+ * five times, and the number of chunks stays small. Readers go on with the chunks of their view.
+ *
+ * <p>Vectors are appended to the indexes, whose graphs a {@link Linker} builds.
  *
  * <p>One thread writes; any thread searches the indexes and calls {@link #find}.
  */
 final class GrowingSegment implements Segment {
+  /** So many chunks of about one size are merged. */
+  private static final int MERGED = 8;
+
   private final long id;
   private final CollectionSchema schema;
   private final ChunkLimits limits;
   private final BufferAllocator allocator;
-  private final Map<String, HnswIndex> indexes = new LinkedHashMap<>();
+  private final Map<String, GrowingIndex> indexes = new LinkedHashMap<>();
   private final Map<String, VectorOrdinals> ordinals = new ConcurrentHashMap<>();
   private final Map<String, GrowingPostings> sparseIndexes = new LinkedHashMap<>();
   private final KeyMap keys = new KeyMap();
@@ -64,7 +69,7 @@ final class GrowingSegment implements Segment {
       long id, CollectionSchema schema, ChunkLimits limits, BufferAllocator allocator) {
     GrowingSegment segment = new GrowingSegment(id, schema, limits, allocator);
     for (VectorField field : schema.vectorFields()) {
-      segment.indexes.put(field.name(), HnswIndex.create(field, id, 0));
+      segment.indexes.put(field.name(), new GrowingIndex(field, id));
       segment.ordinals.put(field.name(), VectorOrdinals.EMPTY);
     }
     for (SparseField field : schema.sparseFields()) {
@@ -80,11 +85,16 @@ final class GrowingSegment implements Segment {
 
   @Override
   public HnswIndex index(String vectorField) {
-    HnswIndex index = indexes.get(vectorField);
+    GrowingIndex index = indexes.get(vectorField);
     if (index == null) {
       throw new IllegalStateException("no index of '" + vectorField + "'");
     }
-    return index;
+    return index.index();
+  }
+
+  /** The indexes of all vector fields. */
+  List<GrowingIndex> indexes() {
+    return List.copyOf(indexes.values());
   }
 
   @Override
@@ -113,22 +123,21 @@ final class GrowingSegment implements Segment {
     return rows;
   }
 
-  /** The size of the rows in bytes, with their indexes. */
+  /** The memory of the rows, keys and indexes, with the graphs that are yet to be built. */
   long bytes() {
-    return bytes;
+    return bytes
+        + keys.memoryBytes()
+        + indexes.values().stream().mapToLong(GrowingIndex::bytes).sum();
   }
 
-  /**
-   * Appends rows and indexes their vectors, by the caller and {@code builders.threads() − 1}
-   * others. The rows are found by key after {@link #put}.
-   */
-  void append(List<RowChunk> added, IndexBuilders builders) {
+  /** Appends rows, which are searched from now on. They are found by key after {@link #put}. */
+  void append(List<RowChunk> added) {
     int firstRow = rows.count();
     for (RowChunk chunk : added) {
       chunks.add(chunk);
-      bytes += 2 * chunk.bytes();
+      bytes += chunk.memoryBytes();
       for (VectorField field : schema.vectorFields()) {
-        addVectors(field, chunk.column(field.name()), firstRow, builders);
+        addVectors(field, chunk.column(field.name()), firstRow);
       }
       for (SparseField field : schema.sparseFields()) {
         GrowingPostings postings = postings(field.name());
@@ -144,16 +153,15 @@ final class GrowingSegment implements Segment {
     before.release();
   }
 
-  private void addVectors(
-      VectorField field, FieldVector column, int firstRow, IndexBuilders builders) {
+  private void addVectors(VectorField field, FieldVector column, int firstRow) {
     int first = ordinals(field.name()).size();
     VectorOrdinals all = ordinals(field.name()).append(List.of(column));
     ordinals.put(field.name(), all);
     VectorColumn vectors = VectorColumn.of(column, field);
-    builders.addAll(
-        index(field.name()),
-        (added, into, offset) -> vectors.read(all.row(first + added) - firstRow, into, offset),
-        all.size() - first);
+    index(field.name())
+        .append(
+            (added, into, offset) -> vectors.read(all.row(first + added) - firstRow, into, offset),
+            all.size() - first);
   }
 
   /** Makes a row the one that its id addresses. */
@@ -182,14 +190,17 @@ final class GrowingSegment implements Segment {
     long totalBytes = chunks.get(last).bytes();
     int first = last;
     while (first > 0
-        && chunks.get(first - 1).rowCount() <= total
+        && tier(chunks.get(first - 1)) <= tier(chunks.get(last))
         && total + chunks.get(first - 1).rowCount() <= limits.rows()
         && totalBytes + chunks.get(first - 1).bytes() <= limits.bytes()) {
       first--;
       total += chunks.get(first).rowCount();
       totalBytes += chunks.get(first).bytes();
     }
-    if (first == last) {
+    boolean hasRoom =
+        total + chunks.get(last).rowCount() <= limits.rows()
+            && totalBytes + chunks.get(last).bytes() <= limits.bytes();
+    if (first == last || (last - first + 1 < MERGED && hasRoom)) {
       return;
     }
     List<RowChunk> parts = chunks.subList(first, last + 1);
@@ -199,10 +210,21 @@ final class GrowingSegment implements Segment {
         merged.append(part.columns(), 0, part.rowCount());
       }
       RowChunk chunk = merged.finish();
+      bytes += chunk.memoryBytes() - parts.stream().mapToLong(RowChunk::memoryBytes).sum();
       parts.forEach(RowChunk::release);
       parts.clear();
       chunks.add(chunk);
     }
+    mergeLastChunks();
+  }
+
+  /** The logarithm of a chunk's rows to the base {@value #MERGED}, rounded down. */
+  private static int tier(RowChunk chunk) {
+    int tier = 0;
+    for (int rows = chunk.rowCount(); rows >= MERGED; rows /= MERGED) {
+      tier++;
+    }
+    return tier;
   }
 
   private static boolean holds(Rows rows, int row, RecordId recordId) {

@@ -65,7 +65,7 @@ final class JointScans {
 
   private IdentityHashMap<SearchRequest, HnswResult> scan(int wanted, Target target) {
     IdentityHashMap<SearchRequest, HnswResult> results = new IdentityHashMap<>();
-    if (target.isScanned(wanted)) {
+    if (target.isScanned(wanted, requests.size())) {
       List<float[]> queries = requests.stream().map(each -> each.vector().toArray()).toList();
       List<HnswResult> rows =
           target.index().exact(queries, wanted + SPARE, target.accepting(), Runnable::run, 1);
@@ -89,7 +89,7 @@ final class JointScans {
     /** The ordinals of the rows that exist and pass the filter. */
     IntPredicate accepting();
 
-    /** Whether a single search for so many rows would compare all of those. */
-    boolean isScanned(int wanted);
+    /** Whether so many searches for so many rows each had best compare all of those. */
+    boolean isScanned(int wanted, int queries);
   }
 }

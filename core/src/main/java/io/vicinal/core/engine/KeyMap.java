@@ -92,6 +92,11 @@ final class KeyMap {
     }
   }
 
+  long memoryBytes() {
+    return (long) table.heads.length * (Long.BYTES + Integer.BYTES)
+        + (long) previous.length * Integer.BYTES;
+  }
+
   private static Table grown(Table old) {
     Table grown = new Table(2 * old.heads.length);
     for (int slot = 0; slot < old.heads.length; slot++) {

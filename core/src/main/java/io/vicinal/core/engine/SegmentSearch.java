@@ -140,10 +140,12 @@ final class SegmentSearch implements JointScans.Target {
   }
 
   @Override
-  public boolean isScanned(int wanted) {
+  public boolean isScanned(int wanted, int queries) {
     OptionalInt rows = acceptsAll() ? OptionalInt.empty() : OptionalInt.of(count);
     return count > 0
-        && (mode == SearchMode.EXACT || SearchForecast.of(index(), effort, wanted, rows).isScan());
+        && (mode == SearchMode.EXACT
+            || index().isScannedWithTail(queries)
+            || SearchForecast.of(index(), effort, wanted, rows).isScan());
   }
 
   private void addDense(HnswResult found, int wanted, List<Hit> hits) {
@@ -236,7 +238,8 @@ final class SegmentSearch implements JointScans.Target {
       IntPredicate accepting = accepting(open);
       return search(wanted, accepting, index().estimateAccepted(accepting));
     }
-    if (acceptsAll()) {
+    // A tail is scanned too slowly to risk doing it twice.
+    if (acceptsAll() && (index().size() == ordinals.size() || index().tail() == 0)) {
       HnswResult found = search(wanted, null, count);
       if (index().size() == ordinals.size() || isWithinView(found)) {
         return found;

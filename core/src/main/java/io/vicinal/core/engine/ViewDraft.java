@@ -24,7 +24,6 @@ final class ViewDraft implements AutoCloseable {
   private final CollectionSchema schema;
   private final Schema columns;
   private final BufferAllocator allocator;
-  private final IndexBuilders builders;
   private final List<SealedSegment> added = new ArrayList<>();
   private List<SegmentView> segments;
   private Writers writers;
@@ -43,8 +42,7 @@ final class ViewDraft implements AutoCloseable {
       GrowingSegment growing,
       CollectionSchema schema,
       Schema columns,
-      BufferAllocator allocator,
-      IndexBuilders builders) {
+      BufferAllocator allocator) {
     this.sequenceNumber = sequenceNumber;
     this.segments = before.segments();
     this.writers = before.ledger().writers();
@@ -52,7 +50,6 @@ final class ViewDraft implements AutoCloseable {
     this.schema = schema;
     this.columns = columns;
     this.allocator = allocator;
-    this.builders = builders;
   }
 
   /** Applies batches, one after the other. */
@@ -65,8 +62,7 @@ final class ViewDraft implements AutoCloseable {
           resolved.stream().flatMap(batch -> batch.changes().stream()).toList(),
           schema,
           columns,
-          allocator,
-          builders);
+          allocator);
       List<BatchOutcome> outcomes = new ArrayList<>();
       for (ResolvedBatch batch : resolved) {
         BatchOutcome outcome = entry.applyChanges(batch);

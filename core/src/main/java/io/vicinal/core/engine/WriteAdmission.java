@@ -5,6 +5,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.WriteBatches;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
 /**
@@ -50,6 +51,14 @@ public final class WriteAdmission {
     if (!EntryBatchFormat.hasColumns(message, batches.schema(), "a write")) {
       decodeAndCheck(message);
     }
+  }
+
+  /**
+   * Completes when the next write may be logged: at once, unless too many rows wait for their
+   * graph. It never fails, and may complete in a thread that must not be kept long.
+   */
+  public CompletableFuture<Void> turn() {
+    return state.linker().turn();
   }
 
   /** One at a time: no write budget counts the copy. */

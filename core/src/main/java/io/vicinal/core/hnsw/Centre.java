@@ -21,21 +21,26 @@ final class Centre {
 
   /** The padded centre of one vector or more; the origin where the bounds use none. */
   static float[] of(RankBounds bounds, int dimension, int count, Vectors vectors) {
+    return bounds.usesCentre()
+        ? median(dimension, count, vectors)
+        : new float[IndexVectors.width(dimension)];
+  }
+
+  /** The padded centre of one vector or more, whatever the metric. */
+  static float[] median(int dimension, int count, Vectors vectors) {
     float[] centre = new float[IndexVectors.width(dimension)];
-    if (bounds.usesCentre()) {
-      int sampled = Math.min(SAMPLE, count);
-      float[][] sample = new float[sampled][dimension];
+    int sampled = Math.min(SAMPLE, count);
+    float[][] sample = new float[sampled][dimension];
+    for (int j = 0; j < sampled; j++) {
+      vectors.copy(IndexVectors.spread(j, sampled, count), sample[j]);
+    }
+    float[] components = new float[sampled];
+    for (int i = 0; i < dimension; i++) {
       for (int j = 0; j < sampled; j++) {
-        vectors.copy(IndexVectors.spread(j, sampled, count), sample[j]);
+        components[j] = sample[j][i];
       }
-      float[] components = new float[sampled];
-      for (int i = 0; i < dimension; i++) {
-        for (int j = 0; j < sampled; j++) {
-          components[j] = sample[j][i];
-        }
-        Arrays.sort(components);
-        centre[i] = components[sampled / 2];
-      }
+      Arrays.sort(components);
+      centre[i] = components[sampled / 2];
     }
     return centre;
   }

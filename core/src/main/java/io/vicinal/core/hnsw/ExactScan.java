@@ -27,6 +27,9 @@ final class ExactScan {
   /** Below, comparing pairs is faster: a panel costs the same however few queries it has. */
   private static final int LEAST_QUERIES = 8;
 
+  /** A pair takes about so many times as long in a scan of codes as in a full panel. */
+  private static final int FASTER = 3;
+
   /** Memory of the queries of a batch and their contenders, about. */
   private static final long BATCH_BYTES = 64 << 20;
 
@@ -59,6 +62,13 @@ final class ExactScan {
   static boolean pays(IndexVectors vectors, int queries, int k) {
     int panel = vectors.metric().tiles().panelQueries();
     return queries >= LEAST_QUERIES && panel * Contenders.bytes(k) <= BATCH_BYTES;
+  }
+
+  /** Whether a scan of all rows for some queries is better than one of a part's codes for each. */
+  static boolean paysForPart(IndexVectors vectors, int queries, int part) {
+    int panel = vectors.metric().tiles().panelQueries();
+    long lanes = (queries + panel - 1L) / panel * panel;
+    return queries >= LEAST_QUERIES && (long) FASTER * part * queries > lanes * vectors.size();
   }
 
   /** Finds the nearest rows of each query, in the order of the queries. */

@@ -31,14 +31,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Vectors must be legal for their field ({@link io.vicinal.api.VectorField#check}): the index
  * checks the dimension only, and for cosine that a vector is not zero.
  *
+ * <p>Rows that were {@linkplain #append appended} and not {@linkplain #link linked} yet are the
+ * <em>tail</em>. Every search scans it, and misses none of its rows.
+ *
  * <p>After {@link #encode} a search walks on codes and compares the vectors of what it finds.
  *
  * <p>A {@link #mapped} index has no vectors in memory: it reads them from rows that its callers
  * keep alive, and takes no more of them.
  *
  * <p>Thread safety: every method but those that say otherwise may be called by any thread at any
- * time. A search sees every row whose {@code add} returned before it began and may see others,
- * always whole. Predicates are called by the searching thread, with ordinals below {@link #size}.
+ * time. A search sees every row whose {@code add} or {@code append} returned before it began and
+ * may see others, always whole. Predicates are called by the searching thread, with ordinals below
+ * {@link #size}.
  *
  * <p>Rows of one vector do not hide others, however many they are ({@link HnswGraph}).
  *
@@ -64,6 +68,8 @@ public final class HnswIndex {
   /** Adds rows; null if the index takes none. */
   private final @Nullable IndexInsertion insertion;
 
+  private final @Nullable TailCodes tailCodes;
+
   private volatile @Nullable CodeStorage codes;
 
   /** The codes that the merge of a mapped index made; searches may take them over. */
@@ -81,7 +87,8 @@ public final class HnswIndex {
         vectors instanceof VectorStorage storage && !storage.isComplete()
             ? new IndexInsertion(storage, graph, scratches, codes)
             : null;
-    this.search = new IndexSearch(this, vectors, graph, walk, scratches);
+    this.tailCodes = insertion == null ? null : insertion.vectors().tailCodes();
+    this.search = new IndexSearch(this, vectors, graph, walk, scratches, new RowScan(tailCodes));
     this.trials = new IndexTrials(search, vectors, graph, walk, scratches);
   }
 
@@ -179,7 +186,20 @@ public final class HnswIndex {
     return complete(MappedVectors.of(vectors.metric(), dimension(), size(), source));
   }
 
+  /**
+   * An index of the same vectors, all of which are its tail: the way on after a run has failed.
+   * Both have the rows that are appended to either, and may be searched.
+   *
+   * @param expectedRows for which its graph is laid out; see {@link #create(VectorField, long,
+   *     int)}
+   */
+  public HnswIndex unlinked(int expectedRows) {
+    HnswGraph empty = new HnswGraph(parameters(), graph.seed(), expectedRows);
+    return new HnswIndex(requireInsertion().vectors(), empty, null);
+  }
+
   private HnswIndex complete(IndexVectors rows) {
+    requireLinked();
     HnswIndex complete = new HnswIndex(rows, graph.trimmed(), null);
     CodeStorage coded = codes;
     complete.codes = coded == null ? null : coded.trimmed(size());
@@ -230,6 +250,7 @@ public final class HnswIndex {
     if (built != null && built != coded) {
       codeBytes += built.memoryBytes();
     }
+    codeBytes += tailCodes == null ? 0 : tailCodes.memoryBytes();
     return new IndexMemory(vectors.memoryBytes(), codeBytes, graph.memoryBytes());
   }
 
@@ -283,7 +304,7 @@ public final class HnswIndex {
    */
   public void addAll(
       VectorSource source, int count, Executor executor, int threads, IntConsumer before) {
-    append(source, count);
+    requireInsertion().append(source, count);
     link(size(), new SharedWork("building an index", executor, threads), before);
   }
 
@@ -294,6 +315,7 @@ public final class HnswIndex {
    */
   public void append(VectorSource source, int count) {
     requireInsertion().append(source, count);
+    updateTailCodes();
   }
 
   /** The rows below this ordinal are in the graph; those from it on are the <em>tail</em>. */
@@ -310,6 +332,34 @@ public final class HnswIndex {
    */
   public void link(int upTo, SharedWork work, IntConsumer before) {
     requireInsertion().link(upTo, work, before);
+    updateTailCodes();
+  }
+
+  /** Rows of the tail. */
+  public int tail() {
+    // In this order: neither shrinks, and no more are linked than there are.
+    int linked = linked();
+    return size() - linked;
+  }
+
+  /**
+   * Whether the tail is so long that some queries take less time in one {@linkplain #exact(List,
+   * int, IntPredicate, Executor, int) scan of all rows} than in a scan of the tail each.
+   */
+  public boolean isScannedWithTail(int queries) {
+    return ExactScan.paysForPart(vectors, queries, tail());
+  }
+
+  private void updateTailCodes() {
+    if (tailCodes != null) {
+      tailCodes.update(linked());
+    }
+  }
+
+  void requireLinked() {
+    if (tail() > 0) {
+      throw new IllegalStateException(tail() + " rows of the index are not linked");
+    }
   }
 
   private IndexInsertion requireInsertion() {
@@ -356,6 +406,7 @@ public final class HnswIndex {
   }
 
   private void encode(String field, Quantization wanted, Runnable beforeRow) {
+    requireLinked();
     codes = new CodeChoice(field, wanted, this, walk, scratches, beforeRow).choose();
     buildOn(codes);
     trials.forget();
@@ -366,7 +417,7 @@ public final class HnswIndex {
    * same work ({@link RankProfile}). Nobody may add rows meanwhile.
    */
   public void profile() {
-    trials.profile(size());
+    trials.profile(linked());
   }
 
   /**
@@ -374,17 +425,17 @@ public final class HnswIndex {
    * asked for a recall, and {@linkplain #profile how far neighbours are}. It computes about as many
    * distances as adding a thousand rows.
    *
-   * @param rows the first so many rows are tried, all of which are inserted; others may be added
+   * @param rows the first so many rows are tried, as far as they are linked; others may be added
    *     meanwhile
    * @param beforeRow is called before a row is looked at; what it throws ends the trials
    */
   public void trySearches(int rows, Runnable beforeRow) {
-    trials.run(rows, beforeRow);
+    trials.run(Math.min(rows, linked()), beforeRow);
   }
 
   /** Whether no search was tried, or when the first rows were less than two thirds as many. */
   public boolean isTrialDue(int rows) {
-    return trials.isDue(rows);
+    return trials.isDue(Math.min(rows, linked()));
   }
 
   /** What was learnt from trials. */

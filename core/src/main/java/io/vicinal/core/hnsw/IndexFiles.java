@@ -17,6 +17,7 @@ public final class IndexFiles {
    */
   public static void writeGraph(
       HnswIndex index, StorageDirectory directory, String file, UUID owner) {
+    index.requireLinked();
     HnswGraphFile.write(index.graph(), index.vectors(), directory, file, owner);
   }
 

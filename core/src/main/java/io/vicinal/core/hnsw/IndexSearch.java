@@ -6,7 +6,18 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Plans searches of one index, and runs them for queries that were checked. Any thread. */
+/**
+ * Plans searches of one index, and runs them for queries that were checked. Any thread.
+ *
+ * <p>A search covers each row once, while rows are appended and linked:
+ *
+ * <ol>
+ *   <li>It reads where the tail begins, and then where it ends. The rows before it are reachable in
+ *       the graph from then on.
+ *   <li>It walks the graph, where it may also meet rows of the tail that are being linked.
+ *   <li>It scans the tail, and of what the walk found it keeps the rows outside the tail only.
+ * </ol>
+ */
 final class IndexSearch {
   /** A walk on codes keeps one more than k for each of so many, up to {@link #MOST_SPARE}. */
   private static final int EACH_SPARE = 5;
@@ -24,6 +35,7 @@ final class IndexSearch {
   private final HnswGraph graph;
   private final GraphWalk walk;
   private final Copies copies;
+  private final RowScan rowScan;
   private final Scratch.Pool scratches;
 
   IndexSearch(
@@ -31,13 +43,15 @@ final class IndexSearch {
       IndexVectors vectors,
       HnswGraph graph,
       GraphWalk walk,
-      Scratch.Pool scratches) {
+      Scratch.Pool scratches,
+      RowScan rowScan) {
     this.index = index;
     this.vectors = vectors;
     this.graph = graph;
     this.walk = walk;
     this.copies = new Copies(graph);
     this.scratches = scratches;
+    this.rowScan = rowScan;
   }
 
   /**
@@ -50,14 +64,18 @@ final class IndexSearch {
   }
 
   /**
-   * The cheapest plan of a search of that width.
+   * The cheapest plan of a search of that width, for the rows that are linked.
    *
    * @param accepted about how many rows are accepted, if there is a filter
    * @param tried whether the recall must be that of trials, which leave out no nodes
    */
   SearchPlan plan(int ef, @Nullable IntPredicate accept, int accepted, boolean tried) {
-    int rows = vectors.size();
+    int rows = index.linked();
     int known = accept == null ? rows : Math.min(accepted, rows - 1);
+    if (accept != null && rows < vectors.size()) {
+      // Those that are accepted may be the newest rows, and none of them linked.
+      known = Math.min(known, SearchPlanner.estimateAccepted(rows, accept));
+    }
     int maxM0 = graph.parameters().maxM0();
     double scan = SearchPlanner.scan(vectors.dimension(), index.isCoded());
     return tried
@@ -71,7 +89,8 @@ final class IndexSearch {
    */
   HnswResult by(
       SearchPlan plan, float[] query, int k, RowOrder ties, int ef, @Nullable IntPredicate accept) {
-    if (plan == SearchPlan.EXACT_SCAN || graph.entry() == HnswGraph.NO_ENTRY) {
+    int linked = index.linked();
+    if (plan == SearchPlan.EXACT_SCAN || linked == 0) {
       return exact(query, k, ties, accept);
     }
     Scratch scratch = scratches.borrow();
@@ -80,10 +99,14 @@ final class IndexSearch {
     int size = vectors.size();
     CandidatePool nearest =
         walk(Math.min(k, size), Math.min(width(k, ef), size), accept, plan, scratch);
-    HnswResult result =
-        accept != null && nearest.size() < Math.min(k, size)
-            ? scan(k, ties, accept, scratch)
-            : result(nearest.sorted(), nearest.size(), k, ties, plan, scratch);
+    HnswResult result;
+    if (accept != null && nearest.size() < Math.min(k, size)) {
+      result = scan(k, ties, accept, scratch);
+    } else if (linked < size) {
+      result = scan(scratch.coverage.set(plan, nearest, linked, size), k, ties, accept, scratch);
+    } else {
+      result = result(nearest.sorted(), nearest.size(), k, ties, plan, scratch);
+    }
     scratches.giveBack(scratch);
     return result;
   }
@@ -173,50 +196,33 @@ final class IndexSearch {
   }
 
   private HnswResult scan(int k, RowOrder ties, @Nullable IntPredicate accept, Scratch scratch) {
-    int rows = vectors.size();
+    return scan(scratch.coverage.all(vectors.size()), k, ties, accept, scratch);
+  }
+
+  private HnswResult scan(
+      Coverage cover, int k, RowOrder ties, @Nullable IntPredicate accept, Scratch scratch) {
+    int rows = cover.to();
     int kept = (int) Math.min((long) k + FEW_TIED, Math.max(rows, 1));
     TopCandidates top = scratch.top;
     top.reset(kept);
-    compareAll(accept, scratch, top);
+    compareAll(cover, accept, scratch, top);
     int found = top.finish();
     long[] nearest = top.sorted();
     if (found == kept && kept < rows && isAsNear(nearest[found - 1], nearest[k - 1])) {
       // Any number of others may be, too.
       TiedRows tied = tied(nearest, k, ties, scratch);
-      compareAll(accept, scratch, tied);
+      compareAll(cover, accept, scratch, tied);
       tied.copyTo(nearest, k);
       found = k;
     }
-    return result(nearest, found, k, ties, SearchPlan.EXACT_SCAN, scratch);
+    return result(nearest, found, k, ties, cover.plan(), scratch);
   }
 
-  /** Compares the prepared query with each accepted row. */
-  private void compareAll(@Nullable IntPredicate accept, Scratch scratch, RankSink sink) {
-    VectorQuery vector = scratch.vectorQuery.set(scratch.prepared, 0);
-    int rows = vectors.size();
-    int[] batch = scratch.batch;
-    int row = nextAccepted(accept, 0, rows);
-    while (row < rows) {
-      int count = 0;
-      for (; count < batch.length && row < rows; row = nextAccepted(accept, row + 1, rows)) {
-        batch[count++] = row;
-      }
-      vector.ranks(batch, count, scratch.ranks);
-      sink.take(batch, scratch.ranks, count);
-      scratch.distances += count;
-    }
-  }
-
-  /** The first accepted row from one on; {@code end} or more if there is none before that. */
-  private static int nextAccepted(@Nullable IntPredicate accept, int from, int end) {
-    if (accept instanceof MarkedRows marked) {
-      return marked.next(from);
-    }
-    int row = from;
-    while (accept != null && row < end && !accept.test(row)) {
-      row++;
-    }
-    return row;
+  /** First what the walk found: the nearer the first rows are, the more the scan can skip. */
+  private void compareAll(
+      Coverage cover, @Nullable IntPredicate accept, Scratch scratch, RankSink sink) {
+    cover.offerWalked(sink);
+    rowScan.compare(cover.from(), cover.to(), accept, scratch, sink);
   }
 
   /** The k nearest of sorted candidates; of those as near as the last of them the first ones. */

@@ -20,6 +20,9 @@ final class IndexTrials {
   /** The same by inner products: of rows of many lengths, queries found a hundredth less. */
   private static final double DOT_MISSED = 0.5;
 
+  /** Trials say nothing of a graph that has more than so many times their rows. */
+  private static final int OUTGROWN = 2;
+
   private final IndexSearch search;
   private final IndexVectors vectors;
   private final HnswGraph graph;
@@ -91,9 +94,17 @@ final class IndexTrials {
   OptionalInt width(SearchEffort effort, int k) {
     OptionalInt asked =
         effort instanceof SearchEffort.RecallTarget target
-            ? learnt.width(k, tried(target.recall()))
+            ? width(target, k)
             : OptionalInt.of(((SearchEffort.Width) effort).ef());
     return asked.isPresent() ? OptionalInt.of(search.width(k, asked.getAsInt())) : asked;
+  }
+
+  /** One run of linking can outgrow the trials many times, and widths then find too little. */
+  private OptionalInt width(SearchEffort.RecallTarget target, int k) {
+    SearchTrials known = learnt;
+    return graph.size() / OUTGROWN > known.rows()
+        ? OptionalInt.empty()
+        : known.width(k, tried(target.recall()));
   }
 
   /** The recall of searches that try so hard; 1 where they compare all rows. */

@@ -16,6 +16,7 @@ final class Scratch {
   /** What a walk found, with copies. */
   final CandidatePool rows = new CandidatePool();
 
+  final Coverage coverage = new Coverage();
   final TopCandidates top = new TopCandidates();
   private final TiedRows tied;
   final CandidateHeap frontier = new CandidateHeap();
@@ -29,7 +30,9 @@ final class Scratch {
   /** A prepared query, padded as rows are. */
   final float[] prepared;
 
+  private final IndexVectors vectors;
   private @Nullable CodedQuery codedQuery;
+  private @Nullable TailBounds tailBounds;
 
   /** Nodes that walks do not come to; never the entry. */
   int[] hidden = NO_NODES;
@@ -59,6 +62,7 @@ final class Scratch {
   long distancesOfCodes;
 
   private Scratch(int maxDegree, IndexVectors vectors) {
+    this.vectors = vectors;
     tied = new TiedRows(vectors.metric());
     vectorQuery = vectors.newQuery();
     keptVectors = new KeptVectors(vectors, maxDegree);
@@ -84,6 +88,14 @@ final class Scratch {
       codedQuery = query;
     }
     return query;
+  }
+
+  /** For a scan of the tail. */
+  TailBounds tailBounds() {
+    if (tailBounds == null) {
+      tailBounds = new TailBounds(vectors);
+    }
+    return tailBounds;
   }
 
   /** The k nearest of what a walk of that width left in the pool, by the vector itself. */

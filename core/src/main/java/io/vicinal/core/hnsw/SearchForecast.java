@@ -12,8 +12,8 @@ import java.util.OptionalInt;
  * What an index expects of a search, for those who ask why it was searched as it was. It goes by
  * what {@link HnswIndex#search} goes by, and costs searches that nobody asks about nothing.
  *
- * @param costs what the ways to search would cost, in distances that a walk computes; without those
- *     that do not come into question
+ * @param costs what the ways to search would cost, in distances that a walk computes; with the scan
+ *     of the tail, and without those that do not come into question
  * @param ef the width of a walk; empty where all accepted rows are compared
  * @param recall the share of the neighbours that a walk of that width finds without a filter; empty
  *     if it was not tried
@@ -49,13 +49,20 @@ public record SearchForecast(
       return new SearchForecast(Map.of(), width, OptionalDouble.empty(), shape);
     }
     int ef = width.getAsInt();
+    int linked = index.linked();
+    int rows = Math.max(1, index.size());
+    int matching = Math.min(accepted.orElse(rows), rows);
+    // As if those that are accepted were all over the rows.
+    int inGraph = (int) ((long) matching * linked / rows);
+    double scan = SearchPlanner.scan(index.dimension(), index.isCoded());
     Map<SearchPlan, Double> costs =
         SearchPlanner.costs(
-            index.size(),
-            accepted.isEmpty() ? index.size() : Math.min(accepted.getAsInt(), index.size() - 1),
+            linked,
+            accepted.isEmpty() ? linked : Math.max(0, Math.min(inGraph, linked - 1)),
             ef,
             index.parameters().maxM0(),
-            SearchPlanner.scan(index.dimension(), index.isCoded()));
+            scan);
+    costs.replaceAll((plan, cost) -> cost + scan * (matching - inGraph));
     if (effort instanceof SearchEffort.RecallTarget) {
       costs.remove(SearchPlan.TWO_HOP_WALK);
     }

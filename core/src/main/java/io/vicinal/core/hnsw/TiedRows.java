@@ -43,7 +43,13 @@ final class TiedRows implements RankSink {
     }
   }
 
-  void offer(long candidate) {
+  @Override
+  public float farthest() {
+    return metric.greatestRank(distance);
+  }
+
+  @Override
+  public void offer(long candidate) {
     // Ranks may differ where distances, which are rounded, do not.
     boolean tied = Float.compare(metric.toDistance(Candidates.rank(candidate)), distance) == 0;
     if (!tied || (size == wanted && !isBefore(candidate, first[size - 1]))) {

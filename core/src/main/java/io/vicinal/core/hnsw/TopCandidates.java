@@ -33,7 +33,13 @@ final class TopCandidates implements RankSink {
     }
   }
 
-  void offer(long candidate) {
+  @Override
+  public float farthest() {
+    return threshold == Candidates.LAST ? Float.NaN : Candidates.rank(threshold);
+  }
+
+  @Override
+  public void offer(long candidate) {
     if (candidate >= threshold) {
       return;
     }

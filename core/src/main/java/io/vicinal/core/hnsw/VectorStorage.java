@@ -16,19 +16,26 @@ import java.util.Arrays;
  */
 final class VectorStorage extends IndexVectors {
   private final ChunkLayout layout;
+
+  /** Whether the first chunk begins with one row and doubles: most collections are small. */
+  private final boolean beginsSmall;
+
   private final boolean complete;
+  private final TailCodes tailCodes = new TailCodes(this);
   private volatile float[][] chunks = {};
   private volatile int size;
 
   VectorStorage(MetricDistance metric, int dimension, int expectedRows) {
     super(metric, dimension);
     this.layout = ChunkLayout.of(width(), expectedRows);
+    this.beginsSmall = expectedRows == 0;
     this.complete = false;
   }
 
   private VectorStorage(VectorStorage all) {
     super(all.metric(), all.dimension());
     this.layout = all.layout;
+    this.beginsSmall = false;
     this.complete = true;
     this.size = all.size;
     this.chunks = all.chunks.clone();
@@ -59,6 +66,11 @@ final class VectorStorage extends IndexVectors {
   /** Whether there is no room for others. */
   boolean isComplete() {
     return complete;
+  }
+
+  /** The codes of rows that wait to be linked, for all indexes of these vectors. */
+  TailCodes tailCodes() {
+    return tailCodes;
   }
 
   /** Rows appended so far. */
@@ -117,7 +129,13 @@ final class VectorStorage extends IndexVectors {
     float[][] current = chunks;
     if (index == current.length) {
       current = Arrays.copyOf(current, index + 1);
-      current[index] = new float[layout.chunkLength()];
+      current[index] =
+          new float[beginsSmall && index == 0 ? layout.chunkLength(0, 1) : layout.chunkLength()];
+      chunks = current;
+    } else if (layout.offset(row) == current[index].length) {
+      // Rows never change, so the shorter array stays right for those who read it.
+      current = current.clone();
+      current[index] = Arrays.copyOf(current[index], layout.chunkLength(index, 2 * row));
       chunks = current;
     }
     return current[index];

@@ -1,6 +1,7 @@
 package io.vicinal.core.segment;
 
 import io.vicinal.arrow.WriteBatches;
+import org.apache.arrow.memory.ArrowBuf;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
@@ -49,6 +50,16 @@ public final class RowChunk {
   /** The size of the columns in bytes. */
   public long bytes() {
     return root.getFieldVectors().stream().mapToLong(FieldVector::getBufferSize).sum();
+  }
+
+  /** The memory of the columns, with the room that they have for more values. */
+  public long memoryBytes() {
+    return root.getFieldVectors().stream().mapToLong(RowChunk::memoryBytes).sum();
+  }
+
+  private static long memoryBytes(FieldVector column) {
+    return column.getFieldBuffers().stream().mapToLong(ArrowBuf::capacity).sum()
+        + column.getChildrenFromFields().stream().mapToLong(RowChunk::memoryBytes).sum();
   }
 
   /** Adds a user. */

@@ -37,8 +37,6 @@ class ChunkLimitsTest {
   /** Sequence numbers, which a batch of writes does not have yet. */
   private static final long SLACK = (long) LIMITS.rows() * Long.BYTES;
 
-  private static final IndexBuilders BUILDERS = new IndexBuilders(Runnable::run, 1);
-
   private final BufferAllocator allocator = new RootAllocator();
 
   /** Fails if a test leaks memory. */
@@ -112,7 +110,7 @@ class ChunkLimitsTest {
               List<VectorRecord> records = records(random);
               GrowingSegment segment = GrowingSegment.create(1, SCHEMA, LIMITS, allocator);
               for (VectorRecord record : records) {
-                segment.append(gather(List.of(EngineFixture.upsert(record))), BUILDERS);
+                segment.append(gather(List.of(EngineFixture.upsert(record))));
               }
               List<RowChunk> chunks = segment.rows().chunks();
               assertThat(chunks).hasSizeLessThan(ROWS / 2).allMatch(ChunkLimitsTest::isWithin);

@@ -51,7 +51,7 @@ class GrowingSegmentTest {
     withSegment(
         segment -> {
           long lists = ROWS * COMPONENTS;
-          assertThat(segment.bytes()).isGreaterThan(lists * 100);
+          assertThat(segment.bytes()).isGreaterThan(lists * 90);
         });
   }
 
@@ -80,7 +80,7 @@ class GrowingSegmentTest {
   private static void withSegment(Consumer<GrowingSegment> test) {
     try (BufferAllocator allocator = new RootAllocator()) {
       GrowingSegment segment = GrowingSegment.create(1, SCHEMA, allocator);
-      segment.append(List.of(chunk(allocator)), new IndexBuilders(Runnable::run, 1));
+      segment.append(List.of(chunk(allocator)));
       test.accept(segment);
       segment.release();
     }

@@ -169,7 +169,7 @@ class SearchTrialsTest {
     writer.join();
     assertThat(index.size()).isEqualTo(rows.length);
     assertThat(index.trials().rows()).isEqualTo(first);
-    assertThat(index.width(new RecallTarget(0.9), K)).isPresent();
+    assertThat(index.trials().width(K, 0.9)).isPresent();
     assertThat(index.isTrialDue(first)).isFalse();
     assertThat(index.isTrialDue(2 * first)).isTrue();
   }

@@ -2,6 +2,7 @@ package io.vicinal.server.metrics;
 
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Gauge;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.core.metrics.Info;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
@@ -27,6 +28,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -140,6 +142,15 @@ public final class NodeMetrics {
    */
   public void observeMemory(Supplier<MemoryUse> memory, long snapshotLimit, long filterLimit) {
     registry.register(new MemoryMetrics(memory, snapshotLimit, filterLimit));
+  }
+
+  /** Adds how many vectors wait for their graph. */
+  public void observeUnindexedRows(LongSupplier rows) {
+    GaugeWithCallback.builder()
+        .name("vicinal_unindexed_rows")
+        .help("Vectors on this node that searches scan, since they are in no graph yet.")
+        .callback(gauge -> gauge.call((double) rows.getAsLong()))
+        .register(registry);
   }
 
   /** Adds the staged parts of transactions, by the names of their collections. */

@@ -1,0 +1,135 @@
+package io.vicinal.core.engine;
+
+import io.vicinal.api.IndexMemory;
+import io.vicinal.api.VectorField;
+import io.vicinal.core.hnsw.HnswIndex;
+import io.vicinal.core.hnsw.SharedWork;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * The index of one field of a growing segment, while its rows are linked behind the writer.
+ *
+ * <p>A run that fails may leave a node half linked. Searches can bear that, as they do during a
+ * run, but no later run or file can: the graph is given up, and all rows are the tail again.
+ *
+ * <p>Any thread; {@link #link} only with the {@link #linking} lock.
+ */
+final class GrowingIndex {
+  /** Below this many rows a thread, handing work over costs more than it saves. */
+  private static final int ROWS_PER_THREAD = 64;
+
+  /** A narrower vector takes about as long to link, and to pass in a scan, as one of these. */
+  private static final int LEAST_COMPONENTS = 128;
+
+  /** Runs are not made shorter than this after failures. */
+  private static final int SHORT_RUN = 1024;
+
+  /** The graph begins in chunks of so many rows, since most collections are small. */
+  private static final int SMALL_CHUNK = 32;
+
+  /** Beyond so many rows it is built anew, in chunks of the usual size. */
+  private static final int SMALL_GRAPH = 1024;
+
+  private final VectorField field;
+  private final ReentrantLock linking = new ReentrantLock();
+  private volatile HnswIndex index;
+  private volatile boolean abandoned;
+
+  /** Rows of a run at most; less after a failure, as a run's working memory grows with it. */
+  private int longestRun = Integer.MAX_VALUE;
+
+  private boolean small = true;
+
+  GrowingIndex(VectorField field, long seed) {
+    this.field = field;
+    this.index = HnswIndex.create(field, seed, 0).unlinked(SMALL_CHUNK);
+  }
+
+  HnswIndex index() {
+    return index;
+  }
+
+  ReentrantLock linking() {
+    return linking;
+  }
+
+  /** The memory of vectors and codes, and that of the graph once all rows are linked. */
+  long bytes() {
+    HnswIndex present = index;
+    IndexMemory memory = present.memory();
+    // A row has a list on the ground, and a few ints for its level, its parent and upper lists.
+    long graph = (field.hnsw().maxM0() + 4L) * Integer.BYTES * present.size();
+    return memory.vectors() + memory.codes() + Math.max(graph, memory.graph());
+  }
+
+  /** Rows that wait to be linked. */
+  int tailRows() {
+    return abandoned ? 0 : index.tail();
+  }
+
+  /** The size of the tail, in components. */
+  long tail() {
+    return components(tailRows());
+  }
+
+  /** The size of all rows, in components. */
+  long size() {
+    return components(index.size());
+  }
+
+  /**
+   * Links the rows that wait, as one run.
+   *
+   * @return the size of the run, in components; 0 if the index was abandoned before its end
+   * @throws io.vicinal.api.VicinalException also when the lifetime ends
+   */
+  long link(Executor executor, int threads, Lifetime lifetime) {
+    if (tailRows() == 0) {
+      return 0;
+    }
+    if (small && index.size() > SMALL_GRAPH) {
+      beginAnew();
+    }
+    int rows = Math.min(index.tail(), small ? SMALL_GRAPH : longestRun);
+    int sharers = Math.max(1, Math.min(threads, rows / ROWS_PER_THREAD));
+    try {
+      index.link(
+          index.linked() + rows,
+          new SharedWork("building an index", executor, sharers),
+          row -> requireWanted(lifetime));
+      return components(rows);
+    } catch (RuntimeException | Error e) {
+      if (abandoned) {
+        // Whatever ended the run, nobody needs the graph.
+        return 0;
+      }
+      if (!lifetime.hasEnded()) {
+        longestRun = Math.max(SHORT_RUN, rows / 2);
+        beginAnew();
+      }
+      throw e;
+    }
+  }
+
+  /** Cancels the run under way and all later ones. Searches go on. */
+  void abandon() {
+    abandoned = true;
+  }
+
+  private void beginAnew() {
+    index = index.unlinked(0);
+    small = false;
+  }
+
+  private void requireWanted(Lifetime lifetime) {
+    lifetime.requireOpen();
+    if (abandoned) {
+      throw new IllegalStateException("the segment was dropped");
+    }
+  }
+
+  private long components(int rows) {
+    return (long) rows * Math.max(LEAST_COMPONENTS, field.dimension());
+  }
+}
