@@ -23,6 +23,10 @@ final class ValueRules {
 
   /** Where in a value something does not fit, what it is and what would be right; null if none. */
   static @Nullable String fault(AttributeType type, Object value) {
+    // First, since a test for an interface, such as that of arrays, is slow to fail.
+    if (type instanceof ScalarType && fits(type, value)) {
+      return null;
+    }
     if (type instanceof AttributeType.Array array && value instanceof List<?> elements) {
       return arrayFault(array, elements);
     }

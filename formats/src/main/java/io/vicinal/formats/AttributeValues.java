@@ -77,7 +77,8 @@ final class AttributeValues {
   }
 
   private Object of(AttributeType type, @Nullable Object value) {
-    if (type instanceof AttributeType.Array array) {
+    // The test for a class spares most columns that for an interface, which is slow to fail.
+    if (!(type instanceof ScalarType) && type instanceof AttributeType.Array array) {
       return list(array, value);
     }
     if (type instanceof AttributeType.Map map) {

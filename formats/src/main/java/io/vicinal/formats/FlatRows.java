@@ -99,10 +99,11 @@ final class FlatRows {
   Mutation change(@Nullable Object key, Map<?, ?> row, DebeziumHeaders headers) {
     RecordIds.Found id = ids.of(key(key, row), row);
     // A collection with a column of the name keeps deleted rows on purpose.
-    boolean keepsDeleted = mapping.takes(DELETED, row);
-    String debeziums = keepsDeleted ? null : FieldNames.find(DELETED, row);
+    boolean flagged = isFlagged(row);
+    boolean keepsDeleted = flagged && mapping.takes(DELETED, row);
+    String debeziums = flagged && !keepsDeleted ? FieldNames.find(DELETED, row) : null;
     sawDebeziumsFlag |= debeziums != null;
-    String operation = operation(row);
+    String operation = flagged ? operation(row) : null;
     if (isDeletedByOwnFlag(row)
         || DeleteFlags.isSet(debeziums, row, Optional.empty())
         || ("d".equals(operation) && !keepsDeleted && !isStored(OPERATION, row))) {
@@ -163,7 +164,13 @@ final class FlatRows {
   }
 
   private static boolean isFlagged(Map<?, ?> row) {
-    return FieldNames.find(DELETED, row) != null || FieldNames.find(OPERATION, row) != null;
+    for (Object field : row.keySet()) {
+      if (field instanceof String name
+          && (name.equalsIgnoreCase(DELETED) || name.equalsIgnoreCase(OPERATION))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean isDeletedByOwnFlag(Map<?, ?> row) {

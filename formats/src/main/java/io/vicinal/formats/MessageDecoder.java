@@ -223,14 +223,11 @@ public final class MessageDecoder {
     if (datum.encoding() == Encoding.PROTOBUF) {
       rows.requireFlagBesidePlaceholder(row);
     }
-    if (FlatRows.isOfTable(row, headers)) {
-      // Debezium's rows have jsonb as its text and every column, in an envelope or not.
-      return row;
-    }
+    // Debezium's rows have jsonb as its text and every column, in an envelope or not.
     return switch (datum.encoding()) {
       case AVRO -> row;
-      case JSON -> mapping.withJsonStringsQuoted(row);
-      case PROTOBUF -> withoutUnsetVectors(row);
+      case JSON -> FlatRows.isOfTable(row, headers) ? row : mapping.withJsonStringsQuoted(row);
+      case PROTOBUF -> FlatRows.isOfTable(row, headers) ? row : withoutUnsetVectors(row);
     };
   }
 

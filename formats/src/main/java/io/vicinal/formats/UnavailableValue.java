@@ -63,6 +63,9 @@ final class UnavailableValue {
     if (PlainValues.isSimple(value)) {
       return value instanceof String found && found.length() <= longest && texts.contains(found);
     }
+    if (value == null || (value instanceof float[] vector && vector.length != bytes.length)) {
+      return false;
+    }
     if (value instanceof Map<?, ?> map) {
       return map.size() == 1 && text.equals(map.get(text));
     }
