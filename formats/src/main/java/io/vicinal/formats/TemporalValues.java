@@ -91,7 +91,7 @@ final class TemporalValues {
         return date;
       }
       if (unit.isEmpty()) {
-        return farDay(days, this::adviseUnit);
+        return midnight(days).orElseGet(() -> farDay(days, this::adviseUnit));
       }
     }
     TemporalAccessor time = read(value);
@@ -123,6 +123,15 @@ final class TemporalValues {
     return TimeCounts.isSane(TimeCounts.instant(BigDecimal.valueOf(days), ChronoUnit.DAYS))
         ? LocalDate.ofEpochDay(days)
         : null;
+  }
+
+  /** No count of days is that large, and the start of a recent day in UTC is no coincidence. */
+  private Optional<LocalDate> midnight(long count) {
+    BigDecimal exact = BigDecimal.valueOf(count);
+    return TimeCounts.likelyUnit(exact)
+        .map(likely -> TimeCounts.instant(exact, likely))
+        .filter(time -> !keepsImplausible && time.truncatedTo(ChronoUnit.DAYS).equals(time))
+        .map(time -> LocalDate.ofInstant(time, ZoneOffset.UTC));
   }
 
   private LocalDate farDay(long days, Function<ChronoUnit, Remedy> remedy) {

@@ -123,7 +123,8 @@ class AdviceTest {
             .with("timestamp-unit=millis"),
         field("'at': '2025-07-01 12:00'", stored("at", NOON)),
         field("'at': '+12025-07-01T12:00Z'", stored("at", Instant.parse("+12025-07-01T12:00:00Z"))),
-        field("'day': 1751328000", stored("day", LocalDate.of(2025, 7, 1))),
+        field("'day': 1751320800", stored("day", LocalDate.of(2025, 7, 1)))
+            .with("time-zone=Europe/Oslo"),
         field("'day': 1751328000000", stored("day", LocalDate.of(2025, 7, 1)))
             .with("timestamp-unit=seconds"),
         field("'blob': 'BEEF'", stored("blob", hex("beef")), stored("blob", hex("044105"))),

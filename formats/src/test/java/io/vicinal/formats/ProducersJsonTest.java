@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -118,6 +119,9 @@ class ProducersJsonTest {
     assertThat(decoder().decode(with("'day': -2147472692")))
         .as("Debezium's infinity")
         .isEqualTo(upsert(Map.of("day", LocalDate.of(9999, 12, 31))));
+    assertThat(List.of("1751328000", "1751328000000", "'1751328000000000'"))
+        .map(midnight -> decoder().decode(with("'day': " + midnight)))
+        .containsOnly(Docs.upsert(Map.of("day", LocalDate.of(2025, 7, 1))));
     assertRefused(decoder(), with("'day': 1751361300")).contains("days since 1970", "seconds");
     assertRefused(decoder(), with("'at': '2025-07-01 11:15:00'")).contains("'time-zone'");
   }
