@@ -1,5 +1,6 @@
 package io.vicinal.formats;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -24,8 +25,23 @@ final class FlagGuesses {
           "(?<![A-Za-z])(delete|remove)d?(?![a-z])|(Delete|Remove)d?(?![a-z])"
               + "|(?<![A-Z])(DELETE|REMOVE)D?(?![A-Z])");
 
-  /** A field that may mark a delete. */
-  record Sign(String path, Object value) {}
+  /** A name that ends in the verb, or in its version: not {@code delete_button_shown}. */
+  private static final Pattern DELETE_EVENT =
+      Pattern.compile("(?i)(?!.*(un|not)[-_.]?delete)\\S*deleted?([-_./]?v?\\d+)?");
+
+  /** With a subject in the past tense, or DynamoDB's word: not a shopper's {@code remove}. */
+  private static final Pattern REMOVAL_EVENT = Pattern.compile("REMOVE|(?i)\\S+removed");
+
+  /** Objects that tell of their message, where others tell of an author or a parent. */
+  private static final Pattern ENVELOPE =
+      Pattern.compile("(?i)_*(meta(data)?|head(ers?)?|cdc|change|event|envelope)");
+
+  /**
+   * A field that may mark a delete.
+   *
+   * @param strong whether it most likely speaks of the record, and not of a click or an order
+   */
+  record Sign(String path, Object value, boolean strong) {}
 
   /** What the last part of a field's name suggests. */
   private enum Kind {
@@ -55,28 +71,40 @@ final class FlagGuesses {
     return kind(name) == Kind.OPERATION;
   }
 
-  /** Others as often tell of something else than the record, as a click or an order does. */
-  boolean isStrongSign(String name, @Nullable Object value) {
-    return kind(name) != Kind.EVENT && marksDelete(name, value);
+  /** The strongest sign in a field or in the objects that it holds. */
+  Optional<Sign> find(String name, @Nullable Object value) {
+    return find(name, value, true);
   }
 
-  /** The first sign, however weak, in a field or in the objects that it holds. */
-  Optional<Sign> find(String path, @Nullable Object value) {
+  private Optional<Sign> find(String path, @Nullable Object value, boolean ofMessage) {
     if (value == null) {
       return Optional.empty();
     }
     if (!PlainValues.isSimple(value) && value instanceof Map<?, ?> fields) {
+      boolean isEnvelope = ofMessage && ENVELOPE.matcher(lastName(path)).matches();
       return fields.entrySet().stream()
-          .flatMap(field -> find(path + "." + field.getKey(), field.getValue()).stream())
-          .findFirst();
+          .flatMap(each -> find(path + "." + each.getKey(), each.getValue(), isEnvelope).stream())
+          .max(Comparator.comparing(Sign::strong));
     }
     boolean namesDelete =
         (kind(path) == Kind.EVENT || kind(path) == Kind.OPERATION)
             && value instanceof String name
             && DELETE_IN_NAME.matcher(name).find();
-    return namesDelete || marksDelete(path, value)
-        ? Optional.of(new Sign(path, value))
-        : Optional.empty();
+    if (!namesDelete && !marksDelete(path, value)) {
+      return Optional.empty();
+    }
+    boolean strong = kind(path) != Kind.EVENT || isDeleteEvent(path, value.toString().strip());
+    return Optional.of(new Sign(path, value, ofMessage && strong));
+  }
+
+  private static boolean isDeleteEvent(String path, String name) {
+    return DELETE_EVENT.matcher(name).matches()
+        || (lastName(path).toLowerCase(Locale.ROOT).contains("event")
+            && REMOVAL_EVENT.matcher(name).matches());
+  }
+
+  private static String lastName(String path) {
+    return path.substring(path.lastIndexOf('.') + 1);
   }
 
   boolean marksDelete(String name, @Nullable Object value) {
@@ -125,7 +153,7 @@ final class FlagGuesses {
   }
 
   private static Kind guess(String path) {
-    String name = path.substring(path.lastIndexOf('.') + 1);
+    String name = lastName(path);
     return Stream.of(Kind.values())
         .filter(kind -> kind.names.matcher(name).matches())
         .findFirst()

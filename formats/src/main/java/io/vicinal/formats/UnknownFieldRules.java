@@ -66,13 +66,16 @@ final class UnknownFieldRules {
     boolean fails = options.unknownFields == UnknownFields.FAIL;
     for (String name : options.format.isDebezium() ? List.<String>of() : unknown) {
       Object value = fields.get(name);
-      if (fails
-          ? guesses.marksDelete(name, value) || guesses.isFlag(name)
-          : guesses.isStrongSign(name, value)) {
+      if (fails && (guesses.marksDelete(name, value) || guesses.isFlag(name))) {
         throw sources.unknown(name, value, FlagGuesses.remedy(name, value));
       }
-      if (!fails) {
-        guesses.find(name, value).ifPresent(sign -> warn(name, sign));
+      FlagGuesses.Sign sign = guesses.find(name, value).orElse(null);
+      if (sign != null && sign.strong()) {
+        throw sources.unknown(
+            sign.path(), sign.value(), FlagGuesses.remedy(sign.path(), sign.value(), name));
+      }
+      if (sign != null && !fails) {
+        warn(name, sign);
       }
     }
     boolean lacksVector = mode == WriteMode.UPSERT && lacksVector(isFilled);

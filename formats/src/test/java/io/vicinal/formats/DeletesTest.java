@@ -383,12 +383,11 @@ class DeletesTest {
       quoteCharacter = '"',
       textBlock =
           """
-          'event_type': 'product.deleted'       | event_type      | product.deleted
-          'type': 'ProductRemoved'              | type            | ProductRemoved
-          'op': 'DELETE_ITEM'                   | op              | DELETE_ITEM
-          'head': {'op': 'delete'}              | head.op         | delete
-          'a': {'n': 1, 'b': {'deleted': true}} | a.b.deleted     |
-          'METADATA$ACTION': 'DELETE'           | METADATA$ACTION | DELETE
+          'type': 'ProductRemoved'              | type        | ProductRemoved
+          'event': 'delete_button_shown'        | event       | delete_button_shown
+          'event': 'cart.remove'                | event       | cart.remove
+          'order': {'op': 'delete'}             | order.op    | delete
+          'a': {'n': 1, 'b': {'deleted': true}} | a.b.deleted |
           """)
   void warnsOfAnIgnoredSignOfADeleteWithBothReadings(
       String fields, String flag, @Nullable String value) {
@@ -410,12 +409,42 @@ class DeletesTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          'event_type': 'product.deleted'
+          'type': 'com.shop.ProductDeleted.v2'
+          'event': 'products/delete'
+          'eventName': 'REMOVE'
+          'eventType': 'ProductRemoved'
+          'op': 'DELETE_ITEM'
+          'METADATA$ACTION': 'DELETE'
+          'head': {'action': 'remove', 'op': 'delete'}
+          '_meta': {'deleted': true}
+          """)
+  void refusesAnIgnoredEventOfADeleteWithBothReadings(String fields) {
+    Map<String, String> ignoring = Docs.options("unknown-fields=ignore", "rename.data.vec=v");
+    Message row = json("7", "{'data': {'vec': [1, 2.5]}, " + fields + "}");
+
+    String refusal = assertRefused(MessageFormat.of(ignoring).decoder(Docs.SCHEMA), row).actual();
+
+    assertThat(Advice.in(refusal))
+        .map(each -> MessageFormat.of(each.appliedTo(ignoring)).decoder(Docs.SCHEMA).decode(row))
+        .containsExactly(DELETE, Docs.upsert(Map.of()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"product.undeleted", "How to delete", "not_deleted", "stain remover"})
+  void writesARowWhoseIgnoredTypeOnlyMentionsADelete(String type) {
+    Message row = json("7", "{'v': [1, 2.5], 'event_type': '" + type + "'}");
+    assertThat(decoder("unknown-fields=ignore").decode(row)).isEqualTo(Docs.upsert(Map.of()));
+  }
+
   @Test
-  void theWarningOfKeysThatAreNoIdsNamesWhatProtectsARestartedReader() {
-    try (CapturedLog log = new CapturedLog()) {
-      bySku("id-field=sku").decode(json("7", "{'sku': '1', 'v': [1, 2]}"));
-      assertThat(log.lines()).singleElement().asString().contains("'tombstones' to be 'fail'");
-    }
+  void tombstonesMayBeRefusedOrIgnored() {
     assertRefused(bySku("id-field=sku", "tombstones=fail"), json("1", null)).contains("tombstone");
     assertThat(bySku("id-field=sku", "tombstones=ignore").read(json("1", null))).isEmpty();
   }

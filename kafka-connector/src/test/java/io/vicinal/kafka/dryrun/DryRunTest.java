@@ -186,9 +186,8 @@ class DryRunTest {
       quoteCharacter = '"',
       textBlock =
           """
-          'event_type': '%s'   | item.made | item.deleted | event_type | event_type
-          'meta': {'op': '%s'} | create    | delete       | meta.op    | meta
-          'METADATA$ACTION': '%s' | INSERT | DELETE | METADATA$ACTION | METADATA$ACTION
+          'type': '%s'          | item.made | item.removed | type     | type
+          'order': {'op': '%s'} | create    | delete       | order.op | order
           """)
   void offersToDeleteWhatIgnoringWouldWrite(
       String field, String writes, String deletes, String flag, String ignored) {
@@ -209,6 +208,19 @@ class DryRunTest {
             Map.of("ignore-fields", ignored),
             Map.of("delete-field", flag, "delete-value", deletes));
     assertThat(lines).contains("      topic shop, partition 0, offset 1: delete a");
+  }
+
+  @Test
+  void offersBothReadingsOfAnEventThatIgnoringRefuses() {
+    publish("a", "{'embedding': [1, 2], 'event_type': 'item.made'}");
+    publish("a", "{'embedding': [1, 2], 'event_type': 'item.deleted'}");
+
+    assertThat(allFit(Map.of())).isFalse();
+
+    assertThat(proposals())
+        .map(DryRunTest::options)
+        .anyMatch(options -> "item.deleted".equals(options.get("delete-value")))
+        .anyMatch(options -> "event_type".equals(options.get("ignore-fields")));
   }
 
   @Test
