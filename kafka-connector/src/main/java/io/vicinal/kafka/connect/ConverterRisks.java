@@ -3,11 +3,12 @@ package io.vicinal.kafka.connect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.config.ConfigException;
 
 /**
  * The properties of a connector under which the worker can lose data before a task sees it. A task
  * cannot tell whether that has happened, and topics that never trigger it are read correctly: so
- * they are warned of, and not refused.
+ * they are warned of, and refused only where the loss would leave no trace.
  */
 final class ConverterRisks {
   private static final String KEY_CONVERTER = "key.converter";
@@ -19,11 +20,29 @@ final class ConverterRisks {
     this.properties = properties;
   }
 
+  /**
+   * Refuses properties with which the worker would drop a record and tell nobody.
+   *
+   * @throws ConfigException that names the remedies
+   */
+  static void check(Map<String, String> properties) {
+    ConverterRisks risks = new ConverterRisks(properties);
+    if (risks.skipsRecords()
+        && risks.is("errors.deadletterqueue.topic.name", "")
+        && !risks.is("errors.log.enable", "true")) {
+      throw new ConfigException(
+          "with errors.tolerance=all the worker drops a record that fails in a converter or a"
+              + " transformation, and nothing would report it; expected"
+              + " errors.deadletterqueue.topic.name, errors.log.enable=true or"
+              + " errors.tolerance=none");
+    }
+  }
+
   /** Each with its remedy. */
   static List<String> of(Map<String, String> properties) {
     ConverterRisks risks = new ConverterRisks(properties);
     List<String> found = new ArrayList<>();
-    if (risks.is("errors.tolerance", "all") && risks.mayFailInWorker()) {
+    if (risks.skipsRecords()) {
       found.add(
           "with errors.tolerance=all the worker skips a record that fails in a converter or a"
               + " transformation, and does not wait for its dead letter, which can be lost; use"
@@ -38,6 +57,10 @@ final class ConverterRisks {
       risks.requireNulls("ignore.default.for.nullables", "true", found);
     }
     return found;
+  }
+
+  private boolean skipsRecords() {
+    return is("errors.tolerance", "all") && mayFailInWorker();
   }
 
   /** A converter that the properties do not name is the worker's, which may be any. */

@@ -42,6 +42,7 @@ public final class VicinalSinkConnector extends SinkConnector {
   @Override
   public void start(Map<String, String> given) {
     SinkSettings unused = SinkSettings.of(given);
+    ConverterRisks.check(given);
     ConverterRisks.of(given)
         .forEach(risk -> logger.warn("connector {}: {}", given.get("name"), risk));
     properties = new HashMap<>(given);

@@ -2,6 +2,8 @@ package io.vicinal.kafka.connect;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -10,6 +12,8 @@ import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.json.JsonConverter;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConverterRisksTest {
   @Test
@@ -25,6 +29,20 @@ class ConverterRisksTest {
     assertThat(ConverterRisks.of(properties)).hasSize(1);
     properties.put("errors.tolerance", "none");
     assertThat(ConverterRisks.of(properties)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "errors.deadletterqueue.topic.name, books.dead",
+    "errors.log.enable, true",
+    "errors.tolerance, none"
+  })
+  void refusesToSkipRecordsWithoutATrace(String name, String remedy) {
+    Map<String, String> properties = new HashMap<>(Map.of("errors.tolerance", "all"));
+    assertThatThrownBy(() -> ConverterRisks.check(properties)).hasMessageContaining(name);
+
+    properties.put(name, remedy);
+    assertThatCode(() -> ConverterRisks.check(properties)).doesNotThrowAnyException();
   }
 
   @Test
