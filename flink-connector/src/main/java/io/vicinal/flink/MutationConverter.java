@@ -3,6 +3,7 @@ package io.vicinal.flink;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
+import io.vicinal.formats.KeyEvidence;
 import java.io.Serializable;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,6 +22,14 @@ public interface MutationConverter<T> extends Serializable {
    * @throws VicinalException if elements do not fit the collection at all, which fails the job
    */
   default void open(CollectionSchema schema) {}
+
+  /**
+   * What the sink calls: {@link #open(CollectionSchema)}, unless a converter overrides this to
+   * decode Kafka's messages, or to hand them to a converter that does.
+   */
+  default void open(CollectionSchema schema, KeyEvidence keys) {
+    open(schema);
+  }
 
   /**
    * The change that an element stands for. It is written before the next call, so that the element

@@ -1,12 +1,16 @@
 package io.vicinal.flink;
 
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.MutationSize;
 import io.vicinal.flink.batch.Batching;
 import io.vicinal.flink.batch.DirectConverter;
+import io.vicinal.flink.connection.PatientCalls;
 import io.vicinal.flink.connection.Retries;
 import io.vicinal.flink.transaction.StagedBatch;
+import io.vicinal.formats.KeyEvidence;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,6 +20,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.flink.api.common.operators.MailboxExecutor;
 import org.apache.flink.api.common.operators.ProcessingTimeService;
@@ -42,6 +47,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
   private final MailboxExecutor mailbox;
   private final ProcessingTimeService timers;
   private final Delivery delivery;
+  private final PatientCalls keyCalls;
   private final SinkMetrics metrics;
   private final long vectorBytes;
   private final AtomicBoolean mailPosted = new AtomicBoolean();
@@ -60,6 +66,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     this.allocator = parts.allocator();
     this.mailbox = task.mailbox();
     this.timers = task.timers();
+    this.keyCalls = new PatientCalls(options.target(), options.patience());
     this.delivery =
         Delivery.start(
             transport,
@@ -94,7 +101,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
       throw e;
     }
     try {
-      parts.converter().open(writer.delivery.schema());
+      parts.converter().open(writer.delivery.schema(), KeyEvidence.in(writer::askForKeys));
       writer.invalidRecords.open();
       return writer;
     } catch (Error e) {
@@ -127,6 +134,15 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
       return;
     }
     submitIfFull(openBatch());
+  }
+
+  /** Any failure makes the conversion wait and try again: the element is not to blame. */
+  private <T> T askForKeys(Function<VectorCollection, T> step) {
+    try {
+      return keyCalls.attempt(step::apply);
+    } catch (VicinalException e) {
+      throw new VicinalException(ErrorCode.UNAVAILABLE, e.code() + ": " + e.getMessage(), e);
+    }
   }
 
   private void add(Mutation mutation) throws InterruptedException {
@@ -206,6 +222,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
       return;
     }
     closed = true;
+    keyCalls.close();
     delivery.close();
     all.forEach(batch -> batch.staged().ifPresent(staged::add));
     all.forEach(MutationBatch::close);

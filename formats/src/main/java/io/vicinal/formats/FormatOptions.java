@@ -151,6 +151,7 @@ final class FormatOptions {
   final Optional<String> deleteField;
   final Optional<String> deleteValue;
   final Tombstones tombstones;
+  final boolean tombstonesGiven;
   final Schema avroKeySchema;
   final UnknownFields unknownFields;
   final List<String> ignoredFields;
@@ -187,6 +188,7 @@ final class FormatOptions {
     deleteField = text(DELETE_FIELD);
     deleteValue = text(DELETE_VALUE);
     tombstones = choice(TOMBSTONES, List.of(Tombstones.values())).orElse(Tombstones.DELETE);
+    tombstonesGiven = given.containsKey(TOMBSTONES);
     ignoredFields =
         text(IGNORE_FIELDS).stream()
             .flatMap(names -> Stream.of(names.split(",")))

@@ -32,6 +32,7 @@ public final class MessageDecoder {
   private final FlatRows rows;
   private final Optional<SchemaRegistry> registry;
   private final MessageKeys keys;
+  private final KeyEvidence evidence;
   private final UnloggedIds unloggedIds;
   private final KeylessTombstones keyless = new KeylessTombstones();
   private final ColumnDefaults defaults = new ColumnDefaults();
@@ -39,20 +40,21 @@ public final class MessageDecoder {
   /** With {@code id-field}, by topic. */
   private final Map<String, KeyAgreement> agreements = new HashMap<>();
 
-  MessageDecoder(FormatOptions options, CollectionSchema schema, DecodingListener listener) {
-    this(options, schema, options.registry.map(SchemaRegistry::new), listener);
+  MessageDecoder(
+      FormatOptions options,
+      CollectionSchema schema,
+      DecodingListener listener,
+      KeyEvidence evidence) {
+    this(options, schema, listener, evidence, options.registry.map(SchemaRegistry::new));
   }
 
   MessageDecoder(
-      FormatOptions options, CollectionSchema schema, Optional<SchemaRegistry> registry) {
-    this(options, schema, registry, DecodingListener.NONE);
-  }
-
-  private MessageDecoder(
       FormatOptions options,
       CollectionSchema schema,
-      Optional<SchemaRegistry> registry,
-      DecodingListener listener) {
+      DecodingListener listener,
+      KeyEvidence evidence,
+      Optional<SchemaRegistry> registry) {
+    this.evidence = evidence;
     this.options = options;
     this.listener = listener;
     this.schema = schema;
@@ -62,7 +64,7 @@ public final class MessageDecoder {
     this.rows = new FlatRows(options, schema, ids, mapping);
     this.unloggedIds = new UnloggedIds(options, ids);
     this.registry = registry;
-    this.keys = new MessageKeys(options, schema.key(), registry);
+    this.keys = new MessageKeys(options, schema.key(), registry, evidence);
   }
 
   /**
@@ -174,7 +176,9 @@ public final class MessageDecoder {
                   options.format.isDebezium()
                       ? envelopes.keyOfTombstone(plainKey, headers)
                       : rows.key(plainKey, Map.of())));
-      agreement(origin).checkTombstone(change.id());
+      if (options.idField.isPresent() && !options.format.isDebezium()) {
+        agreement(origin).checkTombstone(change.id());
+      }
     } else if (options.format.isDebezium()) {
       change =
           envelopes.change(keys.read(key, origin), PlainValues.fields("the value", value), headers);
@@ -202,7 +206,8 @@ public final class MessageDecoder {
   }
 
   private KeyAgreement agreement(Message origin) {
-    return agreements.computeIfAbsent(origin.topic(), unused -> new KeyAgreement());
+    return agreements.computeIfAbsent(
+        origin.topic(), topic -> new KeyAgreement(options, evidence, topic));
   }
 
   /** Null for a value that stands for a tombstone. */

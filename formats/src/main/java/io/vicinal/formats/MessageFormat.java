@@ -69,7 +69,8 @@ public final class MessageFormat implements Serializable {
   }
 
   /**
-   * A decoder of messages for a collection. Asks no registry.
+   * A decoder of messages for a collection. Asks no registry. What it learns of a topic's keys is
+   * lost with it; see {@link #decoder(CollectionSchema, KeyEvidence)}.
    *
    * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION} if a field is renamed to one
    *     that the collection lacks, or the trust store or key store cannot be read
@@ -80,6 +81,11 @@ public final class MessageFormat implements Serializable {
 
   /** As {@link #decoder(CollectionSchema)}, for a caller that shows what is lost. */
   public MessageDecoder decoder(CollectionSchema schema, DecodingListener listener) {
-    return new MessageDecoder(new FormatOptions(options), schema, listener);
+    return new MessageDecoder(new FormatOptions(options), schema, listener, KeyEvidence.inMemory());
+  }
+
+  /** As {@link #decoder(CollectionSchema)}, for a reader that writes to the collection. */
+  public MessageDecoder decoder(CollectionSchema schema, KeyEvidence evidence) {
+    return new MessageDecoder(new FormatOptions(options), schema, DecodingListener.NONE, evidence);
   }
 }

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A key that was serialized is text, too, and would pass for an id that no record has: its
  * tombstone would delete nothing. So where no option names the format, the form of each key does.
- * JSON and printed structs are decoded if their text cannot be an id. If it can, records may be
- * stored under it, and the key is refused until the option tells.
+ * JSON and printed structs are decoded unless records may be stored under such a text. Then the key
+ * is refused until the option tells.
  */
 final class MessageKeys {
   private static final int UUID_BYTES = 16;
@@ -32,6 +32,7 @@ final class MessageKeys {
 
   private final FormatOptions options;
   private final Optional<SchemaRegistry> registry;
+  private final KeyEvidence evidence;
 
   /** Otherwise a field of the row gives the id, and a literal key would name no record. */
   private final boolean keyIsOnlySource;
@@ -46,7 +47,12 @@ final class MessageKeys {
   /** Those with a key that is no string in Avro: others begin with their length by chance. */
   private final Set<String> topicsOfText = new HashSet<>();
 
-  MessageKeys(FormatOptions options, PrimaryKey primaryKey, Optional<SchemaRegistry> registry) {
+  MessageKeys(
+      FormatOptions options,
+      PrimaryKey primaryKey,
+      Optional<SchemaRegistry> registry,
+      KeyEvidence evidence) {
+    this.evidence = evidence;
     this.options = options;
     this.registry = registry;
     this.keyIsOnlySource = options.idField.isEmpty() && !options.format.isDebezium();
@@ -200,7 +206,7 @@ final class MessageKeys {
       // A record may be stored with the byte order mark in its id.
       return textMayBeId ? key : text;
     }
-    if (!decodesByForm && form != options.keyFormat) {
+    if (!decodesByForm && form != options.keyFormat && !wrapsId(key, form, message)) {
       String found = form == KeyFormat.JSON ? "is JSON" : "was printed by StringConverter";
       String lacking =
           options
@@ -211,6 +217,16 @@ final class MessageKeys {
       throw serialized(text, found, Remedy.of("%s%s", advise(form), lacking));
     }
     return read(form, text.getBytes(StandardCharsets.UTF_8), message);
+  }
+
+  /** Whether a key holds one value, and the collection has no id that begins as the key does. */
+  private boolean wrapsId(String key, KeyFormat form, Message message) {
+    String start = form == KeyFormat.STRUCT ? PrintedKeys.STRUCT : key.substring(0, 1);
+    if (options.keyFormatGiven || !key.startsWith(start) || evidence.mayHaveIdStartingWith(start)) {
+      return false;
+    }
+    Object plain = read(form, key.getBytes(StandardCharsets.UTF_8), message);
+    return plain instanceof Map<?, ?> fields ? fields.size() == 1 : plain instanceof String;
   }
 
   private VicinalException serialized(String text, String found, Remedy remedy) {

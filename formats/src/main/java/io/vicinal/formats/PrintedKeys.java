@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 
 /** Keys that a program made by printing an object. */
 final class PrintedKeys {
-  private static final String STRUCT = "Struct{";
+  static final String STRUCT = "Struct{";
 
   /** Values are not escaped, so a comma before a name and an equals sign counts as a separator. */
   private static final Pattern SEPARATOR = Pattern.compile(",(?=[^,=]++=)");

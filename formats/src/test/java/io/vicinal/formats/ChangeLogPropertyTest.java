@@ -14,6 +14,7 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.formats.ChangeLog.Change;
 import io.vicinal.formats.RandomTopic.KeyForm;
+import io.vicinal.formats.RandomTopic.Shape;
 import io.vicinal.formats.Serializers.Encoding;
 import io.vicinal.testkit.ExactDatabase;
 import io.vicinal.testkit.Sample;
@@ -30,6 +31,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.storage.StringConverter;
 import org.jspecify.annotations.Nullable;
@@ -46,27 +49,34 @@ import org.junit.jupiter.api.TestInstance;
 class ChangeLogPropertyTest {
   private static final String UNSET = "";
 
-  /** Every combination of these is tried in the long run, and a sample of them in the short one. */
-  private static final Map<String, List<String>> OF_MESSAGES =
+  /** The options that say how a topic is written. */
+  private static final Map<String, List<String>> FORMATS =
       choices(
           "format= avro avro-confluent debezium-json debezium-avro-confluent",
-          "key-format= string int32 int64 uuid json struct avro avro-confluent",
+          "key-format= string int32 int64 uuid json struct avro avro-confluent");
+
+  /** Those that say which record a message changes, and how. */
+  private static final Map<String, List<String>> MAPPINGS =
+      choices(
           "id-field= id sku",
           "unknown-fields= ignore",
           "delete-field= isDeleted op __deleted",
-          "delete-value= DELETE");
-
-  /** Likewise of these. */
-  private static final Map<String, List<String>> OF_VALUES =
-      choices(
+          "delete-value= DELETE",
+          "tombstones= delete fail ignore",
           "write-mode= patch",
+          "replica-identity= full",
+          "rename.Data.Vec= embedding");
+
+  /** Those that only convert the values of a column, whatever the others say. */
+  private static final Map<String, List<String>> VALUES =
+      choices(
           "timestamp-unit= seconds millis micros nanos",
           "time-zone= UTC",
           "binary-encoding= base64 hex",
           "byte-order= little-endian big-endian",
-          "json-strings= parse",
-          "replica-identity= full",
-          "rename.Data.Vec= embedding");
+          "json-strings= parse");
+
+  private static final int TOPICS_OF_A_FORMAT = 10;
 
   private final FakeRegistry server = FakeRegistry.start();
   private final Serializers serializers = new Serializers(server);
@@ -87,13 +97,12 @@ class ChangeLogPropertyTest {
   }
 
   @Test
-  void theTrueOptionsReadEveryTopicAlsoAcrossARestart() {
+  void theTrueOptionsReadEveryTopicAlsoAcrossRestarts() {
     forEachTopic(
         Sample.of(8, 100),
         (trial, random) -> {
           for (Door door : trial.doors()) {
-            int restart = trial.topic.isUnreadable() ? 0 : random.nextInt(trial.messages.size());
-            Optional<String> refusal = trial.read(trial.topic.options(), door, restart);
+            Optional<String> refusal = trial.read(trial.topic.options(), door, random);
             assertThat(refusal.isPresent())
                 .as("%s through %s: %s", trial.topic, door, refusal)
                 .isEqualTo(trial.topic.isUnreadable());
@@ -102,19 +111,73 @@ class ChangeLogPropertyTest {
   }
 
   @Test
-  void anyOptionsGiveTheLogOrARefusal() {
+  void nearlyTrueOptionsGiveTheLogOrARefusal() {
     int[] succeeded = {0};
     forEachTopic(
         3,
         (trial, random) -> {
           for (Map<String, String> options : combinations(trial.topic.options(), random)) {
-            Door door = trial.doors().get(random.nextInt(trial.doors().size()));
-            if (!trial.cannotBeChecked(options) && trial.read(options, door, 0).isEmpty()) {
-              succeeded[0]++;
-            }
+            succeeded[0] += trial.succeeds(options, random) ? 1 : 0;
           }
         });
     assertThat(succeeded[0]).as("reads that were not refused").isGreaterThan(200);
+  }
+
+  /**
+   * Each on a topic in the formats that it names, and with the true {@link #VALUES}: with others it
+   * would mostly end at the first message, and show nothing.
+   */
+  @Test
+  void everyAcceptedCombinationGivesTheLogOrARefusal() {
+    long[] counts = {0, 0};
+    Seed.ofRun()
+        .run(
+            random -> {
+              for (int i = 0; i < size(FORMATS); i++) {
+                Map<String, String> formats = combination(FORMATS, i);
+                List<Trial> trials = trialsIn(formats, random);
+                for (int j = 0; j < Sample.of(12, size(MAPPINGS)); j++) {
+                  int number = Sample.of(random.nextInt(size(MAPPINGS)), j);
+                  Map<String, String> options = combination(MAPPINGS, number);
+                  options.putAll(formats);
+                  if (isAccepted(options)) {
+                    counts[0]++;
+                    Trial trial = trials.get(random.nextInt(trials.size()));
+                    options.putAll(trial.valueOptions());
+                    counts[1] += trial.succeeds(options, random) ? 1 : 0;
+                  }
+                }
+              }
+            });
+    System.out.printf("%d combinations, of which %d read their topic%n", counts[0], counts[1]);
+    assertThat(counts[0]).isGreaterThan(200);
+  }
+
+  /** {@code MessageFormatTest} has the refusals of the others. */
+  private static boolean isAccepted(Map<String, String> options) {
+    return options.containsKey("delete-field")
+        ? !options.getOrDefault("format", UNSET).startsWith("debezium")
+        : !options.containsKey("delete-value");
+  }
+
+  /** With keys in the named form too, where some producer writes that beside such values. */
+  private List<Trial> trialsIn(Map<String, String> formats, SplittableRandom random) {
+    String format = formats.getOrDefault("format", "json");
+    String keys = formats.get("key-format");
+    boolean anyKeys = keys == null || (keys.equals("avro") && !format.equals("avro"));
+    KeyForm[] forms =
+        Stream.of(KeyForm.values())
+            .filter(
+                form ->
+                    anyKeys
+                        ? !form.option.equals("avro") || format.equals("avro")
+                        : form.option.equals(keys))
+            .toArray(KeyForm[]::new);
+    return Stream.generate(() -> RandomTopic.random(ChangeLog.anyOf(forms, random), random))
+        .filter(topic -> format.equals(topic.options().get("format")))
+        .limit(Sample.of(1, TOPICS_OF_A_FORMAT))
+        .map(Trial::new)
+        .toList();
   }
 
   @Test
@@ -123,19 +186,19 @@ class ChangeLogPropertyTest {
         Sample.of(5, 100),
         (trial, random) -> {
           if (!trial.topic.isUnreadable() && !trial.hasAvroKeyThatIsText()) {
-            followAdvice(trial);
+            followAdvice(trial, random);
           }
         });
   }
 
   /** As a user does who starts with no options, and knows the topic only when asked about it. */
-  private static void followAdvice(Trial trial) {
+  private static void followAdvice(Trial trial, SplittableRandom random) {
     Map<String, String> truth = trial.topic.options();
     Map<String, String> options =
         trial.topic.encoding() == Encoding.AVRO ? Map.of("format", "avro") : Map.of();
     Set<Map<String, String>> tried = new HashSet<>();
     while (tried.add(options) && !trial.cannotBeChecked(options)) {
-      Optional<String> refusal = trial.read(options, Door.BYTES, 0);
+      Optional<String> refusal = trial.read(options, Door.BYTES, random);
       if (refusal.isEmpty()) {
         return;
       }
@@ -148,7 +211,11 @@ class ChangeLogPropertyTest {
 
   private static Advice remedy(String refusal, Map<String, String> truth) {
     Map<String, String> named = new HashMap<>(truth);
-    named.keySet().removeIf(option -> !refusal.contains("the option '" + option + "' to name"));
+    named
+        .keySet()
+        .removeIf(
+            option ->
+                !refusal.matches("(?s).*the option '" + Pattern.quote(option) + "' (to )?name.*"));
     return Advice.in(refusal).stream()
         .filter(
             advice ->
@@ -169,15 +236,16 @@ class ChangeLogPropertyTest {
             });
   }
 
-  /** The true options with each single one changed, with several changed, and with whole groups. */
+  /** The true options with one changed, with several, and with any {@link #VALUES}. */
   private static List<Map<String, String>> combinations(
       Map<String, String> truth, SplittableRandom random) {
-    Map<String, List<String>> all = new TreeMap<>(OF_MESSAGES);
-    all.putAll(OF_VALUES);
+    Map<String, List<String>> all = new TreeMap<>(FORMATS);
+    all.putAll(MAPPINGS);
+    all.putAll(VALUES);
     List<Map<String, String>> combinations = new ArrayList<>();
     all.forEach(
         (option, values) -> values.forEach(value -> combinations.add(with(truth, option, value))));
-    for (int i = Sample.of(60, 300); i > 0; i--) {
+    for (int i = Sample.of(40, 300); i > 0; i--) {
       Map<String, String> options = truth;
       for (Map.Entry<String, List<String>> option : all.entrySet()) {
         String other = option.getValue().get(random.nextInt(option.getValue().size()));
@@ -185,25 +253,32 @@ class ChangeLogPropertyTest {
       }
       combinations.add(options);
     }
-    Stream.of(OF_MESSAGES, OF_VALUES)
-        .limit(Sample.of(0, 2))
-        .forEach(group -> combinations.addAll(product(truth, group)));
+    for (int i = 0; i < Sample.of(0, size(VALUES)); i++) {
+      Map<String, String> options = combination(VALUES, i);
+      truth.forEach(
+          (name, value) ->
+              options.compute(name, (same, own) -> VALUES.containsKey(name) ? own : value));
+      combinations.add(options);
+    }
     return combinations;
   }
 
-  private static List<Map<String, String>> product(
-      Map<String, String> truth, Map<String, List<String>> group) {
-    List<Map<String, String>> product = List.of(truth);
-    for (Map.Entry<String, List<String>> option : group.entrySet()) {
-      product =
-          product.stream()
-              .flatMap(
-                  options ->
-                      option.getValue().stream()
-                          .map(value -> with(options, option.getKey(), value)))
-              .toList();
+  private static int size(Map<String, List<String>> choices) {
+    return choices.values().stream().mapToInt(List::size).reduce(1, Math::multiplyExact);
+  }
+
+  /** Each option is a digit of the number. */
+  private static Map<String, String> combination(Map<String, List<String>> choices, int number) {
+    Map<String, String> options = new HashMap<>();
+    int rest = number;
+    for (Map.Entry<String, List<String>> option : choices.entrySet()) {
+      List<String> values = option.getValue();
+      if (rest % values.size() > 0) {
+        options.put(option.getKey(), values.get(rest % values.size()));
+      }
+      rest /= values.size();
     }
-    return product;
+    return options;
   }
 
   private static Map<String, String> with(Map<String, String> options, String name, String value) {
@@ -228,6 +303,24 @@ class ChangeLogPropertyTest {
     CONVERTERS
   }
 
+  /** The collection that outlasts the readers of a topic. Most never ask it. */
+  private static final class Destination implements KeyEvidence.Calls {
+    private final CollectionSchema schema;
+    private @Nullable VectorCollection collection;
+
+    Destination(CollectionSchema schema) {
+      this.schema = schema;
+    }
+
+    @Override
+    public <T> T call(Function<VectorCollection, T> step) {
+      if (collection == null) {
+        collection = new ExactDatabase().createCollection(CollectionSpec.of("c", schema));
+      }
+      return step.apply(collection);
+    }
+  }
+
   /** The messages of one topic, to be read many times. */
   private final class Trial {
     final RandomTopic topic;
@@ -242,6 +335,12 @@ class ChangeLogPropertyTest {
       this.schema = topic.log().schema();
       this.expected = topic.log().records();
       this.schemas = Map.of("format", topic.avroSchema(), "key-format", topic.avroKeySchema());
+    }
+
+    Map<String, String> valueOptions() {
+      Map<String, String> options = topic.options();
+      options.keySet().retainAll(VALUES.keySet());
+      return options;
     }
 
     List<Door> doors() {
@@ -261,7 +360,11 @@ class ChangeLogPropertyTest {
           topic.encoding() == Encoding.CONFLUENT_PROTOBUF
               && !topic.shape().isDebezium()
               && options.containsKey("write-mode");
-      return lacksNulls || (!valueConfirmsKey && everyKeyFits(options.get("key-format")));
+      boolean ignoresDeletes =
+          topic.shape() == Shape.TOMBSTONES && "ignore".equals(options.get("tombstones"));
+      return lacksNulls
+          || ignoresDeletes
+          || (!valueConfirmsKey && everyKeyFits(options.get("key-format")));
     }
 
     /** Whether the options say to ignore the vector, and the collection can do without. */
@@ -297,26 +400,40 @@ class ChangeLogPropertyTest {
       return Objects.requireNonNull(message.key());
     }
 
+    boolean succeeds(Map<String, String> options, SplittableRandom random) {
+      List<Door> doors = doors();
+      return !cannotBeChecked(options)
+          && read(options, doors.get(random.nextInt(doors.size())), random).isEmpty();
+    }
+
     /**
-     * Reads the topic, and compares the collection with the log unless that ends in a refusal.
-     *
-     * @param restart the offset from which on a new decoder reads
+     * Reads the topic with restarts at random offsets, and compares the collection with the log
+     * unless that ends in a refusal.
      */
-    Optional<String> read(Map<String, String> options, Door door, int restart) {
+    Optional<String> read(Map<String, String> options, Door door, SplittableRandom random) {
       warnings.clear();
       List<Mutation> changes = new ArrayList<>();
+      Destination destination = new Destination(schema);
+      int meanRun = 1 << random.nextInt(5);
       try {
         FormatOptions parsed = new FormatOptions(complete(options));
-        for (List<Message> run :
-            List.of(messages.subList(0, restart), messages.subList(restart, messages.size()))) {
-          if (!run.isEmpty()) {
-            MessageDecoder decoder =
-                new MessageDecoder(parsed, schema, parsed.registry.flatMap(unused -> registry));
-            run.forEach(message -> read(decoder, door, message).ifPresent(changes::add));
+        MessageDecoder decoder = null;
+        for (Message message : messages) {
+          if (decoder == null || random.nextInt(meanRun) == 0) {
+            decoder =
+                new MessageDecoder(
+                    parsed,
+                    schema,
+                    DecodingListener.NONE,
+                    KeyEvidence.in(destination),
+                    parsed.registry.flatMap(unused -> registry));
           }
+          read(decoder, door, message).ifPresent(changes::add);
         }
       } catch (VicinalException e) {
-        assertThat(e.category()).as("%s: %s", topic, e).isEqualTo(ErrorCategory.USER);
+        if (e.category() != ErrorCategory.USER) {
+          throw new AssertionError(topic + " with " + options, e);
+        }
         return Optional.of(String.valueOf(e.getMessage()));
       }
       if (dropsVector(options)) {

@@ -3,10 +3,12 @@ package io.vicinal.kafka;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.ReadOptions;
+import io.vicinal.api.VectorCollection;
 import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.client.RetryPolicy;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +33,10 @@ final class Destination {
       collection = database().collection(name, ReadOptions.DEFAULT);
     }
     return collection;
+  }
+
+  <T> T call(Function<VectorCollection, T> step) {
+    return step.apply(collection());
   }
 
   private RemoteDatabase database() {

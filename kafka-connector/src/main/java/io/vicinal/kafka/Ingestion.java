@@ -4,6 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.deadletter.RefusalLog;
+import io.vicinal.formats.KeyEvidence;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -51,6 +52,7 @@ public final class Ingestion<M> implements AutoCloseable {
   private final Feed<M> feed;
   private final LongSupplier nanoTime;
   private final Destination destination;
+  private final KeyEvidence keys;
   private final Outage outage;
   private final Embedding embedding;
   private final RefusalLog refusals;
@@ -73,6 +75,7 @@ public final class Ingestion<M> implements AutoCloseable {
     this.feed = feed;
     this.nanoTime = nanoTime;
     this.destination = new Destination(options.node(), options.collection());
+    this.keys = KeyEvidence.in(destination::call);
     this.embedding = new Embedding(options.embed());
     this.outage = new Outage(options.retryTimeout());
     this.refusals = new RefusalLog(nanoTime);
@@ -225,6 +228,7 @@ public final class Ingestion<M> implements AutoCloseable {
   private void claim(TopicPartition partition) {
     PartitionWriter writer =
         PartitionWriter.claim(destination.collection(), brokers, options.group(), partition);
+    keys.refresh();
     feed.seek(partition, writer.stored());
     lanes.put(
         partition,
@@ -268,7 +272,7 @@ public final class Ingestion<M> implements AutoCloseable {
       TextFields texts = embedding.fields(schema);
       decoding =
           new Decoding<>(
-              schema, texts, feed.decoder(texts.messageSchema()), options.batch().bytes());
+              schema, texts, feed.decoder(texts.messageSchema(), keys), options.batch().bytes());
     }
     return embedding.register(schema, destination) ? presentDecoding() : decoding;
   }

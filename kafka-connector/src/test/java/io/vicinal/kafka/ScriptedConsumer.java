@@ -8,6 +8,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.ConnectionOptions;
+import io.vicinal.formats.KeyEvidence;
 import io.vicinal.formats.Letter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -87,7 +88,7 @@ final class ScriptedConsumer implements Feed<Supplier<Mutation>>, AutoCloseable 
 
   @Override
   public Function<Arrival<Supplier<Mutation>>, Optional<Mutation>> decoder(
-      CollectionSchema schema) {
+      CollectionSchema schema, KeyEvidence keys) {
     return arrival -> Optional.of(arrival.message().get());
   }
 

@@ -42,7 +42,8 @@ public final class PatientCalls implements AutoCloseable {
             });
   }
 
-  private <T> T attempt(Function<RemoteCollection, T> step) {
+  /** Runs a step once, for a caller that tries again by itself. */
+  public <T> T attempt(Function<RemoteCollection, T> step) {
     try {
       RemoteCollection collection = link().collection();
       return ConnectorClassLoader.call(() -> step.apply(collection));

@@ -3,6 +3,7 @@ package io.vicinal.flink.kafka;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
 import io.vicinal.flink.MutationConverter;
+import io.vicinal.formats.KeyEvidence;
 import io.vicinal.formats.Message;
 import io.vicinal.formats.MessageDecoder;
 import io.vicinal.formats.MessageFormat;
@@ -24,6 +25,11 @@ final class MessageConverter implements MutationConverter<Message> {
   @Override
   public void open(CollectionSchema schema) {
     decoder = format.decoder(schema);
+  }
+
+  @Override
+  public void open(CollectionSchema schema, KeyEvidence keys) {
+    decoder = format.decoder(schema, keys);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
 import io.vicinal.flink.InvalidRecordHandler;
 import io.vicinal.flink.MutationConverter;
+import io.vicinal.formats.KeyEvidence;
 import io.vicinal.formats.Message;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,6 +74,11 @@ final class MessageRows {
     @Override
     public void open(CollectionSchema schema) {
       messages.open(schema);
+    }
+
+    @Override
+    public void open(CollectionSchema schema, KeyEvidence keys) {
+      messages.open(schema, keys);
     }
 
     @Override

@@ -80,6 +80,23 @@ final class MessageTableTest {
   }
 
   @Test
+  void aLaterJobRefusesTheTombstoneOfAKeyThatIsNoId(@TempDir Path directory) throws Exception {
+    try (TestNode node = TestNode.start(directory)) {
+      createBooks(node, 1);
+      String into =
+          """
+          INSERT INTO books /*+ OPTIONS('uri' = '%s', 'sink.invalid-records' = 'fail',
+            'format.id-field' = 'sku') */ VALUES"""
+              .formatted(node.uri());
+
+      run(into + row(0, "b", "{\"sku\": \"a\", \"embedding\": [1]}"));
+
+      assertThatThrownBy(() -> run(into + ROW.formatted(1, "b", "CAST(NULL AS BYTES)")))
+          .hasStackTraceContaining("offset 1: a tombstone of 'b' in a topic whose keys are not");
+    }
+  }
+
+  @Test
   void waitsForARegistryThatIsDownAndSkipsNothing(@TempDir Path directory) throws Exception {
     try (TestNode node = TestNode.start(directory);
         UnreliableRegistry registry = UnreliableRegistry.start()) {

@@ -3,6 +3,7 @@ package io.vicinal.kafka.connect;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
+import io.vicinal.formats.KeyEvidence;
 import io.vicinal.formats.Letter;
 import io.vicinal.formats.MessageDecoder;
 import io.vicinal.kafka.Arrival;
@@ -39,8 +40,9 @@ final class WorkerFeed implements Feed<SinkRecord>, AutoCloseable {
   }
 
   @Override
-  public Function<Arrival<SinkRecord>, Optional<Mutation>> decoder(CollectionSchema schema) {
-    MessageDecoder decoder = settings.format().decoder(schema);
+  public Function<Arrival<SinkRecord>, Optional<Mutation>> decoder(
+      CollectionSchema schema, KeyEvidence keys) {
+    MessageDecoder decoder = settings.format().decoder(schema, keys);
     return arrival -> ConnectRecords.change(arrival, decoder);
   }
 

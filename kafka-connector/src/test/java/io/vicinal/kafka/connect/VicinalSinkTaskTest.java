@@ -115,6 +115,27 @@ class VicinalSinkTaskTest {
   }
 
   @Test
+  void aRestartedTaskRefusesTheTombstoneOfAKeyThatIsNoId() {
+    Map<String, String> byTitle = Map.of("vicinal.format.id-field", "title");
+    // A task goes on only at an offset that the topic has.
+    List.of("b", "c").forEach(key -> books.publish(0, key, "{}"));
+    claimed(new FakeWorker(books, byTitle, 0)).reads("b", row("a")).reads("c", row("b")).puts();
+
+    FakeWorker restarted = claimed(new FakeWorker(books, byTitle, 2));
+    restarted.reads("b", null).puts();
+
+    assertThat(restarted.reported).hasSize(1);
+    assertThat(books.titles()).containsOnlyKeys("a", "b");
+  }
+
+  @Test
+  void decodesAKeyInJsonForACollectionThatHasNoneAsAnId() {
+    worker("json").reads("{\"isbn\": \"a\"}", row("first")).puts();
+
+    assertThat(books.titles()).containsOnlyKeys("a");
+  }
+
+  @Test
   void losesNoRowsWhenATimedFlushFails() {
     FakeWorker worker = worker("json");
     worker.reads("a", row("first")).putsAfter(Duration.ZERO);

@@ -1,0 +1,117 @@
+package io.vicinal.formats;
+
+import io.vicinal.api.ErrorCategory;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Projection;
+import io.vicinal.api.RecordCursor;
+import io.vicinal.api.ScanRequest;
+import io.vicinal.api.TransactionId;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.filter.FieldReference;
+import io.vicinal.api.filter.Filter;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a collection knows of the keys of the topics that feed it, and a restarted reader does not.
+ * With it, a decoder refuses a tombstone whose key an earlier reader saw with another id. For one
+ * thread at a time.
+ *
+ * <p>The collection keeps each fact as the number of a {@linkplain TransactionId writer}, as it
+ * does a reader's offsets: it only grows, and belongs to snapshots and backups. It is durable
+ * before the message that showed it is written. Topics whose keys are the ids store nothing.
+ */
+public final class KeyEvidence {
+  /** Collections keep these ids for ever: whoever changes them loses the evidence. */
+  private static final String WRITER_PREFIX = "kafka-keys:";
+
+  /** The way to a collection. */
+  public interface Calls {
+    /** Runs a step, which bears being run twice. */
+    <T> T call(Function<VectorCollection, T> step);
+  }
+
+  private final @Nullable Calls calls;
+  private final Map<String, Long> counts = new HashMap<>();
+  private final Map<String, Boolean> prefixes = new HashMap<>();
+
+  private KeyEvidence(@Nullable Calls calls) {
+    this.calls = calls;
+  }
+
+  /** That of a collection, which is first called when a message needs it. */
+  public static KeyEvidence in(Calls calls) {
+    return new KeyEvidence(calls);
+  }
+
+  /** Of one decoder that cannot reach its collection. */
+  static KeyEvidence inMemory() {
+    return new KeyEvidence(null);
+  }
+
+  /** To be called when the reader takes over a partition: its former owner may have seen more. */
+  public void refresh() {
+    if (calls != null) {
+      counts.clear();
+    }
+  }
+
+  /** How far a fact was raised, as of the first call since {@link #refresh}; 0 if never. */
+  long cachedCount(String fact) {
+    return counts.computeIfAbsent(fact, this::count);
+  }
+
+  /** The same as of now. */
+  long count(String fact) {
+    return calls == null
+        ? counts.getOrDefault(fact, 0L)
+        : call(calls, collection -> collection.lastCommitted(writer(fact)));
+  }
+
+  /** Makes the count of a fact at least so large. */
+  void raise(String fact, long count) {
+    if (calls != null) {
+      TransactionId transaction = new TransactionId(writer(fact), count);
+      var unused = call(calls, collection -> collection.commit(transaction, List.of()));
+    }
+    counts.merge(fact, count, Math::max);
+  }
+
+  /** False only if the collection, whose ids are strings, had no such id when first asked. */
+  boolean mayHaveIdStartingWith(String prefix) {
+    return calls == null
+        || prefixes.computeIfAbsent(
+            prefix, start -> call(calls, collection -> hasIdStartingWith(collection, start)));
+  }
+
+  private static boolean hasIdStartingWith(VectorCollection collection, String prefix) {
+    FieldReference id = FieldReference.of(collection.schema().idColumn());
+    Filter filter = new Filter.StartsWith(id, prefix);
+    try (RecordCursor found =
+        collection.scan(ScanRequest.ALL.where(filter).returning(Projection.ID_ONLY).limit(1))) {
+      return found.hasNext();
+    }
+  }
+
+  private static String writer(String fact) {
+    return WRITER_PREFIX + UUID.nameUUIDFromBytes(fact.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** No failure here is the fault of the message, which must not become a dead letter for it. */
+  private static <T> T call(Calls calls, Function<VectorCollection, T> step) {
+    try {
+      return calls.call(step);
+    } catch (VicinalException e) {
+      throw new VicinalException(
+          e.category() == ErrorCategory.USER ? ErrorCode.INVALID_CONFIGURATION : e.code(),
+          "asking the collection about the topic's keys: " + e.getMessage(),
+          e);
+    }
+  }
+}

@@ -1,0 +1,158 @@
+package io.vicinal.formats;
+
+import static io.vicinal.formats.Docs.assertRefused;
+import static io.vicinal.formats.Docs.json;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.IdType;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VicinalException;
+import io.vicinal.testkit.ExactDatabase;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Each reader here is a new one, as after a restart, and shares only the collection. */
+class KeyEvidenceTest {
+  private static final String BY_SKU = "id-field=sku";
+  private static final CollectionSchema SCHEMA =
+      new CollectionSchema(IdType.STRING, Docs.SCHEMA.vectorFields(), List.of());
+
+  private final VectorCollection collection =
+      new ExactDatabase().createCollection(CollectionSpec.of("c", SCHEMA));
+  private Optional<ErrorCode> failure = Optional.empty();
+  private int calls;
+
+  private <T> T call(Function<VectorCollection, T> step) {
+    calls++;
+    if (failure.isPresent()) {
+      throw new VicinalException(failure.get(), "as planned");
+    }
+    return step.apply(collection);
+  }
+
+  private MessageDecoder reader(String... options) {
+    return MessageFormat.of(Docs.options(options)).decoder(SCHEMA, KeyEvidence.in(this::call));
+  }
+
+  private static Message row(String key, String sku) {
+    return json(key, "{'sku': '" + sku + "', 'v': [1, 2]}");
+  }
+
+  private static Mutation delete(String id) {
+    return new Mutation.Delete(RecordId.of(id));
+  }
+
+  @Test
+  void keysThatAreIdsDeleteAndCostOneCall() {
+    reader(BY_SKU).decode(row("a", "a"));
+
+    assertThat(List.of(json("a", null), json("b", null)))
+        .map(reader(BY_SKU)::decode)
+        .containsExactly(delete("a"), delete("b"));
+    assertThat(calls).isOne();
+  }
+
+  @Test
+  void aKeyThatCameWithAnotherIdNeverDeletes() {
+    reader(BY_SKU).decode(row("b", "a"));
+
+    assertRefused(reader(BY_SKU), json("b", null)).contains("keys are not the ids", "'b'");
+    assertRefused(reader(BY_SKU, "tombstones=delete"), json("b", null))
+        .doesNotContain("to be 'delete'");
+    MessageDecoder reassured = reader(BY_SKU);
+    List.of(row("b", "b"), row("c", "c")).forEach(reassured::decode);
+    assertRefused(reassured, json("b", null));
+    assertThat(reassured.decode(json("c", null))).isEqualTo(delete("c"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 500})
+  void otherKeysOfSuchATopicDeleteOnceTheOptionSaysSo(int strays) {
+    MessageDecoder first = reader(BY_SKU);
+    IntStream.range(0, strays).forEach(i -> first.decode(row("tenant" + i, "a" + i)));
+    assertThat(calls).isLessThan(50);
+
+    assertRefused(reader(BY_SKU), json("a0", null)).contains("'tombstones' to be 'delete'");
+    assertThat(reader(BY_SKU, "tombstones=delete").decode(json("a0", null)))
+        .isEqualTo(delete("a0"));
+    assertThat(reader(BY_SKU).decode(new Message("other", 0, 0, Docs.utf8("a0"), null)))
+        .isEqualTo(delete("a0"));
+  }
+
+  @Test
+  void aStrayWithoutANameIsRefusedHoweverManyKeysAgree() {
+    MessageDecoder first = reader(BY_SKU);
+    IntStream.range(0, 20).forEach(i -> first.decode(row("k" + i, "a" + i)));
+    MessageDecoder second = reader(BY_SKU);
+    IntStream.range(0, 50).forEach(i -> second.decode(row("b" + i, "b" + i)));
+
+    assertRefused(second, json("k19", null));
+  }
+
+  @Test
+  void keysThatWereUnreadableDeleteOnceTheirFormatIsNamed() {
+    reader(BY_SKU).decode(row("\0\0\0\7", "7"));
+
+    assertRefused(reader(BY_SKU), json("1234", null));
+    assertThat(reader(BY_SKU, "key-format=int32").decode(json("\0\0\0\7", null)))
+        .isEqualTo(delete("7"));
+  }
+
+  @Test
+  void aReaderThatTakesOverLearnsWhatTheFormerOwnerSaw() {
+    KeyEvidence evidence = KeyEvidence.in(this::call);
+    MessageDecoder heir = MessageFormat.of(Docs.options(BY_SKU)).decoder(SCHEMA, evidence);
+    heir.decode(json("c", null));
+    reader(BY_SKU).decode(row("b", "a"));
+
+    evidence.refresh();
+
+    assertRefused(heir, json("b", null));
+  }
+
+  @Test
+  void aFailureOfTheCollectionBlamesNoMessageAndLosesNoEvidence() {
+    MessageDecoder decoder = reader(BY_SKU);
+    failure = Optional.of(ErrorCode.FORBIDDEN);
+    assertThat(codeOf(decoder, json("b", null))).isEqualTo(ErrorCode.INVALID_CONFIGURATION);
+    failure = Optional.of(ErrorCode.UNAVAILABLE);
+    assertThat(codeOf(decoder, row("b", "a"))).isEqualTo(ErrorCode.UNAVAILABLE);
+
+    failure = Optional.empty();
+    decoder.decode(row("b", "a"));
+
+    assertRefused(reader(BY_SKU, "tombstones=delete"), json("b", null));
+  }
+
+  private static ErrorCode codeOf(MessageDecoder decoder, Message message) {
+    return catchThrowableOfType(VicinalException.class, () -> decoder.decode(message)).code();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{'sku': '%s'}", "'%s'", "Struct{sku=%s}"})
+  void aSerializedKeyIsDecodedUnlessARecordIsStoredUnderOne(String form) {
+    Message tombstone = json(form.replace("%s", "a"), null);
+    assertThat(reader().decode(tombstone)).isEqualTo(delete("a"));
+
+    Message literal = json(form.replace("%s", "b"), "{'v': [1, 2]}");
+    collection.write(List.of(reader("key-format=string").decode(literal)));
+
+    assertRefused(reader(), tombstone).contains("'key-format' to be 'string'");
+  }
+
+  @Test
+  void aKeyOfTwoFieldsMayStillBeMeantAsText() {
+    assertRefused(reader(), json("{'doc': 'a', 'part': 1}", null)).contains("to be 'string'");
+  }
+}
