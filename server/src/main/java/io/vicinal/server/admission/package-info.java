@@ -1,6 +1,65 @@
 /**
- * Admits requests by the memory that they take. {@code docs/internals/admission.md} says where that
- * is counted.
+ * Admits requests by the memory that they take. A request is charged before it takes memory, to the
+ * part {@code requests} of the budget, which data cannot take. No request waits for memory.
+ *
+ * <h2>Who is admitted</h2>
+ *
+ * <ul>
+ *   <li>A small request, of up to 1/128 of the part: while all requests hold at most the whole
+ *       part.
+ *   <li>A large one, of up to 7/8 of the part: while all hold at most 7/8. A larger one fails with
+ *       {@code TOO_LARGE}, and the others with {@code OVERLOADED}.
+ *   <li>One whose response has begun: while all hold at most 5/4. Beyond that it is broken off.
+ * </ul>
+ *
+ * <p>A refused request loses its reservation in the same step, so one of several that grow at once
+ * gets through. A request keeps the room of its largest step; a stream gives it back before it
+ * waits for its next batch. Nothing is charged after a write has been logged. The cost is known
+ * only as the request proceeds. Probes and metrics are not charged, and have spare threads.
+ *
+ * <h2>What is charged</h2>
+ *
+ * <p>{@code RequestMeter} is bound to the threads that work for a request, and is charged wherever
+ * a small input can become large:
+ *
+ * <ul>
+ *   <li>{@code TreeReader}: each token of the JSON of bodies, tickets, commands, actions and stored
+ *       attributes, and a string while it is read. Vectors go straight into float arrays.
+ *   <li>{@code FilterParser}, {@code FilterBinding}: a filter's tokens, and each shard's bound
+ *       copy.
+ *   <li>{@code EngineSearch}: the hits of each segment, group and branch, until they are merged.
+ *   <li>{@code RecordBatches}, {@code FirstRecords}: each record that is read or kept.
+ *   <li>{@code WriteBatches}, {@code BatchConversion}: rows times the width of all columns, also
+ *       for deletes and rows without their vectors.
+ *   <li>{@code SchemaCost}: a collection's columns times its shards.
+ *   <li>{@code CallMemory}: the bytes of Flight messages, as they arrive.
+ *   <li>{@code StreamSchemas}: each field of a stream's schema, however the message shares them.
+ *   <li>{@code BatchLoads}: what Arrow allocates while it loads compressed batches, or row counts
+ *       without bytes.
+ *   <li>{@code ForeignValues}: the values that dictionaries, runs and lists of nulls stand for.
+ *   <li>{@code MeteredSource}, {@code NearestStream}, {@code AnswerStream}: what waits to be sent
+ *       to a slow reader.
+ * </ul>
+ *
+ * <p>Nesting, the length of a number and its exponent have fixed limits, since they cost stack or
+ * time. Reads that one node does for another are not charged on the node that has the shard.
+ *
+ * <h2>Streams</h2>
+ *
+ * <p>A REST response is encoded one record at a time, and a search of several queries runs one
+ * query at a time. The first 1/32 of a request's limit, at most 16 MiB, is held back, so that most
+ * failures still become problem documents.
+ *
+ * <p>A Flight stream receives one message at a time, and reads ahead only while three quarters of
+ * the part are free or little is waiting. A batch of queries whose neighbors do not fit together is
+ * searched in smaller groups. A scan is admitted with its first batch, before its schema is sent,
+ * so that clients can retry.
+ *
+ * <h2>Abandoned requests</h2>
+ *
+ * <p>Work stops at the next query, segment, filtered chunk or record of the response once the
+ * client has gone. gRPC reports cancellation and deadlines. Over REST the node reads from the
+ * connection once a second.
  */
 @NullMarked
 package io.vicinal.server.admission;
