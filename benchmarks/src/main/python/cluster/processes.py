@@ -101,7 +101,8 @@ def loopback_bytes():
 class Node:
     """A node as bin/vicinal starts it."""
 
-    def __init__(self, name, folder, ports):
+    def __init__(self, name, folder, ports, launcher=LAUNCHER):
+        self.launcher = launcher
         self.name, self.data, self.log = name, folder / name, folder / f"{name}.log"
         self.rest, self.flight, self.peer = ports
         self.options = []
@@ -110,7 +111,7 @@ class Node:
     def start(self):
         with open(self.log, "a", encoding="utf-8") as log:
             self.process = subprocess.Popen(
-                [LAUNCHER, "server", f"--data={self.data}", f"--port={self.rest}", f"--flight-port={self.flight}",
+                [self.launcher, "server", f"--data={self.data}", f"--port={self.rest}", f"--flight-port={self.flight}",
                  "--set=log.level=warn", *self.options],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log, env={"VICINAL_JAVA_OPTS": JAVA_OPTIONS, **os.environ})
 
@@ -158,14 +159,14 @@ class Node:
 
 
 @contextlib.contextmanager
-def cluster(count, folder):
+def cluster(count, folder, launcher=LAUNCHER):
     """So many nodes that are ready. Their data goes with them, their logs stay."""
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(parents=True)
     with contextlib.ExitStack() as held:
         def free():
             return held.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1]
-        nodes = [Node(name, folder, (free(), free(), free())) for name in "abcde"[:count]]
+        nodes = [Node(name, folder, (free(), free(), free()), launcher) for name in "abcde"[:count]]
     members = ",".join(f"{node.name}=127.0.0.1:{node.peer}" for node in nodes)
     try:
         for node in nodes:
