@@ -27,6 +27,15 @@ import org.apache.kafka.clients.consumer.OffsetResetStrategy;
  * applied again too.
  */
 final class SynsetJob {
+  /**
+   * The ids of the writer and the committer of the {@code KafkaSink} by which release 0.1.0 wrote
+   * dead letters. Its savepoints have state for both, which holds no letter and no transaction, and
+   * Flink refuses a savepoint with state that no operator claims. Two stateless ones claim it here.
+   */
+  private static final String RELEASED_WRITER = "66298503c7217e1e8d040265110f5612";
+
+  private static final String RELEASED_COMMITTER = "d6ba6a0e3e8c51127f88884ddf062905";
+
   private SynsetJob() {}
 
   /** Defines the job; {@code env} then executes it. */
@@ -40,10 +49,12 @@ final class SynsetJob {
     env.fromSource(source(settings), WatermarkStrategy.noWatermarks(), "synsets")
         .transform(
             "decode", TypeInformation.of(SynsetChange.class), new DecodeMessages(deadLetters))
+        .setUidHash(RELEASED_WRITER)
         .transform(
             "embed",
             TypeInformation.of(EmbeddedChange.class),
             new EmbedBatches(embedder, settings.batches()))
+        .setUidHash(RELEASED_COMMITTER)
         .sinkTo(collection)
         .name("collection");
   }

@@ -3,22 +3,36 @@ package io.vicinal.examples.flinkjob;
 import static io.vicinal.examples.flinkjob.KafkaClients.header;
 import static io.vicinal.examples.flinkjob.SynsetMessages.encode;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.RecordId;
 import io.vicinal.examples.broker.KafkaBroker;
 import io.vicinal.examples.flinkjob.JobSettings.Extent;
+import java.io.DataInputStream;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.configuration.StateRecoveryOptions;
+import org.apache.flink.core.execution.JobClient;
+import org.apache.flink.runtime.checkpoint.Checkpoints;
+import org.apache.flink.runtime.checkpoint.OperatorState;
+import org.apache.flink.runtime.checkpoint.OperatorSubtaskState;
+import org.apache.flink.runtime.jobgraph.JobVertex;
+import org.apache.flink.runtime.jobgraph.OperatorID;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,7 +67,7 @@ class SynsetJobIT {
         send(producer, id(30), value(30, "third"));
       }
 
-      run(broker);
+      job(broker.bootstrapServers(), Extent.BOUNDED).execute("test");
 
       assertThat(FollowedCollection.RECORDS.keySet())
           .containsExactlyInAnyOrderElementsOf(
@@ -84,20 +98,75 @@ class SynsetJobIT {
     }
   }
 
-  private static void run(KafkaBroker broker) throws Exception {
+  @Test
+  void hasAnOperatorForAllStateInASavepointOfTheFirstRelease() throws Exception {
+    List<OperatorID> claimed = new ArrayList<>();
+    for (JobVertex vertex :
+        job("localhost:9092", Extent.UNBOUNDED).getStreamGraph().getJobGraph().getVertices()) {
+      vertex
+          .getOperatorIDs()
+          .forEach(
+              ids ->
+                  claimed.add(ids.getUserDefinedOperatorID().orElse(ids.getGeneratedOperatorID())));
+    }
+
+    try (DataInputStream file = new DataInputStream(Files.newInputStream(savepoint()))) {
+      assertThat(
+              Checkpoints.loadCheckpointMetadata(
+                      file, getClass().getClassLoader(), savepoint().toString())
+                  .getOperatorStates())
+          .filteredOn(
+              operator -> operator.getStates().stream().anyMatch(OperatorSubtaskState::hasState))
+          .extracting(OperatorState::getOperatorID)
+          .hasSize(3)
+          .isSubsetOf(claimed);
+    }
+  }
+
+  @Test
+  @Tag("slow") // It starts a broker and a cluster of its own.
+  void goesOnWhereASavepointOfTheFirstReleaseStopped(@TempDir Path data) throws Exception {
+    FollowedCollection.RECORDS.clear();
+    try (KafkaBroker broker = KafkaBroker.start(data, KafkaBroker.ANY_PORT);
+        KafkaProducer<String, byte[]> producer = KafkaClients.producer(broker)) {
+      Topics.create(broker.bootstrapServers(), PARTITIONS, TOPIC, DEAD_LETTERS);
+      for (int i = 0; i < 2 * PARTITIONS; i++) {
+        producer.send(new ProducerRecord<>(TOPIC, i % PARTITIONS, id(i), value(i, "text"))).get();
+      }
+      StreamExecutionEnvironment env = job(broker.bootstrapServers(), Extent.UNBOUNDED);
+      env.configure(
+          new Configuration()
+              .set(StateRecoveryOptions.SAVEPOINT_PATH, savepoint().toUri().toString()));
+
+      JobClient running = env.executeAsync("test");
+      try {
+        await()
+            .atMost(Duration.ofMinutes(2))
+            .until(
+                () ->
+                    FollowedCollection.RECORDS.containsKey(RecordId.of(id(2)))
+                        && FollowedCollection.RECORDS.containsKey(RecordId.of(id(3))));
+        assertThat(FollowedCollection.RECORDS).hasSize(2);
+      } finally {
+        running.cancel().get();
+      }
+    }
+  }
+
+  /** Taken when the job had read one message of each partition. */
+  private static Path savepoint() throws URISyntaxException {
+    return Path.of(
+        Objects.requireNonNull(SynsetJobIT.class.getResource("/golden/0.1.0/_metadata")).toURI());
+  }
+
+  private static StreamExecutionEnvironment job(String brokers, Extent extent) {
     JobSettings settings =
-        new JobSettings(
-            broker.bootstrapServers(),
-            TOPIC,
-            DEAD_LETTERS,
-            "test",
-            Extent.BOUNDED,
-            BatchLimits.DEFAULT);
+        new JobSettings(brokers, TOPIC, DEAD_LETTERS, "test", extent, BatchLimits.DEFAULT);
     StreamExecutionEnvironment env =
         StreamExecutionEnvironment.getExecutionEnvironment(
             LocalCluster.configuration(PARTITIONS, Duration.ofMillis(200)));
     SynsetJob.define(env, settings, new LengthEmbedder(), new FollowedCollection());
-    env.execute("test");
+    return env;
   }
 
   private static String id(int i) {
