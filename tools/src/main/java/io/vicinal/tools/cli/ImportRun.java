@@ -48,7 +48,7 @@ final class ImportRun {
       DataSet data = DataSet.open(path, files, target::warn);
       TableImport job =
           existing
-              .map(collection -> TableImport.appending(collection, data, table))
+              .map(collection -> TableImport.appending(database, collection, data, table))
               .orElseGet(() -> TableImport.creating(database, name, data, table));
       if (existing.isEmpty() && data.collection().isEmpty()) {
         target.print(

@@ -13,8 +13,11 @@ import io.vicinal.server.flight.RecordSize;
 import io.vicinal.tools.files.DataSet;
 import io.vicinal.tools.files.RowReader;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -34,15 +37,20 @@ public final class TableImport {
   private final TableOptions options;
   private final Supplier<Destination> destination;
 
+  /** The import to begin anew with, if the collection has been split or altered since. */
+  private final Supplier<Optional<TableImport>> successor;
+
   private TableImport(
       DataSet data,
       CollectionSpec collection,
       TableOptions options,
-      Supplier<Destination> destination) {
+      Supplier<Destination> destination,
+      Supplier<Optional<TableImport>> successor) {
     this.data = data;
     this.collection = collection;
     this.options = options;
     this.destination = destination;
+    this.successor = successor;
   }
 
   /**
@@ -53,7 +61,8 @@ public final class TableImport {
   public static TableImport creating(
       RemoteDatabase database, String name, DataSet data, TableOptions options) {
     CollectionSpec spec = CollectionInference.of(name, data, options);
-    return new TableImport(data, spec, options, () -> new NewCollection(database, spec));
+    return new TableImport(
+        data, spec, options, () -> new NewCollection(database, spec), Optional::empty);
   }
 
   /**
@@ -61,9 +70,24 @@ public final class TableImport {
    *
    * @throws VicinalException if the options describe another collection
    */
-  public static TableImport appending(RemoteCollection target, DataSet data, TableOptions options) {
+  public static TableImport appending(
+      RemoteDatabase database, RemoteCollection target, DataSet data, TableOptions options) {
     requireAgreement(target.spec(), options.creation());
-    return new TableImport(data, target.spec(), options, () -> new AppendTransaction(target));
+    return into(database, target, data, options);
+  }
+
+  private static TableImport into(
+      RemoteDatabase database, RemoteCollection target, DataSet data, TableOptions options) {
+    CollectionSpec spec = target.spec();
+    return new TableImport(
+        data,
+        spec,
+        options,
+        () -> new AppendTransaction(target),
+        () ->
+            Optional.of(database.collection(spec.name()))
+                .filter(now -> !now.spec().equals(spec) && now.schema().continues(spec.schema()))
+                .map(now -> into(database, now, data, options)));
   }
 
   /** The flags that created a collection may be given again, but change nothing of it. */
@@ -107,7 +131,8 @@ public final class TableImport {
   }
 
   /**
-   * Converts and writes the rows, and commits them.
+   * Converts and writes the rows, and commits them. Segments are built for the shards and columns
+   * that a collection has, so the import begins anew if it is split or altered meanwhile.
    *
    * @param progress is called for each row
    * @param notes is told what is no error, and worth knowing
@@ -116,6 +141,33 @@ public final class TableImport {
    *     after any other error, none was
    */
   public long run(Runnable progress, Consumer<String> notes) {
+    Reports reports = new Reports(progress, notes);
+    TableImport current = this;
+    while (true) {
+      try {
+        return current.attempt(reports.ofAttempt(), reports::note);
+      } catch (VicinalException e) {
+        current = current.after(e);
+        notes.accept(
+            "'%s' was split or altered; the import begins anew".formatted(collection.name()));
+      }
+    }
+  }
+
+  /** The next attempt; throws the failure if that would fare no better. */
+  private TableImport after(VicinalException failure) {
+    Optional<TableImport> next = Optional.empty();
+    try {
+      if (failure.code() != ErrorCode.UNKNOWN_OUTCOME) {
+        next = successor.get();
+      }
+    } catch (VicinalException e) {
+      failure.addSuppressed(e);
+    }
+    return next.orElseThrow(() -> failure);
+  }
+
+  private long attempt(Runnable progress, Consumer<String> notes) {
     Faults faults = new Faults();
     Map<String, String> sources = ColumnMatching.of(data, collection, options, notes);
     RecordConversion conversion =
@@ -193,6 +245,36 @@ public final class TableImport {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException shuttingDown) {
       // The hook runs already, and finds nothing left to do.
+    }
+  }
+
+  /** Tells of each row and each note once, however many attempts come by them. */
+  private static final class Reports {
+    private final Runnable progress;
+    private final Consumer<String> notes;
+    private final Set<String> told = new HashSet<>();
+    private long rows;
+    private long mostRows;
+
+    Reports(Runnable progress, Consumer<String> notes) {
+      this.progress = progress;
+      this.notes = notes;
+    }
+
+    Runnable ofAttempt() {
+      rows = 0;
+      return () -> {
+        if (++rows > mostRows) {
+          mostRows = rows;
+          progress.run();
+        }
+      };
+    }
+
+    void note(String note) {
+      if (told.add(note)) {
+        notes.accept(note);
+      }
     }
   }
 

@@ -1,15 +1,18 @@
 package io.vicinal.tools.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.HnswParameters;
 import io.vicinal.api.IdType;
 import io.vicinal.api.ListType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.Projection;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
@@ -21,6 +24,10 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.server.Node;
+import io.vicinal.tools.files.DataSet;
+import io.vicinal.tools.files.FileOptions;
+import io.vicinal.tools.load.TableImport;
+import io.vicinal.tools.load.TableOptions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -31,6 +38,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -67,6 +76,58 @@ class SnapshotFilesTest {
   void close() {
     database.close();
     node.close();
+  }
+
+  @Test
+  void anImportOfSegmentsBeginsAnewIfItsCollectionIsSplitOrAltered() throws IOException {
+    int rows = 20_001;
+    VectorField field = new VectorField("v", 1, Metric.EUCLIDEAN, HnswParameters.of(4, 4, 8));
+    CollectionSchema schema = new CollectionSchema(IdType.INT64, List.of(field), List.of());
+    database.createCollection(new CollectionSpec("moving", schema, 1));
+    Path file =
+        Files.write(
+            folder.resolve("rows.jsonl"),
+            IntStream.range(0, rows)
+                .mapToObj(i -> "{\"id\": %d, \"v\": [%d]}".formatted(i, i))
+                .toList());
+    FileOptions plain =
+        new FileOptions(
+            Optional.empty(), UTF_8, Optional.empty(), Optional.empty(), List.of(), false, "v");
+    TableOptions inferred =
+        new TableOptions(
+            List.of(),
+            List.of(),
+            List.of(),
+            new TableOptions.Creation(Optional.empty(), false, Map.of(), Optional.empty()),
+            Optional.empty());
+    List<String> notes = new ArrayList<>();
+    TableImport job =
+        TableImport.appending(
+            database,
+            database.collection("moving"),
+            DataSet.open(file, plain, notes::add),
+            inferred);
+    AtomicInteger read = new AtomicInteger();
+
+    long records =
+        job.run(
+            () -> {
+              if (read.incrementAndGet() == 10) {
+                assertThat(Outcome.of("cluster", "split", "moving", "2", at).err()).isEmpty();
+              }
+            },
+            note -> {
+              notes.add(note);
+              database.addAttributes("moving", List.of(new Attribute("n", ScalarType.INT32)));
+            });
+
+    assertThat(notes).filteredOn(note -> note.contains("begins anew")).hasSize(2);
+    assertThat(records).isEqualTo(rows).isEqualTo(read.get());
+    VectorCollection moved = database.collection("moving");
+    assertThat(moved.spec().shards()).isEqualTo(2);
+    assertThat(moved.statistics().records()).isEqualTo(rows);
+    assertThat(moved.get(IntStream.range(0, 50).mapToObj(RecordId::of).toList(), Projection.ALL))
+        .hasSize(50);
   }
 
   @Test
