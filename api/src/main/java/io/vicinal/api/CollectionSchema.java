@@ -152,14 +152,12 @@ public record CollectionSchema(
   }
 
   /**
-   * Refuses a schema unless one alteration can make this one of it: this one {@link #continues} it,
-   * and does not both name an {@link EmbeddingModel} and replace or drop one.
+   * Refuses this schema unless it {@link #continues} an earlier one.
    *
-   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT}, naming the column or property
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT}, naming the column
    */
   public void checkContinues(CollectionSchema earlier) {
-    Optional<String> obstacle =
-        SchemaEvolution.obstacle(this, earlier).or(() -> EmbeddingModel.obstacle(this, earlier));
+    Optional<String> obstacle = SchemaEvolution.obstacle(this, earlier);
     if (obstacle.isPresent()) {
       throw new VicinalException(ErrorCode.INVALID_ARGUMENT, obstacle.get());
     }

@@ -2,7 +2,6 @@ package io.vicinal.api;
 
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -46,7 +45,7 @@ public record EmbeddingModel(String name, int dimension) {
     if (!isSame(kept, name)) {
       throw refused(
           ("vector field '%s' holds vectors of model '%s', not of '%s'; expected that model, or"
-                  + " another field. If both give the same vectors, remove the name, then %s")
+                  + " another field. If both give the same vectors, %s")
               .formatted(field, kept, name, advice(field)));
     }
   }
@@ -79,22 +78,13 @@ public record EmbeddingModel(String name, int dimension) {
                   + " If they are of this model, %s")
               .formatted(field, advice(field)));
     }
-    return store(database, collection, schema, field);
+    return store(database, collection, field);
   }
 
-  private CollectionSchema store(
-      VectorDatabase database, String collection, CollectionSchema schema, String field) {
-    Map<String, String> properties = new HashMap<>(schema.layout().properties());
-    properties.put(property(field), name);
+  private CollectionSchema store(VectorDatabase database, String collection, String field) {
     try {
-      CollectionSchema named = schema.withLayout(schema.layout().withProperties(properties));
-      return database.alterCollection(collection, named).schema();
+      return database.alterCollection(collection, present -> named(present, field)).schema();
     } catch (VicinalException e) {
-      if (e.code() == ErrorCode.INVALID_ARGUMENT
-          && !database.collection(collection).schema().equals(schema)) {
-        // Another alteration came first, and this one would have undone it.
-        return register(database, collection, field);
-      }
       if (e.code() != ErrorCode.FORBIDDEN) {
         throw e;
       }
@@ -105,6 +95,13 @@ public record EmbeddingModel(String name, int dimension) {
               .formatted(field, advice(field)),
           e);
     }
+  }
+
+  private CollectionSchema named(CollectionSchema schema, String field) {
+    check(schema, field);
+    Map<String, String> properties = new HashMap<>(schema.layout().properties());
+    properties.putIfAbsent(property(field), name);
+    return schema.withLayout(schema.layout().withProperties(properties));
   }
 
   private boolean hasVectors(VectorCollection records, String field) {
@@ -118,34 +115,6 @@ public record EmbeddingModel(String name, int dimension) {
 
   private String advice(String field) {
     return "set the collection's property '%s' to '%s'".formatted(property(field), name);
-  }
-
-  /**
-   * Why one alteration cannot make this step; empty if it can. An alteration carries all
-   * properties, so one that names a model on the basis of a stale schema would replace or drop the
-   * name that another writer has just stored.
-   */
-  static Optional<String> obstacle(CollectionSchema next, CollectionSchema present) {
-    List<String> fields = next.vectorFields().stream().map(VectorField::name).toList();
-    if (fields.stream().noneMatch(field -> namesAnother(next, present, field))) {
-      return Optional.empty();
-    }
-    return fields.stream()
-        .filter(field -> namesAnother(present, next, field))
-        .findFirst()
-        .map(
-            field ->
-                ("property '%s' is '%s', and cannot be replaced or dropped while a model is named;"
-                        + " keep it, or remove it in an alteration of its own first")
-                    .formatted(property(field), nameIn(present, field).orElseThrow()));
-  }
-
-  /** Whether a schema has a model for a field, for which the other has none or a different one. */
-  private static boolean namesAnother(
-      CollectionSchema schema, CollectionSchema other, String field) {
-    return nameIn(schema, field)
-        .filter(name -> nameIn(other, field).filter(kept -> isSame(kept, name)).isEmpty())
-        .isPresent();
   }
 
   private static boolean isSame(String name, String other) {

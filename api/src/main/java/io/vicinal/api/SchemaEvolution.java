@@ -2,6 +2,7 @@ package io.vicinal.api;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** What a schema may become while its collection keeps its files and its writers go on. */
@@ -53,6 +54,28 @@ final class SchemaEvolution {
     } else if (!column.equals(present)) {
       throw CollectionSchema.duplicate(column.name());
     }
+  }
+
+  /** A whole schema, unless it lacks a column, a comment or a property of the present one. */
+  static CollectionSchema losingNothing(CollectionSchema next, CollectionSchema present) {
+    next.checkContinues(present);
+    requireKept("the comment on", present.layout().comments(), next.layout().comments());
+    requireKept("property", present.layout().properties(), next.layout().properties());
+    return next;
+  }
+
+  private static void requireKept(
+      String kind, Map<String, String> present, Map<String, String> next) {
+    present.forEach(
+        (name, value) -> {
+          if (!value.equals(next.get(name))) {
+            throw new VicinalException(
+                ErrorCode.INVALID_ARGUMENT,
+                ("%s '%s' is '%s', which the new schema would lose; keep it, or say which schema is"
+                        + " altered: send {\"from\": PRESENT, \"to\": NEW}, or in Java pass a function")
+                    .formatted(kind, name, value));
+          }
+        });
   }
 
   /** Why a schema cannot follow an earlier one; empty if it can. */

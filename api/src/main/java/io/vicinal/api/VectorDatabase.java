@@ -2,6 +2,7 @@ package io.vicinal.api;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** A set of named collections. Thread safe. Closing it closes its collections. */
 public interface VectorDatabase extends AutoCloseable {
@@ -57,20 +58,49 @@ public interface VectorDatabase extends AutoCloseable {
   VectorCollection addAttributes(String name, List<Attribute> attributes);
 
   /**
-   * Gives a collection a schema that {@linkplain CollectionSchema#continues continues} its own:
-   * more nullable attributes or vector fields, another order of columns, other comments, properties
-   * or {@linkplain VectorField#withSearchDefaults defaults of searches}. It is done as {@link
-   * #addAttributes} is, and can be repeated.
+   * Gives a collection what a function makes of its present schema, atomically: no alteration that
+   * others make meanwhile is lost. The result {@linkplain CollectionSchema#continues continues} the
+   * schema: more nullable attributes or vector fields, another order of columns, other comments,
+   * properties or {@linkplain VectorField#withSearchDefaults defaults of searches}. It is done as
+   * {@link #addAttributes} is.
    *
-   * @return the collection with that schema
-   * @throws VicinalException as {@link #addAttributes} does; {@link ErrorCode#INVALID_ARGUMENT}
-   *     also if somebody else has added a column that the schema lacks, or as {@link
-   *     CollectionSchema#checkContinues} does
+   * @param change is called again if another alteration comes first, and alters nothing itself
+   * @return the collection with the new schema
+   * @throws VicinalException as {@link #addAttributes}, {@link CollectionSchema#checkContinues} or
+   *     the function does
    */
-  default VectorCollection alterCollection(String name, CollectionSchema schema) {
+  default VectorCollection alterCollection(String name, UnaryOperator<CollectionSchema> change) {
     throw new VicinalException(
         ErrorCode.INVALID_ARGUMENT,
         "a new schema for '" + name + "' in a database that only adds attributes");
+  }
+
+  /**
+   * Gives a collection a whole schema, and can be repeated. That may stem from an outdated one, so
+   * it must keep every column, comment and property: only a function drops or replaces the latter.
+   *
+   * @throws VicinalException as {@link #alterCollection(String, UnaryOperator)} does; {@link
+   *     ErrorCode#INVALID_ARGUMENT} also for what it would lose
+   */
+  default VectorCollection alterCollection(String name, CollectionSchema schema) {
+    return alterCollection(name, present -> SchemaEvolution.losingNothing(schema, present));
+  }
+
+  /**
+   * Takes an alteration back, for a job that has added columns and then failed. It can be repeated.
+   *
+   * @param altered the schema that the alteration made
+   * @param before the one that it was made of
+   * @throws VicinalException {@link ErrorCode#CONDITION_FAILED} if the collection has been altered
+   *     again, or if records have been stored with the added columns, be it without values; as
+   *     {@link #addAttributes} does; {@link ErrorCode#INVALID_ARGUMENT} unless this database is
+   *     served by a node
+   */
+  default VectorCollection revertAlteration(
+      String name, CollectionSchema altered, CollectionSchema before) {
+    throw new VicinalException(
+        ErrorCode.INVALID_ARGUMENT,
+        "an alteration of '" + name + "' cannot be taken back; expected the database of a node");
   }
 
   /**

@@ -11,6 +11,7 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.protocol.Actions;
+import io.vicinal.protocol.AlterationDocument;
 import io.vicinal.protocol.CollectionDefinition;
 import io.vicinal.protocol.CollectionDescription;
 import io.vicinal.protocol.CollectionDocument;
@@ -24,6 +25,7 @@ import io.vicinal.protocol.Json;
 import io.vicinal.protocol.RestoreDocument;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 
@@ -32,6 +34,8 @@ import org.apache.arrow.memory.RootAllocator;
  * of requests and streams at once.
  */
 public final class RemoteDatabase implements VectorDatabase {
+  private static final int MOST_ALTERATION_ATTEMPTS = 64;
+
   private final Connection connection;
   private final Runnable release;
 
@@ -133,10 +137,38 @@ public final class RemoteDatabase implements VectorDatabase {
     return RemoteCollection.addAttributes(connection, name, attributes);
   }
 
+  /** A compare-and-set, which is tried again for as long as other alterations come first. */
+  @Override
+  public RemoteCollection alterCollection(String name, UnaryOperator<CollectionSchema> change) {
+    for (int attempt = 1; ; attempt++) {
+      CollectionSchema present = collection(name).schema();
+      AlterationDocument wanted = AlterationDocument.of(name, present, change.apply(present));
+      try {
+        return altered(Actions.ALTER_COLLECTION, wanted);
+      } catch (VicinalException e) {
+        if (e.code() != ErrorCode.CONDITION_FAILED || attempt == MOST_ALTERATION_ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
   @Override
   public RemoteCollection alterCollection(String name, CollectionSchema schema) {
-    byte[] answer = longAction(Actions.ALTER_COLLECTION, CollectionDocument.of(name, schema));
-    return RemoteCollection.of(connection, name, description(answer));
+    return altered(
+        Actions.ALTER_COLLECTION,
+        new AlterationDocument(null, CollectionDocument.of(name, schema)));
+  }
+
+  @Override
+  public RemoteCollection revertAlteration(
+      String name, CollectionSchema altered, CollectionSchema before) {
+    return altered(Actions.REVERT_ALTERATION, AlterationDocument.of(name, before, altered));
+  }
+
+  private RemoteCollection altered(String action, AlterationDocument wanted) {
+    return RemoteCollection.of(
+        connection, wanted.to().name(), description(longAction(action, wanted)));
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.vicinal.cluster;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
@@ -10,12 +9,13 @@ import io.vicinal.cluster.upgrade.ClusterVersions;
 import io.vicinal.cluster.upgrade.VersionAgreement;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.ClusterNode;
+import io.vicinal.core.catalog.SchemaChange;
 import io.vicinal.core.catalog.ShardLayout;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -118,7 +118,7 @@ public final class ClusterChanges {
     splits.split(collection, shards);
   }
 
-  void alter(String collection, UnaryOperator<CollectionSchema> next) {
+  void alter(String collection, Function<CollectionSpec, SchemaChange> next) {
     splits.alter(collection, next);
   }
 

@@ -1,5 +1,6 @@
 package io.vicinal.cluster;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
@@ -7,8 +8,10 @@ import io.vicinal.cluster.log.ReplicatedLogs;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.transaction.SegmentRoom;
+import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.ShardLayout;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.segment.SegmentSchema;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -118,6 +121,11 @@ final class ShardDivisions implements AutoCloseable {
     if (files.has(target.uuid())) {
       return;
     }
+    CatalogEntry entry = collection.entry();
+    if (!entry.splits().isPending(target.uuid())) {
+      throw notPending(target.uuid());
+    }
+    CollectionSchema next = entry.splits().change().applyTo(entry.spec().schema());
     UUID draft = UUID.randomUUID();
     try {
       for (ShardHome home : collection.homes().stream().filter(ShardHome::isHere).toList()) {
@@ -129,7 +137,7 @@ final class ShardDivisions implements AutoCloseable {
                         new VicinalException(
                             ErrorCode.UNAVAILABLE, home.name() + " is not here yet"));
         shard.awaitApplied(frozenAt.getLong(home.shard() * Long.BYTES));
-        writeChildren(home, shard, target, files.directory(draft));
+        writeChildren(home, shard, target, next, files.directory(draft));
       }
       changes.betweenChanges(() -> publish(draft, target.uuid()));
     } catch (RuntimeException | Error e) {
@@ -142,7 +150,11 @@ final class ShardDivisions implements AutoCloseable {
   }
 
   private static void writeChildren(
-      ShardHome home, Shard shard, ShardLayout target, StorageDirectory draft) {
+      ShardHome home,
+      Shard shard,
+      ShardLayout target,
+      CollectionSchema next,
+      StorageDirectory draft) {
     if (!shard.frozen().isSettledFor(target.uuid())) {
       throw notPending(target.uuid());
     }
@@ -152,6 +164,22 @@ final class ShardDivisions implements AutoCloseable {
             .map(child -> draft.subdirectory(ShardHome.PREFIX + child))
             .toList();
     shard.engine().divideState(children, key -> Placement.child(key, before, target.shards()));
+    CollectionSchema present = home.entry().spec().schema();
+    if (!next.continues(present)) {
+      children.forEach(child -> requireNoOtherColumns(child, next));
+    }
+  }
+
+  /** An alteration is taken back. The new shard has all segments, also those of snapshots. */
+  private static void requireNoOtherColumns(StorageDirectory child, CollectionSchema next) {
+    for (String segment : child.subdirectories()) {
+      List<String> used = SegmentSchema.surplusColumns(child.subdirectory(segment), next);
+      if (!used.isEmpty()) {
+        throw new VicinalException(
+            ErrorCode.CONDITION_FAILED,
+            "records have been stored with the columns " + used + "; expected unused columns");
+      }
+    }
   }
 
   /** Not after the split has finished without this node, which then copies from the others. */

@@ -1,6 +1,5 @@
 package io.vicinal.cluster;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SnapshotAddress;
@@ -16,6 +15,7 @@ import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.SchemaChange;
 import io.vicinal.core.catalog.ShardLayout;
 import io.vicinal.core.engine.FutureValue;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +39,9 @@ final class ShardSplits implements AutoCloseable {
 
   /** Until it is compacted, each new shard takes the memory of the one that it comes from. */
   private static final int LARGEST_FACTOR = 8;
+
+  /** For how long an alteration waits for others. */
+  private static final Duration QUEUEING = Duration.ofSeconds(30);
 
   private final CollectionChanges changes;
   private final MetadataLog metadata;
@@ -78,24 +81,64 @@ final class ShardSplits implements AutoCloseable {
       return;
     }
     requireMultiple(entry.spec(), shards);
-    split(entry, shards, SchemaChange.NONE);
-  }
-
-  /**
-   * Gives a collection what a function makes of its schema; see {@link
-   * ShardedDatabase#alterCollection}.
-   */
-  void alter(String name, UnaryOperator<CollectionSchema> next) {
-    SnapshotAddress.requireCollection(name);
-    CatalogEntry entry = changes.latest(name);
-    SchemaChange change = SchemaChange.between(entry.spec(), next.apply(entry.spec().schema()));
-    if (!change.equals(SchemaChange.NONE)) {
-      split(entry, entry.spec().shards(), change);
+    if (!split(entry, shards, SchemaChange.NONE)) {
+      throw busy(name);
     }
   }
 
-  /** Begins a split, unless the same is pending, and returns when its shards are served. */
-  private void split(CatalogEntry entry, int shards, SchemaChange change) {
+  /**
+   * Makes the change that a function finds for a collection. The log of the metadata takes it only
+   * for the entry that it was found for, since every split gives a collection a new number. If
+   * another alteration comes first, the function is asked again when that has ended.
+   */
+  void alter(String name, Function<CollectionSpec, SchemaChange> next) {
+    SnapshotAddress.requireCollection(name);
+    long start = System.nanoTime();
+    do {
+      CatalogEntry entry = changes.latest(name);
+      SchemaChange change = next.apply(entry.spec());
+      if (change.equals(SchemaChange.NONE) || split(entry, entry.spec().shards(), change)) {
+        return;
+      }
+      if (!awaitAlteration(entry, start)) {
+        break;
+      }
+    } while (isPatient(start));
+    throw busy(name);
+  }
+
+  /** Waits while a collection is altered; false if it is moved or split instead. */
+  private boolean awaitAlteration(CatalogEntry overtaken, long start) {
+    CatalogEntry now = changes.latest(overtaken.spec().name());
+    if (now.splits().change().equals(SchemaChange.NONE)) {
+      return now.id() != overtaken.id();
+    }
+    Optional<ShardLayout> pending = now.splits().pending();
+    while (isPatient(start)
+        && metadata.entries().stream().anyMatch(each -> each.splits().pending().equals(pending))) {
+      SplitAttempt.pause();
+    }
+    return true;
+  }
+
+  private static boolean isPatient(long start) {
+    return System.nanoTime() - start < QUEUEING.toNanos();
+  }
+
+  private static VicinalException busy(String name) {
+    return new VicinalException(
+        ErrorCode.UNAVAILABLE,
+        "shards of collection '"
+            + name
+            + "' are being moved or split, or its schema changes; try again later");
+  }
+
+  /**
+   * Begins a split, unless the same is pending, and returns when its shards are served.
+   *
+   * @return false if it cannot begin, since the collection changes or has changed
+   */
+  private boolean split(CatalogEntry entry, int shards, SchemaChange change) {
     String name = entry.spec().name();
     Optional<ShardLayout> begun =
         entry
@@ -108,17 +151,14 @@ final class ShardSplits implements AutoCloseable {
       if (begun.isEmpty()
           && metadata.split(SplitStep.begin(entry.id(), target).with(change))
               != MetadataResult.DONE) {
-        throw new VicinalException(
-            ErrorCode.UNAVAILABLE,
-            "shards of collection '"
-                + name
-                + "' are being moved or split, or its schema changes; try again later");
+        return false;
       }
       complete(entry, target);
     } finally {
       underWay.remove(target.uuid());
     }
     changes.find(name).parts().forEach(ShardAccess::awaitServed);
+    return true;
   }
 
   private static void requireMultiple(CollectionSpec spec, int shards) {

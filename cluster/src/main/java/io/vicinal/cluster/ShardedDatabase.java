@@ -30,6 +30,7 @@ import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.catalog.DataDirectory;
+import io.vicinal.core.catalog.SchemaChange;
 import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.core.catalog.UnopenedCollection;
 import io.vicinal.core.encryption.KeyEncryptionKey;
@@ -48,6 +49,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.arrow.memory.BufferAllocator;
 
 /**
@@ -295,13 +297,20 @@ public final class ShardedDatabase implements VectorDatabase {
 
   @Override
   public ShardedCollection addAttributes(String name, List<Attribute> attributes) {
-    clusterChanges.alter(name, present -> present.withAttributes(attributes));
+    return alterCollection(name, present -> present.withAttributes(attributes));
+  }
+
+  @Override
+  public ShardedCollection alterCollection(String name, UnaryOperator<CollectionSchema> change) {
+    clusterChanges.alter(
+        name, present -> SchemaChange.between(present, change.apply(present.schema())));
     return collection(name);
   }
 
   @Override
-  public ShardedCollection alterCollection(String name, CollectionSchema schema) {
-    clusterChanges.alter(name, present -> schema);
+  public ShardedCollection revertAlteration(
+      String name, CollectionSchema altered, CollectionSchema before) {
+    clusterChanges.alter(name, present -> SchemaChange.reverting(present, altered, before));
     return collection(name);
   }
 

@@ -121,9 +121,7 @@ record SplitAttempt(
       if (position.isPresent()) {
         return position.getAsLong();
       }
-      FutureValue.of(
-          new CompletableFuture<Boolean>()
-              .completeOnTimeout(true, RETRY_MILLIS, TimeUnit.MILLISECONDS));
+      pause();
     }
     throw new VicinalException(
         ErrorCode.UNAVAILABLE,
@@ -134,6 +132,13 @@ record SplitAttempt(
                 + PATIENCE.toSeconds()
                 + " s; commit or discard the staged batches"
             : "the split was cancelled by another node, or the collection is gone");
+  }
+
+  /** Between two looks at what a split waits for. */
+  static void pause() {
+    FutureValue.of(
+        new CompletableFuture<Boolean>()
+            .completeOnTimeout(true, RETRY_MILLIS, TimeUnit.MILLISECONDS));
   }
 
   private OptionalLong tryFreeze(int shard) {

@@ -98,12 +98,16 @@ class AddedAttributesTest {
     CompletableFuture<Void> done = CompletableFuture.runAsync(this::add, TestCluster.THREADS);
     await().atMost(TestCluster.PATIENCE).until(() -> log.status().committed() > staged + 1);
     List<Attribute> other = List.of(new Attribute("other", ScalarType.DATE));
-    assertRefused(ErrorCode.UNAVAILABLE, () -> database.addAttributes("points", other));
+    CompletableFuture<Void> queued =
+        CompletableFuture.runAsync(
+            () -> database.addAttributes("points", other), TestCluster.THREADS);
 
     staging.commit(claim, 1, List.of(part), CommitMode.APPEND);
     done.join();
+    queued.join();
 
-    assertThat(points.schema()).isEqualTo(Points.SCHEMA.withAttributes(Points.TAGS));
+    assertThat(points.schema())
+        .isEqualTo(Points.SCHEMA.withAttributes(Points.TAGS).withAttributes(other));
     assertHas(points, Points.points(0, 20));
   }
 

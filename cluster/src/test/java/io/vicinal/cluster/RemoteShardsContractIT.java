@@ -1,6 +1,7 @@
 package io.vicinal.cluster;
 
 import io.vicinal.api.Attribute;
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.Existing;
 import io.vicinal.api.VectorCollection;
@@ -8,6 +9,7 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.testkit.DatabaseReadContract;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -66,6 +68,11 @@ class RemoteShardsContractIT extends DatabaseReadContract {
     @Override
     public VectorCollection addAttributes(String name, List<Attribute> attributes) {
       return shared.addAttributes(name, attributes);
+    }
+
+    @Override
+    public VectorCollection alterCollection(String name, UnaryOperator<CollectionSchema> change) {
+      return shared.alterCollection(name, change);
     }
 
     @Override

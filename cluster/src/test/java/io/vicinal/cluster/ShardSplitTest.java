@@ -4,6 +4,7 @@ import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.DenseVector;
@@ -13,6 +14,7 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.ScalarType;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.Snapshot;
@@ -101,6 +103,42 @@ class ShardSplitTest {
     await().atMost(TestCluster.PATIENCE).until(() -> points.statistics().deletedRows() == 0);
     assertHas(database.collection("points"), Points.points(2, 300));
     assertThat(logs.onDisk()).hasSize(1 + 6);
+  }
+
+  @Test
+  void takesBackColumnsOnlyWhileNoRecordIsStoredWithThem() {
+    points.upsert(Points.points(0, 40));
+    CollectionSchema wider =
+        Points.SCHEMA
+            .withAttributes(List.of(new Attribute("x", ScalarType.STRING)))
+            .withColumns(List.of(VectorField.of("w", 2, Metric.DOT).asNullable()));
+    VectorCollection outdated = database.alterCollection("points", wider);
+    outdated.createSnapshot("between", Optional.empty());
+
+    assertHas(database.revertAlteration("points", wider, Points.SCHEMA), Points.points(0, 40));
+    assertThat(database.revertAlteration("points", wider, Points.SCHEMA).schema())
+        .isEqualTo(Points.SCHEMA);
+    assertHas(database.collection("points@between"), Points.points(0, 40));
+
+    CollectionSchema retyped =
+        Points.SCHEMA.withAttributes(List.of(new Attribute("x", ScalarType.INT64)));
+    VectorCollection used = database.alterCollection("points", retyped);
+    VectorRecord last = Points.points(40, 41).get(0);
+    assertRefused(
+        ErrorCode.INVALID_RECORD,
+        () -> outdated.upsert(List.of(last.withAttributes(Map.of("x", "text")))));
+    List<VectorRecord> records = new ArrayList<>(Points.points(0, 40));
+    records.add(last.withAttributes(Map.of("x", 7L)));
+    used.upsert(records.subList(40, 41));
+    assertRefused(
+        ErrorCode.CONDITION_FAILED,
+        () -> database.revertAlteration("points", wider, Points.SCHEMA),
+        "altered again");
+    assertRefused(
+        ErrorCode.CONDITION_FAILED,
+        () -> database.revertAlteration("points", retyped, Points.SCHEMA),
+        "stored with the columns [x]");
+    assertHas(database.collection("points"), records);
   }
 
   @Test

@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -317,16 +318,16 @@ public final class EmbeddedDatabase implements VectorDatabase {
 
   @Override
   public synchronized EmbeddedCollection addAttributes(String name, List<Attribute> attributes) {
-    requireOpen();
-    SnapshotAddress.requireCollection(name);
-    return alterCollection(name, find(name).entry().spec().schema().withAttributes(attributes));
+    return alterCollection(name, present -> present.withAttributes(attributes));
   }
 
   @Override
-  public synchronized EmbeddedCollection alterCollection(String name, CollectionSchema schema) {
+  public synchronized EmbeddedCollection alterCollection(
+      String name, UnaryOperator<CollectionSchema> change) {
     requireOpen();
     SnapshotAddress.requireCollection(name);
     OpenCollection open = find(name);
+    CollectionSchema schema = change.apply(open.entry().spec().schema());
     schema.checkContinues(open.entry().spec().schema());
     CatalogEntry wider = open.entry().with(schema);
     if (!wider.equals(open.entry())) {

@@ -75,7 +75,7 @@ public record Books(Platform platform, String name) {
 
   /** Changes the schema of the collection. */
   public void alter(UnaryOperator<CollectionSchema> change) {
-    platform.database().alterCollection(name, change.apply(collection().schema()));
+    platform.database().alterCollection(name, change);
   }
 
   public void deleteTopic() {

@@ -16,11 +16,11 @@ public final class Actions {
   /** {@link AttributeAddition} to {@link CollectionDescription}. */
   public static final String ADD_ATTRIBUTES = "add-attributes";
 
-  /**
-   * Takes a {@link CollectionDocument} with the new schema; answers a {@link
-   * CollectionDescription}.
-   */
+  /** Gives a collection a new schema: an {@link AlterationDocument}, answered by a description. */
   public static final String ALTER_COLLECTION = "alter-collection";
+
+  /** Takes an alteration back: its {@link AlterationDocument}, answered by a description. */
+  public static final String REVERT_ALTERATION = "revert-alteration";
 
   /**
    * Takes a {@link CollectionStaging}; answers a {@link CollectionDescription} with the staged

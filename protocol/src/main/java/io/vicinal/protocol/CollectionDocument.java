@@ -17,8 +17,6 @@ import io.vicinal.api.SparseField;
 import io.vicinal.api.Storage;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.TableLayout;
-import io.vicinal.api.VectorCollection;
-import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import java.util.ArrayList;
@@ -172,23 +170,6 @@ public record CollectionDocument(
       schema = schema.withVersionField(versionField);
     }
     return new CollectionSpec(name, schema, shards == null ? 1 : shards);
-  }
-
-  /**
-   * Gives the collection of this name this schema.
-   *
-   * @throws VicinalException as {@link VectorDatabase#alterCollection} does, and for another number
-   *     of shards
-   */
-  public VectorCollection alterIn(VectorDatabase database) {
-    CollectionSchema schema = toSpec().schema();
-    int present = database.collection(name).spec().shards();
-    if (shards != null && shards != present) {
-      throw invalid(
-          "%s shards in a new schema; expected %s or none, as only a split changes them"
-              .formatted(shards, present));
-    }
-    return database.alterCollection(name, schema);
   }
 
   private List<TableColumn> tableColumns(List<String> key) {

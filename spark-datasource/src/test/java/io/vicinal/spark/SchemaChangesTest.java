@@ -2,18 +2,25 @@ package io.vicinal.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.SearchEffort;
 import io.vicinal.api.VectorField;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.apache.spark.TaskContext;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.api.java.UDF1;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.streaming.Trigger;
+import org.apache.spark.sql.types.DataTypes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** ALTER TABLE, and writes that add columns. */
 @ExtendWith(SparkFixture.Extension.class)
 final class SchemaChangesTest {
+  /** What a function does in tasks, which run in this JVM. */
+  private static final AtomicReference<Runnable> DURING_ROW = new AtomicReference<>();
+
   private final SparkFixture spark;
 
   SchemaChangesTest(SparkFixture spark) {
@@ -137,6 +147,54 @@ final class SchemaChangesTest {
     assertThat(spark.rows("SELECT id, n, lang, rank FROM " + table + " ORDER BY id"))
         .hasToString(
             "[[0,9,null,null], [1,null,en,-1], [2,2,en,null], [3,null,en,-3], [4,null,en,-4]]");
+  }
+
+  /** The function passes the check of the rows, and fails once the table has the column. */
+  @Test
+  void aWriteThatFailsLateOrIsCancelledTakesItsColumnsBack() {
+    NumberedRows table = NumberedRows.create(spark, "late");
+    table.append(table.rows(0, 3, "id"));
+    Supplier<CollectionSchema> schema = () -> spark.database().collection("late").schema();
+    CollectionSchema before = schema.get();
+    UDF1<Long, String> late =
+        id -> {
+          Objects.requireNonNull(DURING_ROW.get()).run();
+          return "en";
+        };
+    spark.session().udf().register("late", late, DataTypes.StringType);
+    String rows = "SELECT id, array(1f, 2f) AS v, 1 AS n, late(id) AS lang FROM range(2, 5, 1, 1)";
+    String merge =
+        "MERGE WITH SCHEMA EVOLUTION INTO vec.late t USING ("
+            + rows
+            + ") s ON t.id = s.id"
+            + " WHEN MATCHED THEN UPDATE SET lang = s.lang, n = length(late(t.id))";
+    Runnable append =
+        () ->
+            spark
+                .session()
+                .sql(rows)
+                .write()
+                .option("mergeSchema", true)
+                .mode("append")
+                .saveAsTable("vec.late");
+
+    DURING_ROW.set(() -> assertThat(schema.get()).as("too late").isEqualTo(before));
+    assertThatThrownBy(append::run).hasStackTraceContaining("too late");
+    assertThat(schema.get()).isEqualTo(before);
+
+    DURING_ROW.set(
+        () -> {
+          if (!schema.get().equals(before)) {
+            spark.session().sparkContext().cancelStage(TaskContext.get().stageId(), "by its user");
+            await().until(TaskContext.get()::isInterrupted);
+          }
+        });
+    assertThatThrownBy(() -> spark.sql(merge)).hasStackTraceContaining("by its user");
+    assertThat(schema.get()).isEqualTo(before);
+
+    spark.sql("ALTER TABLE vec.late ADD COLUMN lang INT");
+    assertThat(spark.rows("SELECT id, lang FROM vec.late ORDER BY id"))
+        .hasToString("[[0,null], [1,null], [2,null]]");
   }
 
   @Test

@@ -22,6 +22,7 @@ import io.vicinal.api.ScalarType;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.TableLayout;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
@@ -34,6 +35,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Collections that get more attributes. */
@@ -142,6 +145,51 @@ interface AttributeContract extends DatabaseUnderTest {
         "'year'",
         "NOT NULL");
     assertThat(database().collection("points").schema()).isEqualTo(next);
+  }
+
+  @Test
+  default void refusesAStaleSchemaThatWouldLoseACommentOrAProperty() {
+    TableLayout stale = points().schema().layout();
+    TableLayout present =
+        stale.withComments(Map.of("v", "position")).withProperties(Map.of("team", "search"));
+    database().alterCollection("points", POINTS.withLayout(present));
+
+    Map.of(
+            present.withComments(Map.of()), "comment on 'v' is 'position'",
+            present.withProperties(Map.of("team", "ads")), "property 'team' is 'search'")
+        .forEach(
+            (layout, lost) ->
+                assertRefused(
+                    ErrorCode.INVALID_ARGUMENT,
+                    () -> database().alterCollection("points", POINTS.withLayout(layout)),
+                    lost));
+
+    assertThat(database().alterCollection("points", now -> now.withLayout(stale)).schema())
+        .isEqualTo(POINTS);
+  }
+
+  @Test
+  default void keepsAllOfAlterationsThatAreMadeAtOnce() {
+    TableLayout plain = points().schema().layout();
+    List<UnaryOperator<CollectionSchema>> changes =
+        List.of(
+            now -> now.withAttributes(List.of(YEAR)),
+            now -> now.withLayout(now.layout().withComments(Map.of("v", "position"))),
+            now -> now.withLayout(now.layout().withProperties(Map.of("team", "search"))));
+
+    changes.stream()
+        .map(
+            change ->
+                CompletableFuture.runAsync(
+                    () -> database().alterCollection("points", change),
+                    task -> new Thread(task).start()))
+        .toList()
+        .forEach(CompletableFuture::join);
+
+    TableLayout all =
+        plain.withComments(Map.of("v", "position")).withProperties(Map.of("team", "search"));
+    assertThat(database().alterCollection("points", now -> now).schema())
+        .isEqualTo(POINTS.withLayout(all).withAttributes(List.of(YEAR)));
   }
 
   @Test

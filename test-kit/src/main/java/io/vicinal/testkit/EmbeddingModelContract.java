@@ -30,7 +30,7 @@ interface EmbeddingModelContract extends DatabaseUnderTest {
         () -> SECOND_MODEL.register(overtakenAt("v"), "points", "v"),
         "model 'first@1', not of 'second@2'");
 
-    database().alterCollection("points", unnamed);
+    database().alterCollection("points", named -> unnamed);
     assertThat(EmbeddingModel.nameIn(SECOND_MODEL.register(database(), "points", "v"), "v"))
         .contains("second@2");
   }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 
 /**
  * A database in memory that finds exactly what a request asks for, by looking at every record. It
@@ -67,14 +68,15 @@ public final class ExactDatabase implements VectorDatabase {
 
   @Override
   public synchronized ExactCollection addAttributes(String name, List<Attribute> attributes) {
-    SnapshotAddress.requireCollection(name);
-    return alterCollection(name, collection(name).schema().withAttributes(attributes));
+    return alterCollection(name, present -> present.withAttributes(attributes));
   }
 
   @Override
-  public synchronized ExactCollection alterCollection(String name, CollectionSchema schema) {
+  public synchronized ExactCollection alterCollection(
+      String name, UnaryOperator<CollectionSchema> change) {
     SnapshotAddress.requireCollection(name);
     ExactCollection present = collection(name);
+    CollectionSchema schema = change.apply(present.schema());
     schema.checkContinues(present.schema());
     CollectionSpec wider = present.spec().withSchema(schema);
     if (!wider.equals(present.spec())) {

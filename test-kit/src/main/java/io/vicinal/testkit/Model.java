@@ -278,7 +278,7 @@ final class Model {
       tell(() -> "add " + column);
       CollectionSchema wider = schema().withColumns(List.of(column));
       actual = subject.database().alterCollection(NAME, wider);
-      exact = exactDatabase.alterCollection(NAME, wider);
+      exact = exactDatabase.alterCollection(NAME, present -> wider);
     }
   }
 

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,7 +31,7 @@ public record SchemaChange(List<Attribute> added, Optional<CollectionSpec> whole
   /**
    * The change that gives a collection a schema.
    *
-   * @throws io.vicinal.api.VicinalException as {@link CollectionSchema#checkContinues} does
+   * @throws VicinalException as {@link CollectionSchema#checkContinues} does
    */
   public static SchemaChange between(CollectionSpec present, CollectionSchema next) {
     next.checkContinues(present.schema());
@@ -39,6 +41,29 @@ public record SchemaChange(List<Attribute> added, Optional<CollectionSpec> whole
             && present.schema().withAttributes(added).equals(next)
         ? new SchemaChange(added, Optional.empty())
         : new SchemaChange(List.of(), Optional.of(present.withSchema(next)));
+  }
+
+  /**
+   * The change that takes an alteration back. The division of the shards refuses it if a segment
+   * has a column that would go.
+   *
+   * @throws VicinalException {@link ErrorCode#CONDITION_FAILED} if the collection has neither
+   *     schema
+   */
+  public static SchemaChange reverting(
+      CollectionSpec present, CollectionSchema altered, CollectionSchema before) {
+    altered.checkContinues(before);
+    if (present.schema().equals(before)) {
+      return NONE;
+    }
+    if (!present.schema().equals(altered)) {
+      throw new VicinalException(
+          ErrorCode.CONDITION_FAILED,
+          "collection '"
+              + present.name()
+              + "' has been altered again; expected no later alteration");
+    }
+    return new SchemaChange(List.of(), Optional.of(present.withSchema(before)));
   }
 
   /** The schema afterwards. */

@@ -134,10 +134,10 @@ final class RowsFile {
     }
   }
 
-  /** The number of columns in the file. */
-  static int columns(StorageDirectory directory) {
+  /** The names of the columns in the file. */
+  static List<String> columns(StorageDirectory directory) {
     try (ReadableFile file = directory.open(FILE)) {
-      return footer(file).getSchema().getFields().size();
+      return footer(file).getSchema().getFields().stream().map(Field::getName).toList();
     }
   }
 

@@ -79,6 +79,13 @@ public final class SegmentSchema {
 
   /** Whether the segment in a directory was written before its collection had all columns. */
   public static boolean lacksColumns(StorageDirectory segment, CollectionSchema schema) {
-    return RowsFile.columns(segment) < of(schema).getFields().size();
+    return RowsFile.columns(segment).size() < of(schema).getFields().size();
+  }
+
+  /** The columns of the segment in a directory that a schema does not have. */
+  public static List<String> surplusColumns(StorageDirectory segment, CollectionSchema schema) {
+    List<String> surplus = new ArrayList<>(RowsFile.columns(segment));
+    of(schema).getFields().forEach(column -> surplus.remove(column.getName()));
+    return surplus;
   }
 }

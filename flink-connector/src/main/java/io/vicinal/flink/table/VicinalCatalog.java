@@ -1,6 +1,5 @@
 package io.vicinal.flink.table;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
@@ -173,11 +172,16 @@ public final class VicinalCatalog implements Catalog {
   public void alterTable(
       ObjectPath path, CatalogBaseTable table, List<TableChange> changes, boolean ignoreIfNotExists)
       throws TableNotExistException {
-    if (ignoreIfNotExists && !tableExists(path)) {
-      return;
+    if (!tableExists(path)) {
+      if (ignoreIfNotExists) {
+        return;
+      }
+      throw new TableNotExistException(name, path);
     }
-    CollectionSchema altered = TableChanges.apply(ask(path, RemoteCollection::schema), changes);
-    ask(database -> database.alterCollection(path.getObjectName(), altered));
+    ask(
+        database ->
+            database.alterCollection(
+                path.getObjectName(), present -> TableChanges.apply(present, changes)));
   }
 
   /** Drops the collection, with its records and snapshots. */

@@ -206,7 +206,6 @@ class EmbedCommandTest {
     assertRefused(books, List.of("--embed=title=meaning"), "of model 'e5-small-v2@3f9c", advice);
     assertThat(books.records()).containsOnlyKeys("old");
 
-    books.alter(schema -> schema.withLayout(schema.layout().withProperties(Map.of())));
     name(books, "all-MiniLM-L6-v2");
     assertSucceeds(books, "--embed=title=meaning");
     assertEmbedded(books.records().get("new"), "meaning", MEAL);

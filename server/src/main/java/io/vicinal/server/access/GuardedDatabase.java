@@ -15,6 +15,7 @@ import io.vicinal.server.flight.BatchDatabase;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * A database as one caller may use it: everything else is refused with {@link
@@ -95,10 +96,18 @@ public final class GuardedDatabase implements BatchDatabase {
     }
 
     @Override
-    public VectorCollection alterCollection(String given, CollectionSchema schema) {
+    public VectorCollection alterCollection(String given, UnaryOperator<CollectionSchema> change) {
       String name = inner.resolve(given);
       caller.require(Role.ADMIN, name, given);
-      return guarded(find(name, () -> inner.database().alterCollection(name, schema)));
+      return guarded(find(name, () -> inner.database().alterCollection(name, change)));
+    }
+
+    @Override
+    public VectorCollection revertAlteration(
+        String given, CollectionSchema altered, CollectionSchema before) {
+      String name = inner.resolve(given);
+      caller.require(Role.ADMIN, name, given);
+      return guarded(find(name, () -> inner.database().revertAlteration(name, altered, before)));
     }
 
     @Override

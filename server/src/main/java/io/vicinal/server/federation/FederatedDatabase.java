@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** The collections of a database, and its federations among them. Thread safe. */
@@ -136,8 +137,14 @@ public final class FederatedDatabase implements BatchDatabase {
     }
 
     @Override
-    public VectorCollection alterCollection(String name, CollectionSchema schema) {
-      return inner.database().alterCollection(name, schema);
+    public VectorCollection alterCollection(String name, UnaryOperator<CollectionSchema> change) {
+      return inner.database().alterCollection(name, change);
+    }
+
+    @Override
+    public VectorCollection revertAlteration(
+        String name, CollectionSchema altered, CollectionSchema before) {
+      return inner.database().revertAlteration(name, altered, before);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.vicinal.server.flight;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.ChangeCounts;
 import io.vicinal.api.CollectionSpec;
@@ -10,6 +11,7 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriterClaim;
 import io.vicinal.protocol.Actions;
+import io.vicinal.protocol.AlterationDocument;
 import io.vicinal.protocol.AttributeAddition;
 import io.vicinal.protocol.ChangeRangeDocument;
 import io.vicinal.protocol.CollectionDefinition;
@@ -47,6 +49,7 @@ final class FlightActions {
           new ActionType(Actions.DROP_COLLECTION, "Removes a collection and its records."),
           new ActionType(Actions.ADD_ATTRIBUTES, "Adds attributes to a collection."),
           new ActionType(Actions.ALTER_COLLECTION, "Gives a collection a new schema."),
+          new ActionType(Actions.REVERT_ALTERATION, "Takes unused new columns back."),
           new ActionType(Actions.STAGE_COLLECTION, "Creates a collection to publish later."),
           new ActionType(Actions.PUBLISH_COLLECTION, "Gives a staged collection its name."),
           new ActionType(Actions.LIST_COLLECTIONS, "Lists the collections."),
@@ -98,8 +101,9 @@ final class FlightActions {
         yield reference;
       }
       case Actions.ADD_ATTRIBUTES -> add(Json.readRequest(body, AttributeAddition.class, "body"));
-      case Actions.ALTER_COLLECTION ->
-          alter(Json.readRequest(body, CollectionDocument.class, "body"));
+      case Actions.ALTER_COLLECTION -> CollectionDescription.of(alteration(body).applyTo(database));
+      case Actions.REVERT_ALTERATION ->
+          CollectionDescription.of(alteration(body).revertIn(database));
       case Actions.STAGE_COLLECTION ->
           stage(Json.readRequest(body, CollectionStaging.class, "body"));
       case Actions.PUBLISH_COLLECTION ->
@@ -160,8 +164,8 @@ final class FlightActions {
     return CollectionDescription.of(database.addAttributes(wanted.collection(), attributes));
   }
 
-  private CollectionDescription alter(CollectionDocument wanted) {
-    return CollectionDescription.of(wanted.alterIn(database));
+  private static AlterationDocument alteration(byte[] body) {
+    return AlterationDocument.read(Json.readRequest(body, JsonNode.class, "body"));
   }
 
   private CollectionDescription stage(CollectionStaging wanted) {

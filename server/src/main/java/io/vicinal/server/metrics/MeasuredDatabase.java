@@ -11,6 +11,7 @@ import io.vicinal.server.flight.BatchCollection;
 import io.vicinal.server.flight.BatchDatabase;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** A database whose operations are counted, whoever asks for them. */
 public final class MeasuredDatabase implements BatchDatabase {
@@ -72,10 +73,20 @@ public final class MeasuredDatabase implements BatchDatabase {
     }
 
     @Override
-    public VectorCollection alterCollection(String name, CollectionSchema schema) {
+    public VectorCollection alterCollection(String name, UnaryOperator<CollectionSchema> change) {
       return metrics.measure(
           Operation.ALTER_COLLECTION,
-          () -> new MeasuredCollection(inner.database().alterCollection(name, schema), metrics));
+          () -> new MeasuredCollection(inner.database().alterCollection(name, change), metrics));
+    }
+
+    @Override
+    public VectorCollection revertAlteration(
+        String name, CollectionSchema altered, CollectionSchema before) {
+      return metrics.measure(
+          Operation.ALTER_COLLECTION,
+          () ->
+              new MeasuredCollection(
+                  inner.database().revertAlteration(name, altered, before), metrics));
     }
 
     @Override

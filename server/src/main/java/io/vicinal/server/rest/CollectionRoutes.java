@@ -1,11 +1,13 @@
 package io.vicinal.server.rest;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.protocol.AlterationDocument;
 import io.vicinal.protocol.CollectionDescription;
 import io.vicinal.protocol.CollectionDocument;
 import io.vicinal.protocol.CollectionList;
@@ -81,14 +83,14 @@ final class CollectionRoutes {
   private void alter(Exchange exchange) {
     exchange.advise(Remedy.SCHEMA);
     exchange.allowParameters();
-    CollectionDocument wanted = exchange.body(CollectionDocument.class);
-    if (!wanted.name().equals(exchange.collectionName())) {
+    AlterationDocument wanted = AlterationDocument.read(exchange.body(JsonNode.class));
+    if (!wanted.to().name().equals(exchange.collectionName())) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           "name '%s' in a new schema; expected '%s', as in the path"
-              .formatted(wanted.name(), exchange.collectionName()));
+              .formatted(wanted.to().name(), exchange.collectionName()));
     }
-    exchange.answer(200, describe(wanted.alterIn(database.apply(exchange.caller()))));
+    exchange.answer(200, describe(wanted.applyTo(database.apply(exchange.caller()))));
   }
 
   private void flush(Exchange exchange) {

@@ -10,6 +10,7 @@ import io.vicinal.cluster.ApiKeys;
 import io.vicinal.cluster.ClusterChanges;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.protocol.AliasDocument;
+import io.vicinal.protocol.AlterationDocument;
 import io.vicinal.protocol.BackupDocument;
 import io.vicinal.protocol.BackupList;
 import io.vicinal.protocol.BackupReference;
@@ -78,6 +79,7 @@ class OpenApiTest {
   private static final Map<String, Class<? extends Record>> DOCUMENTS =
       Map.ofEntries(
           Map.entry("Collection", CollectionDocument.class),
+          Map.entry("Alteration", AlterationDocument.class),
           Map.entry("VectorField", CollectionDocument.VectorDocument.class),
           Map.entry("Hnsw", CollectionDocument.HnswDocument.class),
           Map.entry("CollectionDescription", CollectionDescription.class),

@@ -63,6 +63,26 @@ class RestTest {
   }
 
   @Test
+  void altersACollectionOnlyFromTheDefinitionThatItHas() {
+    String plain = "{'name': 'owned', 'vectors': {'v': {'dimension': 2, 'metric': 'dot'}}%s}";
+    String bare = plain.formatted("");
+    String ofSearch = plain.formatted(", 'properties': {'team': 'search'}");
+    String ofAds = plain.formatted(", 'properties': {'team': 'ads'}");
+    String route = "/v1/collections/owned/schema";
+    String step = "{'from': %s, 'to': %s}";
+    assertThat(node.post("/v1/collections", bare).status()).isEqualTo(201);
+    assertThat(node.post(route, ofSearch).status()).isEqualTo(200);
+
+    assertThat(node.post(route, step.formatted(bare, ofAds)).body()).contains("CONDITION_FAILED");
+    assertThat(node.post(route, ofAds).body()).contains("property 'team' is 'search'");
+
+    assertThat(node.post(route, step.formatted(ofSearch, ofAds)).body()).contains("\"ads\"");
+    assertThat(node.post(route, step.formatted(ofSearch, ofAds)).status())
+        .as("a repetition")
+        .isEqualTo(200);
+  }
+
+  @Test
   void upsertsGetsAndDeletesRecords() {
     String records = books("crud");
 

@@ -22,10 +22,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.spark.sql.connector.catalog.TableChange;
@@ -67,7 +70,7 @@ public final class Alteration {
    * @throws UnsupportedOperationException for a kind of change that no collection takes
    */
   public static void run(CollectionHandle collection, List<TableChange> changes) {
-    of(collection.spec(), changes).send(collection);
+    of(collection.spec(), changes).send(collection, present -> of(present, changes));
   }
 
   /** As {@link #run}, but nothing is sent. */
@@ -105,10 +108,36 @@ public final class Alteration {
     return new CollectionSpec(spec.name(), schema, spec.shards());
   }
 
-  void send(CollectionHandle collection) {
-    if (!schema.equals(spec.schema())) {
-      Connections.to(collection.connection()).alterCollection(collection.name(), schema);
+  CollectionSchema before() {
+    return spec.schema();
+  }
+
+  boolean changesNothing() {
+    return schema.equals(before());
+  }
+
+  /**
+   * Alters the collection, and returns the alteration that was made.
+   *
+   * @param again the same changes for another schema, if somebody else has altered it meanwhile
+   */
+  Alteration send(CollectionHandle collection, Function<CollectionSpec, Alteration> again) {
+    AtomicReference<Alteration> last = new AtomicReference<>(this);
+    if (!changesNothing()) {
+      Connections.to(collection.connection())
+          .alterCollection(
+              collection.name(),
+              present -> {
+                last.set(present.equals(before()) ? this : again.apply(spec.withSchema(present)));
+                return Objects.requireNonNull(last.get()).schema;
+              });
     }
+    Alteration sent = Objects.requireNonNull(last.get());
+    sent.warnOfArrays();
+    return sent;
+  }
+
+  private void warnOfArrays() {
     for (String column : addedArrays) {
       logger.warn(
           "column '{}' is added as an attribute, without an index; a vector column needs the"

@@ -6,6 +6,7 @@ import io.vicinal.spark.interop.CaseClasses;
 import io.vicinal.spark.interop.Functions;
 import io.vicinal.spark.interop.Plans;
 import io.vicinal.spark.interop.Seqs;
+import io.vicinal.spark.write.Evolution;
 import io.vicinal.spark.write.Replacement;
 import io.vicinal.spark.write.WriteSettings;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -110,7 +112,7 @@ final class MergePlanning extends ResolvedWriteRule {
         .select(columns);
   }
 
-  private static Runnable evolution(DraftCatalog catalog, Dataset<Row> rows) {
+  private static Supplier<Evolution> evolution(DraftCatalog catalog, Dataset<Row> rows) {
     VicinalTable table = catalog.stored();
     return () ->
         new PlannedWrite(Replacement.NONE, Optional.of(rows))

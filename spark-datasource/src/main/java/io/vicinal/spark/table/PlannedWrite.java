@@ -1,9 +1,11 @@
 package io.vicinal.spark.table;
 
+import io.vicinal.api.CollectionSpec;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.connection.TableOption;
+import io.vicinal.spark.write.Evolution;
 import io.vicinal.spark.write.OnError;
 import io.vicinal.spark.write.Rehearsal;
 import io.vicinal.spark.write.Replacement;
@@ -12,6 +14,7 @@ import io.vicinal.spark.write.WriteSettings;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.connector.write.LogicalWriteInfo;
@@ -55,10 +58,10 @@ record PlannedWrite(Replacement overwritten, Optional<Dataset<Row>> merged) {
   }
 
   /**
-   * Columns are added before rows are staged, and cannot be dropped. So the rows of a job are
-   * checked first, and one that would fail the job leaves the table as it is.
+   * Columns are added before rows are staged, and stay if others write meanwhile. So the rows of a
+   * job are checked first, and one that would fail the job never alters the table.
    */
-  void evolve(
+  Evolution evolve(
       CollectionHandle planned,
       StructType columns,
       Map<String, String> declared,
@@ -67,11 +70,17 @@ record PlannedWrite(Replacement overwritten, Optional<Dataset<Row>> merged) {
     if (declared.isEmpty()
         && Arrays.stream(columns.fieldNames())
             .allMatch(name -> ColumnNames.find(known, name).isPresent())) {
-      return;
+      return Evolution.NONE;
     }
     CollectionHandle collection = CollectionHandle.find(planned.connection(), planned.name());
-    Alteration alteration = new Alteration(collection.spec());
-    alteration.merge(columns, declared, merged.map(Dimensions::in).orElse(Dimensions.NONE));
+    Dimensions dimensions = merged.map(Dimensions::in).orElse(Dimensions.NONE);
+    Function<CollectionSpec, Alteration> merge =
+        present -> {
+          Alteration wider = new Alteration(present);
+          wider.merge(columns, declared, dimensions);
+          return wider;
+        };
+    Alteration alteration = merge.apply(collection.spec());
     Rehearsal.checkColumns(columns, alteration.result());
     if (merged.isPresent()) {
       Dataset<Row> rows = Dimensions.unobserved(merged.get());
@@ -81,6 +90,6 @@ record PlannedWrite(Replacement overwritten, Optional<Dataset<Row>> merged) {
         Rehearsal.runQuery(rows);
       }
     }
-    alteration.send(collection);
+    return new AddedColumns(collection, alteration, merge);
   }
 }

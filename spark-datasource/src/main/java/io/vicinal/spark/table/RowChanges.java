@@ -5,9 +5,11 @@ import io.vicinal.api.SparseField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.columns.KeyColumn;
 import io.vicinal.spark.write.AtomicWrite;
+import io.vicinal.spark.write.Evolution;
 import io.vicinal.spark.write.PreparedWrite;
 import io.vicinal.spark.write.Replacement;
 import java.util.List;
+import java.util.function.Supplier;
 import org.apache.spark.sql.connector.expressions.Expressions;
 import org.apache.spark.sql.connector.expressions.NamedReference;
 import org.apache.spark.sql.connector.read.ScanBuilder;
@@ -23,7 +25,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  *
  * @param preparation see {@link PreparedWrite}
  */
-record RowChanges(VicinalTable table, Command command, Runnable preparation)
+record RowChanges(VicinalTable table, Command command, Supplier<Evolution> preparation)
     implements SupportsDelta {
   RowChanges {
     List<String> sparse =

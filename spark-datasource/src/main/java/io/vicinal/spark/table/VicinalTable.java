@@ -15,6 +15,7 @@ import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.read.PredicateTranslation;
 import io.vicinal.spark.read.VicinalScanBuilder;
 import io.vicinal.spark.write.Commit;
+import io.vicinal.spark.write.Evolution;
 import io.vicinal.spark.write.RecordDeletion;
 import io.vicinal.spark.write.WriteSettings;
 import java.util.Arrays;
@@ -124,7 +125,7 @@ public sealed class VicinalTable
 
   @Override
   public RowLevelOperationBuilder newRowLevelOperationBuilder(RowLevelOperationInfo info) {
-    return () -> new RowChanges(this, info.command(), () -> {});
+    return () -> new RowChanges(this, info.command(), () -> Evolution.NONE);
   }
 
   WriteSettings writeSettings(LogicalWriteInfo info) {

@@ -1,39 +1,48 @@
 package io.vicinal.spark.write;
 
+import java.util.function.Supplier;
 import org.apache.spark.sql.connector.metric.CustomMetric;
 import org.apache.spark.sql.connector.metric.CustomTaskMetric;
 import org.apache.spark.sql.connector.write.BatchWrite;
 import org.apache.spark.sql.connector.write.DeltaBatchWrite;
 import org.apache.spark.sql.connector.write.DeltaWrite;
+import org.apache.spark.sql.connector.write.DeltaWriterFactory;
+import org.apache.spark.sql.connector.write.PhysicalWriteInfo;
 import org.apache.spark.sql.connector.write.Write;
+import org.apache.spark.sql.connector.write.WriterCommitMessage;
+import org.apache.spark.sql.connector.write.streaming.StreamingDataWriterFactory;
 import org.apache.spark.sql.connector.write.streaming.StreamingWrite;
 
-/** A write before which the driver has something to do, which planning alone must not do. */
+/**
+ * A write that may add columns, which planning alone must not do. They are added as late as can be,
+ * when Spark asks for the factory of writers: from then on it reports every failure and
+ * cancellation by an abort, which takes them back.
+ */
 public sealed class PreparedWrite implements Write {
-  private final Runnable preparation;
+  private final Supplier<Evolution> preparation;
   private final Write write;
 
-  /** The preparation is run just before the tasks. */
-  PreparedWrite(Runnable preparation, Write write) {
+  /** The preparation checks the write and finds its columns, when the job begins. */
+  PreparedWrite(Supplier<Evolution> preparation, Write write) {
     this.preparation = preparation;
     this.write = write;
   }
 
   /** The same for the write of an UPDATE, MERGE or DELETE. */
-  public static DeltaWrite ofChanges(Runnable preparation, DeltaWrite write) {
+  public static DeltaWrite ofChanges(Supplier<Evolution> preparation, DeltaWrite write) {
     return new OfChanges(preparation, write);
   }
 
   @Override
   public BatchWrite toBatch() {
-    preparation.run();
-    return write.toBatch();
+    Evolution evolution = preparation.get();
+    return new Job(evolution, (DeltaBatchWrite) write.toBatch());
   }
 
   @Override
   public StreamingWrite toStreaming() {
-    preparation.run();
-    return write.toStreaming();
+    Evolution evolution = preparation.get();
+    return new Epochs(evolution, write.toStreaming());
   }
 
   @Override
@@ -57,13 +66,79 @@ public sealed class PreparedWrite implements Write {
   }
 
   private static final class OfChanges extends PreparedWrite implements DeltaWrite {
-    OfChanges(Runnable preparation, DeltaWrite write) {
+    OfChanges(Supplier<Evolution> preparation, DeltaWrite write) {
       super(preparation, write);
     }
 
     @Override
     public DeltaBatchWrite toBatch() {
       return (DeltaBatchWrite) super.toBatch();
+    }
+  }
+
+  private record Job(Evolution evolution, DeltaBatchWrite job) implements DeltaBatchWrite {
+    @Override
+    public DeltaWriterFactory createBatchWriterFactory(PhysicalWriteInfo info) {
+      DeltaWriterFactory writers = job.createBatchWriterFactory(info);
+      evolution.apply();
+      return writers;
+    }
+
+    @Override
+    public boolean useCommitCoordinator() {
+      return job.useCommitCoordinator();
+    }
+
+    @Override
+    public void commit(WriterCommitMessage[] messages) {
+      job.commit(messages);
+    }
+
+    @Override
+    public void abort(WriterCommitMessage[] messages) {
+      try {
+        job.abort(messages);
+      } finally {
+        evolution.revert();
+      }
+    }
+
+    @Override
+    public String toString() {
+      return job.toString();
+    }
+  }
+
+  private record Epochs(Evolution evolution, StreamingWrite stream) implements StreamingWrite {
+    @Override
+    public StreamingDataWriterFactory createStreamingWriterFactory(PhysicalWriteInfo info) {
+      StreamingDataWriterFactory writers = stream.createStreamingWriterFactory(info);
+      evolution.apply();
+      return writers;
+    }
+
+    @Override
+    public boolean useCommitCoordinator() {
+      return stream.useCommitCoordinator();
+    }
+
+    @Override
+    public void commit(long epoch, WriterCommitMessage[] messages) {
+      stream.commit(epoch, messages);
+    }
+
+    @Override
+    public void abort(long epoch, WriterCommitMessage[] messages) {
+      try {
+        stream.abort(epoch, messages);
+      } finally {
+        evolution.revert();
+      }
+    }
+
+    @Override
+    public String toString() {
+      return stream.toString();
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.vicinal.spark.write;
 
 import io.vicinal.spark.connection.CollectionHandle;
+import java.util.function.Supplier;
 import org.apache.spark.sql.connector.write.LogicalWriteInfo;
 import org.apache.spark.sql.connector.write.SupportsTruncate;
 import org.apache.spark.sql.connector.write.Write;
@@ -17,7 +18,7 @@ public final class VicinalWriteBuilder
   private final LogicalWriteInfo info;
   private final WriteSettings settings;
   private final Replacement overwritten;
-  private final Runnable preparation;
+  private final Supplier<Evolution> preparation;
   private Replacement replacement = Replacement.NONE;
 
   /**
@@ -31,7 +32,7 @@ public final class VicinalWriteBuilder
       LogicalWriteInfo info,
       WriteSettings settings,
       Replacement overwritten,
-      Runnable preparation) {
+      Supplier<Evolution> preparation) {
     this.collection = collection;
     this.info = info;
     this.settings = settings;
