@@ -13,6 +13,7 @@ import kernels
 from ann import commandline, machine, options, tables
 from ann.commandline import positive, say
 from ann.errors import Refused
+
 from cluster import processes
 
 PROG = "bin/bench collections"
