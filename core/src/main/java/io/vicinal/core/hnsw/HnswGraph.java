@@ -92,9 +92,14 @@ final class HnswGraph {
   HnswGraph(HnswParameters parameters, long seed, int expectedNodes) {
     this.parameters = parameters;
     this.seed = seed;
-    this.nodes = new IntTable(NODE_COLUMNS, expectedNodes);
-    this.ground = new IntTable(parameters.maxM0(), expectedNodes);
-    this.upper = new IntTable(parameters.maxM(), expectedNodes / parameters.m());
+    this.nodes = table(NODE_COLUMNS, expectedNodes);
+    this.ground = table(parameters.maxM0(), expectedNodes);
+    this.upper = table(parameters.maxM(), expectedNodes / parameters.m());
+  }
+
+  /** A table of unknown size grows by 16 KiB at a time: a node may have hundreds of tiny graphs. */
+  private static IntTable table(int width, int expectedRows) {
+    return new IntTable(width, expectedRows > 0 ? expectedRows : Math.max(1, 4096 / width));
   }
 
   private HnswGraph(HnswGraph complete) {
