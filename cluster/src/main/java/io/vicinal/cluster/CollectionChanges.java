@@ -77,12 +77,12 @@ final class CollectionChanges {
   synchronized ShardedCollection create(CollectionSpec spec) {
     awaitLatest();
     aliases().requireNone(spec.name());
-    logs.requireRoom(spec.shards());
-    UUID uuid = UUID.randomUUID();
-    Creation creation = new Creation(uuid, spec, ShardNodes.ofAll(place(uuid, spec.shards())));
     if (metadata.find(spec.name()).isPresent()) {
       throw exists(spec.name());
     }
+    logs.requireRoom(spec.shards());
+    UUID uuid = UUID.randomUUID();
+    Creation creation = new Creation(uuid, spec, ShardNodes.ofAll(place(uuid, spec.shards())));
     requireCreated(spec, change(() -> metadata.create(creation)));
     try {
       return find(spec.name());

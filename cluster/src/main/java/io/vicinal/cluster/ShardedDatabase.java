@@ -9,9 +9,11 @@ import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.entry.EntryHeader;
+import io.vicinal.cluster.log.BudgetedLogs;
 import io.vicinal.cluster.log.EncryptedLogs;
 import io.vicinal.cluster.log.LogStatus;
 import io.vicinal.cluster.log.LogStorage;
+import io.vicinal.cluster.log.ProcessLimit;
 import io.vicinal.cluster.log.ReplicatedLogs;
 import io.vicinal.cluster.metadata.CatalogTransfer;
 import io.vicinal.cluster.metadata.MetadataTrimming;
@@ -184,7 +186,11 @@ public final class ShardedDatabase implements VectorDatabase {
     OpenCollections collections = new OpenCollections(directory, context, options);
     teardown.add(collections::close);
     MembersFile known = MembersFile.open(directory, EntryHeader.NEWEST);
-    ReplicatedLogs started = EncryptedLogs.over(starting.apply(first), keys);
+    ReplicatedLogs started =
+        new BudgetedLogs(
+            EncryptedLogs.over(starting.apply(first), keys),
+            options.budget(),
+            ProcessLimit.ofProcess());
     teardown.add(started::close);
     VersionAgreement versions =
         new VersionAgreement(known, membership.node(), context.nodes()::names, started.peers());

@@ -2,11 +2,13 @@ package io.vicinal.cluster;
 
 import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.RecordId;
+import io.vicinal.cluster.log.SimulatedReplicatedLogs;
 import io.vicinal.cluster.ratis.RatisOptions;
 import io.vicinal.core.backup.Backup;
 import io.vicinal.core.backup.BackupStore;
@@ -14,6 +16,7 @@ import io.vicinal.core.backup.Compression;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.encryption.Secrets;
 import io.vicinal.core.encryption.TestKeys;
+import io.vicinal.core.memory.MemoryBudget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +28,25 @@ import org.junit.jupiter.api.io.TempDir;
 /** A life with real logs, in short; {@link ShardedDatabaseIT} has the rest. */
 class ShardedDatabaseTest {
   private static final ShardedOptions OPTIONS = ShardedOptions.DEFAULT.withThreads(2, 2);
+
+  @Test
+  void refusesACollectionBeyondItsMemoryBeforeAnythingIsMade() {
+    SimulatedReplicatedLogs small = SimulatedReplicatedLogs.create();
+    ShardedOptions options = ShardedOptions.within(MemoryBudget.ofHeap(16 << 20));
+    try (ShardedDatabase database = SimulatedDatabase.open(options, small)) {
+      database.createCollection(Points.spec(12));
+      CollectionSpec more = new CollectionSpec("more", Points.SCHEMA, 12);
+
+      assertThatThrownBy(() -> database.createCollection(more))
+          .hasMessageContainingAll("12 more shards", "holds 12", "memory", "drop", "-Xmx");
+      assertThatThrownBy(() -> database.createCollection(Points.spec(12)))
+          .hasMessageContaining("exists already");
+      assertThat(small.onDisk()).hasSize(1 + 12);
+
+      database.dropCollection("points");
+      assertThat(database.createCollection(more).shards()).isEqualTo(12);
+    }
+  }
 
   @Test
   void recoversWhatWasAcknowledgedWhenItIsOpenedAgain(@TempDir Path path) {

@@ -323,11 +323,15 @@ final class RatisStateMachine extends BaseStateMachine {
   VicinalException stopped() {
     return new VicinalException(
         ErrorCode.READ_ONLY,
-        name
-            + " takes no more writes: "
-            + cause()
-            + "; it does after a restart that succeeds, or in a cluster when a full disk has room",
+        name + " takes no more writes: " + cause() + "; it does after " + remedy(),
         failure);
+  }
+
+  private String remedy() {
+    Throwable cause = failure;
+    return cause != null && cause.getCause() instanceof OutOfMemoryError
+        ? "a restart with more memory (-Xmx, -XX:MaxDirectMemorySize)"
+        : "a restart that succeeds, or in a cluster when a full disk has room";
   }
 
   private String cause() {

@@ -22,7 +22,9 @@ public record UnopenedCollection(CatalogEntry entry, String part, RuntimeExcepti
 
   /** A new error for somebody who asks for the collection. */
   public VicinalException error() {
-    if (code() == ErrorCode.UNAVAILABLE || code() == ErrorCode.INVALID_CONFIGURATION) {
+    if (code() == ErrorCode.UNAVAILABLE
+        || code() == ErrorCode.OVERLOADED
+        || code() == ErrorCode.INVALID_CONFIGURATION) {
       // Nothing is known to be wrong with its files.
       return new VicinalException(code(), part + " is not open: " + cause.getMessage(), cause);
     }
