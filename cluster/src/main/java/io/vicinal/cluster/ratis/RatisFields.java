@@ -52,15 +52,14 @@ final class RatisFields {
   }
 
   private static Field field(Object owner, String name) throws NoSuchFieldException {
-    for (Class<?> type = owner.getClass(); type != null; type = type.getSuperclass()) {
-      for (Field field : type.getDeclaredFields()) {
-        if (field.getName().equals(name)) {
-          field.setAccessible(true);
-          return field;
-        }
-      }
+    Field field;
+    try {
+      field = owner.getClass().getDeclaredField(name);
+    } catch (NoSuchFieldException e) {
+      field = owner.getClass().getSuperclass().getDeclaredField(name);
     }
-    throw new NoSuchFieldException(name);
+    field.setAccessible(true);
+    return field;
   }
 
   private static LinkageError missing(Object owner, String name, Exception cause) {

@@ -3,6 +3,7 @@ package io.vicinal.cluster.ratis;
 import java.time.Duration;
 import java.util.AbstractQueue;
 import java.util.Iterator;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
@@ -21,14 +22,17 @@ final class WriterTasks extends AbstractQueue<Object> {
   /** Without a task for so long, a log is idle. Less than the writer waits for one. */
   private static final long IDLE_NANOS = Duration.ofMillis(900).toNanos();
 
+  private final Object writer;
   private final Queue<Object> tasks;
   private final ToLongFunction<Object> entryBytes;
   private final WriteBuffer buffer;
   private final Runnable whileIdle;
+  private Optional<Object> file = Optional.empty();
   private long lastTask = System.nanoTime();
 
   @SuppressWarnings("unchecked") // Both are of Ratis' tasks, whose class is not public.
   private WriterTasks(Object writer, Object queue, Runnable whileIdle) {
+    this.writer = writer;
     this.tasks = RatisFields.read(queue, "q", Queue.class);
     this.entryBytes = RatisFields.read(queue, "getNumBytes", ToLongFunction.class);
     this.buffer = new WriteBuffer(writer);
@@ -36,7 +40,7 @@ final class WriterTasks extends AbstractQueue<Object> {
   }
 
   /**
-   * Has the writer of an open log size its {@link WriteBuffer}.
+   * Has the writer of an open log size its {@link WriteBuffer}, and use a {@link FastChecksum}.
    *
    * @param whileIdle is run about once a second while nothing is written, and must not block
    */
@@ -60,6 +64,7 @@ final class WriterTasks extends AbstractQueue<Object> {
     Object next = tasks.peek();
     if (next != null) {
       lastTask = System.nanoTime();
+      followFile();
       return buffer.fit(entryBytes.applyAsLong(next)) ? tasks.poll() : null;
     }
     buffer.shrink();
@@ -67,6 +72,14 @@ final class WriterTasks extends AbstractQueue<Object> {
       whileIdle.run();
     }
     return null;
+  }
+
+  private void followFile() {
+    Optional<Object> open = RatisFields.find(writer, "out");
+    if (!open.equals(file)) {
+      open.ifPresent(FastChecksum::install);
+      file = open;
+    }
   }
 
   @Override
