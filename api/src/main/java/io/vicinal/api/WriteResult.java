@@ -4,7 +4,7 @@ package io.vicinal.api;
  * What an acknowledged write did.
  *
  * @param sequenceNumber the position of the write in the order of all writes; a later write has a
- *     larger one, small concurrent writes may share one
+ *     larger one, writes that are under way together may share one, also batches of a stream
  * @param upserted number of records inserted, replaced or patched; what came too late for its
  *     {@linkplain CollectionSchema#versionField version} is not counted
  * @param deleted number of records removed; a delete of an absent record is not counted

@@ -2,10 +2,8 @@ package io.vicinal.arrow;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.ReadableByteChannel;
 import java.util.List;
 import org.apache.arrow.flatbuf.RecordBatch;
@@ -13,9 +11,7 @@ import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.OutOfMemoryException;
 import org.apache.arrow.vector.VectorLoader;
 import org.apache.arrow.vector.VectorSchemaRoot;
-import org.apache.arrow.vector.VectorUnloader;
 import org.apache.arrow.vector.ipc.ReadChannel;
-import org.apache.arrow.vector.ipc.WriteChannel;
 import org.apache.arrow.vector.ipc.message.ArrowRecordBatch;
 import org.apache.arrow.vector.ipc.message.MessageSerializer;
 import org.apache.arrow.vector.types.pojo.Field;
@@ -26,9 +22,6 @@ import org.apache.arrow.vector.types.pojo.Schema;
  * which both sides know. This is how a write is kept in a log.
  */
 public final class BatchMessages {
-  /** About what a message has beside its columns; more is allocated when it is not enough. */
-  private static final int EXPECTED_METADATA_BYTES = 1024;
-
   private BatchMessages() {}
 
   /** The message of a batch, whose memory is copied once. */
@@ -38,14 +31,10 @@ public final class BatchMessages {
 
   /** The same behind some bytes of the caller's. */
   public static ByteBuffer encode(byte[] header, VectorSchemaRoot batch) {
-    try (ArrowRecordBatch message = new VectorUnloader(batch).getRecordBatch()) {
-      long expected = header.length + message.computeBodyLength() + EXPECTED_METADATA_BYTES;
-      Output bytes = new Output((int) Math.min(expected, Integer.MAX_VALUE / 2));
-      bytes.writeBytes(header);
-      MessageSerializer.serialize(new WriteChannel(Channels.newChannel(bytes)), message);
-      return bytes.written();
-    } catch (IOException e) {
-      throw new VicinalException(ErrorCode.INTERNAL, "cannot encode a batch", e);
+    try (BatchMessage message = BatchMessage.of(batch)) {
+      ByteBuffer bytes = ByteBuffer.allocate(Math.addExact(header.length, message.bytes()));
+      message.writeTo(bytes.put(header));
+      return bytes.flip();
     }
   }
 
@@ -132,17 +121,6 @@ public final class BatchMessages {
   /** Columns and what they consist of, each of which a message has a node of. */
   private static int nodes(List<Field> fields) {
     return fields.stream().mapToInt(field -> 1 + nodes(field.getChildren())).sum();
-  }
-
-  /** A stream whose bytes can be used without copying them again. */
-  private static final class Output extends ByteArrayOutputStream {
-    Output(int expectedBytes) {
-      super(expectedBytes);
-    }
-
-    ByteBuffer written() {
-      return ByteBuffer.wrap(buf, 0, count);
-    }
   }
 
   /** What is in a buffer, as a channel. */

@@ -116,6 +116,15 @@ final class FollowingCollection extends ShardedCollection {
     return call(layout -> fitted(batch, layout, all -> layout.commitBatch(transaction, all)));
   }
 
+  @Override
+  public List<WriteResult> writeLeading(List<VectorSchemaRoot> batches) {
+    return call(
+        layout ->
+            layout.schema().equals(first.schema())
+                ? layout.writeLeading(batches)
+                : List.of(fitted(batches.get(0), layout, layout::writeBatch)));
+  }
+
   /** A batch of this handle may be from before the layout's last attributes. */
   private WriteResult fitted(
       VectorSchemaRoot batch,

@@ -176,7 +176,7 @@ final class LeaderCalls {
         peers.ask(node, request.encode()).thenApply(Applied::decode);
     return switch (request.kind()) {
       case READ -> soon(node, answer);
-      case WRITE, WRITE_CONDITIONALLY, COMMIT, STEP -> whileLeading(node, answer);
+      case WRITE, WRITE_ALL, WRITE_CONDITIONALLY, COMMIT, STEP -> whileLeading(node, answer);
       default -> answer;
     };
   }

@@ -107,7 +107,7 @@ final class PeerAnswers implements PeerHandler {
   public CompletableFuture<ByteBuffer> answer(ByteBuffer bytes) {
     PeerRequest request = PeerRequest.decode(bytes);
     return switch (request.kind()) {
-      case SUBMIT, WRITE, WRITE_CONDITIONALLY, COMMIT, STEP, READ, CUT, FREEZE ->
+      case SUBMIT, WRITE, WRITE_ALL, WRITE_CONDITIONALLY, COMMIT, STEP, READ, CUT, FREEZE ->
           opened().lead(request).thenApply(Applied::encode);
       case OFFER_STATE ->
           done(opened().offers().offer(opened().shard(request.group()), request.body()).encode());

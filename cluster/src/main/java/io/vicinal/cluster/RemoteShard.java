@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.arrow.vector.VectorSchemaRoot;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -237,6 +238,12 @@ final class RemoteShard implements ShardAccess {
   public CompletableFuture<WriteResult> write(EntryBatch batch) {
     requireOpen();
     return changes.write(batch);
+  }
+
+  @Override
+  public CompletableFuture<List<WriteResult>> writeLeading(List<VectorSchemaRoot> batches) {
+    requireOpen();
+    return changes.writeLeading(batches);
   }
 
   /** Entries behind a freeze have numbers that writes to the shards after the split have, too. */

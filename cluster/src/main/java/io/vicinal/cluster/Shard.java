@@ -41,6 +41,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.apache.arrow.vector.VectorSchemaRoot;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -295,6 +296,12 @@ final class Shard implements ShardAccess {
   public CompletableFuture<WriteResult> write(EntryBatch batch) {
     writes.requireOpen();
     return changes.write(batch);
+  }
+
+  @Override
+  public CompletableFuture<List<WriteResult>> writeLeading(List<VectorSchemaRoot> batches) {
+    writes.requireOpen();
+    return changes.writeLeading(batches);
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.vicinal.cluster.peer.CutStep;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.split.Freeze;
+import io.vicinal.core.engine.BatchOutcome;
 import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.Ending;
 import io.vicinal.core.engine.EntryBatch;
@@ -23,10 +24,12 @@ import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.ledger.Step;
 import io.vicinal.core.ledger.StepOutcome;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.apache.arrow.vector.VectorSchemaRoot;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,9 +46,23 @@ record ShardChanges(String name, UUID group, LeaderCalls leader, WriteBudget bud
   /** Writes a batch that fits the schema; it is copied at once. */
   CompletableFuture<WriteResult> write(EntryBatch batch) {
     Kind kind = kind(batch);
-    ByteBuffer message = EntryBatchFormat.encode(batch);
+    CompletableFuture<List<WriteResult>> written =
+        kind == Kind.WRITE
+            ? writeLeading(List.of(batch.changes()))
+            : write(kind, EntryBatchFormat.encode(batch));
+    return written.thenApply(results -> results.get(0));
+  }
+
+  /** See {@link io.vicinal.cluster.shard.ShardAccess#writeLeading}. */
+  CompletableFuture<List<WriteResult>> writeLeading(List<VectorSchemaRoot> batches) {
+    return leader.knows(PeerRequest.WITH_WRITE_ALL)
+        ? write(Kind.WRITE_ALL, LogEntry.encodeWrites(batches))
+        : write(Kind.WRITE, EntryBatchFormat.encode(EntryBatch.of(batches.get(0))));
+  }
+
+  private CompletableFuture<List<WriteResult>> write(Kind kind, ByteBuffer body) {
     return budget
-        .during(name, message.remaining(), () -> leader.call(new PeerRequest(kind, group, message)))
+        .during(name, body.remaining(), () -> leader.call(new PeerRequest(kind, group, body)))
         .thenApply(ShardChanges::written);
   }
 
@@ -65,8 +82,10 @@ record ShardChanges(String name, UUID group, LeaderCalls leader, WriteBudget bud
     return WriteBatches.isConditional(batch.changes()) ? Kind.WRITE_CONDITIONALLY : Kind.WRITE;
   }
 
-  private static WriteResult written(Applied applied) {
-    return WriteOutcomes.decode(applied.sequenceNumber(), applied.result()).get(0).result();
+  private static List<WriteResult> written(Applied applied) {
+    return WriteOutcomes.decode(applied.sequenceNumber(), applied.result()).stream()
+        .map(BatchOutcome::result)
+        .toList();
   }
 
   /**

@@ -15,6 +15,7 @@ import io.vicinal.cluster.transaction.SegmentRoom;
 import io.vicinal.core.engine.BatchOutcome;
 import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.ledger.Step;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -33,7 +34,7 @@ record ShardLeader(
     SegmentRoom room) {
   CompletableFuture<Applied> answer(PeerRequest request) {
     return switch (request.kind()) {
-      case WRITE, WRITE_CONDITIONALLY, COMMIT -> cuts.admit(() -> answerNow(request));
+      case WRITE, WRITE_ALL, WRITE_CONDITIONALLY, COMMIT -> cuts.admit(() -> answerNow(request));
       case STEP -> cuts.admitStep(request.body(), () -> answerNow(request));
       case CUT -> cut(CutStep.decode(request.body()));
       default -> answerNow(request);
@@ -63,7 +64,7 @@ record ShardLeader(
         engine.checkpoint();
         yield log.submit(request.body()).thenApply(done -> Freeze.requireAccepted(done, name));
       }
-      case WRITE, WRITE_CONDITIONALLY, COMMIT -> write(request);
+      case WRITE, WRITE_ALL, WRITE_CONDITIONALLY, COMMIT -> write(request.kind(), request.body());
       case STEP -> {
         admit(StepEntries.decode(LogEntry.decode(request.body(), name), name));
         yield writes.step(request.body());
@@ -90,13 +91,22 @@ record ShardLeader(
     };
   }
 
-  private CompletableFuture<Applied> write(PeerRequest request) {
-    if (request.kind() != Kind.WRITE) {
-      engine.admission().checkPatches(request.body());
+  private CompletableFuture<Applied> write(Kind kind, ByteBuffer body) {
+    if (kind == Kind.WRITE_ALL) {
+      LogEntry.decode(body, name).parts().forEach(batch -> admit(Kind.WRITE, batch));
+      return writes.writeAll(body).thenApply(ShardLeader::applied);
     }
+    admit(kind, body);
     return writes
-        .write(request.body(), request.kind() == Kind.WRITE_CONDITIONALLY)
-        .thenApply(ShardLeader::applied);
+        .write(body, kind == Kind.WRITE_CONDITIONALLY)
+        .thenApply(result -> applied(List.of(result)));
+  }
+
+  /** Every batch passes here before it is logged, however it came. */
+  private void admit(Kind kind, ByteBuffer batch) {
+    if (kind != Kind.WRITE) {
+      engine.admission().checkPatches(batch);
+    }
   }
 
   private void admit(Step step) {
@@ -108,8 +118,8 @@ record ShardLeader(
     }
   }
 
-  private static Applied applied(WriteResult result) {
-    return new Applied(
-        result.sequenceNumber(), WriteOutcomes.encode(List.of(BatchOutcome.of(result))));
+  private static Applied applied(List<WriteResult> ofOneEntry) {
+    List<BatchOutcome> outcomes = ofOneEntry.stream().map(BatchOutcome::of).toList();
+    return new Applied(ofOneEntry.get(0).sequenceNumber(), WriteOutcomes.encode(outcomes));
   }
 }

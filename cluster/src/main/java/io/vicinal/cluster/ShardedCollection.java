@@ -231,6 +231,50 @@ public sealed class ShardedCollection implements VectorCollection permits Follow
     return submit(EntryBatch.of(transaction, batch));
   }
 
+  /**
+   * Applies the first of a writer's batches as {@link #writeBatch} does, and as many of the next as
+   * can share its log entry, and so its sync and its fate. The caller offers the rest again.
+   *
+   * <p>That takes a collection of one shard. Of several, one could fail while another had its part
+   * of a later batch.
+   *
+   * @param batches at least one; they stay the caller's
+   * @return what each did that was applied, at least the first
+   * @throws VicinalException that of the first. Later ones have had no effect unless it has
+   */
+  public List<WriteResult> writeLeading(List<VectorSchemaRoot> batches) {
+    requireChangeable();
+    List<VectorSchemaRoot> together =
+        shards.size() == 1 && batches.size() > 1
+            ? batches.stream().takeWhile(this::canShareAnEntry).toList()
+            : List.of();
+    if (!together.isEmpty()) {
+      try {
+        return FutureValue.of(shards.get(0).writeLeading(together));
+      } catch (VicinalException e) {
+        // There may be memory for the first alone, or it may only delete.
+        if (e.code() != ErrorCode.OVERLOADED) {
+          throw e;
+        }
+      }
+    }
+    return List.of(submit(EntryBatch.of(batches.get(0))));
+  }
+
+  /** Patches and conditions can fail when they are applied, and the next batch would not. */
+  private boolean canShareAnEntry(VectorSchemaRoot batch) {
+    if (batch.getRowCount() == 0 || WriteBatches.isConditional(batch)) {
+      return false;
+    }
+    try {
+      validator.validate(batch);
+      return true;
+    } catch (VicinalException e) {
+      // It is refused when it is the first.
+      return false;
+    }
+  }
+
   private WriteResult submit(EntryBatch batch) {
     requireChangeable();
     if (batch.transaction().isPresent() && shards.size() > 1) {

@@ -72,15 +72,33 @@ final class WriteGathering {
   private sealed interface Waiting {
     long bytes();
 
+    /** How many parts of an entry it is. */
+    default int parts() {
+      return 1;
+    }
+
     CompletableFuture<?> result();
   }
 
-  private record Batch(
-      ByteBuffer message, boolean isConditional, CompletableFuture<WriteResult> result)
+  /**
+   * Batches that go into one entry.
+   *
+   * @param encoded the entry of these alone, if the caller has it
+   */
+  private record Batches(
+      List<ByteBuffer> messages,
+      boolean isConditional,
+      @Nullable ByteBuffer encoded,
+      CompletableFuture<List<WriteResult>> result)
       implements Waiting {
     @Override
     public long bytes() {
-      return message.remaining();
+      return messages.stream().mapToLong(ByteBuffer::remaining).sum();
+    }
+
+    @Override
+    public int parts() {
+      return messages.size();
     }
   }
 
@@ -120,8 +138,19 @@ final class WriteGathering {
    * @return completes when the write is durable and applied, or with a {@link VicinalException}
    */
   CompletableFuture<WriteResult> write(ByteBuffer message, boolean isConditional) {
-    CompletableFuture<WriteResult> result = new CompletableFuture<>();
-    return enqueue(new Batch(message, isConditional, result), result, message.remaining());
+    Batches one = new Batches(List.of(message), isConditional, null, new CompletableFuture<>());
+    return enqueue(one, one.result(), message.remaining()).thenApply(results -> results.get(0));
+  }
+
+  /**
+   * As {@link #write}, of batches that the state machine cannot refuse one by one: all or none.
+   *
+   * @param entry from {@link LogEntry#encodeWrites}; unless other writes join it, it is not copied
+   */
+  CompletableFuture<List<WriteResult>> writeAll(ByteBuffer entry) {
+    List<ByteBuffer> messages = LogEntry.decode(entry, name).parts();
+    Batches all = new Batches(messages, false, entry, new CompletableFuture<>());
+    return enqueue(all, all.result(), entry.remaining());
   }
 
   /**
@@ -232,37 +261,39 @@ final class WriteGathering {
     if (underway >= WINDOW || slicing || queue.isEmpty()) {
       return Group.NONE;
     }
-    if (underway > 0 && isTooLarge(1, queue.element().bytes())) {
+    if (underway > 0 && isTooLarge(queue.element().parts(), queue.element().bytes())) {
       // An entry that was taken may not have been submitted yet, and would come between the slices.
       return Group.NONE;
     }
     List<Waiting> group = new ArrayList<>();
     long bytes = 0;
+    int parts = 0;
     for (Waiting next = queue.peek(); next != null; next = queue.peek()) {
       long more = bytes + next.bytes();
       if (!group.isEmpty()
           && (next instanceof WholeEntry
               || group.get(0) instanceof WholeEntry
-              || isTooLarge(group.size() + 1, more))) {
+              || isTooLarge(parts + next.parts(), more))) {
         break;
       }
       bytes = more;
+      parts += next.parts();
       group.add(queue.remove());
     }
     underway++;
-    slicing = isTooLarge(group.size(), bytes);
+    slicing = isTooLarge(parts, bytes);
     return new Group(group, slicing);
   }
 
-  private boolean isTooLarge(int writes, long bytes) {
-    return LogEntry.encodedBytes(writes, bytes) > log.maxEntryBytes();
+  private boolean isTooLarge(int parts, long bytes) {
+    return LogEntry.encodedBytes(parts, bytes) > log.maxEntryBytes();
   }
 
   private void submit(Group group) {
     CompletableFuture<Applied> applied;
     try {
-      LogEntry entry = entry(group.writes());
-      applied = group.isSliced() ? submitSlices(entry) : log.submit(entry.encode());
+      List<Waiting> writes = group.writes();
+      applied = group.isSliced() ? submitSlices(entry(writes)) : log.submit(encode(writes));
     } catch (RuntimeException | Error e) {
       // Also for want of memory: the callers wait, and the place in the window is theirs.
       applied = CompletableFuture.failedFuture(e);
@@ -273,16 +304,22 @@ final class WriteGathering {
             .whenComplete((outcome, failure) -> finish(group, outcome, failure));
   }
 
+  private static ByteBuffer encode(List<Waiting> group) {
+    ByteBuffer encoded =
+        group.size() == 1 && group.get(0) instanceof Batches only ? only.encoded() : null;
+    return encoded == null ? entry(group).encode() : encoded.duplicate();
+  }
+
   private static LogEntry entry(List<Waiting> group) {
     if (group.get(0) instanceof WholeEntry whole) {
       return whole.entry();
     }
-    List<Batch> writes = group.stream().map(Batch.class::cast).toList();
-    List<ByteBuffer> messages = writes.stream().map(Batch::message).toList();
+    List<Batches> writes = group.stream().map(Batches.class::cast).toList();
+    List<ByteBuffer> messages = writes.stream().flatMap(each -> each.messages().stream()).toList();
     if (messages.stream().anyMatch(EntryBatchFormat::isTransaction)) {
       return LogEntry.ofTransactions(messages);
     }
-    return writes.stream().anyMatch(Batch::isConditional)
+    return writes.stream().anyMatch(Batches::isConditional)
         ? LogEntry.ofConditionalWrites(messages)
         : new LogEntry(EntryType.WRITE, messages);
   }
@@ -317,7 +354,7 @@ final class WriteGathering {
       return;
     }
     List<BatchOutcome> outcomes = WriteOutcomes.decode(outcome.sequenceNumber(), outcome.result());
-    if (outcomes.size() != group.size()) {
+    if (outcomes.size() != group.stream().mapToInt(Waiting::parts).sum()) {
       // The slices of an entry were separated, by the entry of another leader.
       fail(
           group,
@@ -325,16 +362,18 @@ final class WriteGathering {
               ErrorCode.UNAVAILABLE, "a write to " + name + " was interrupted; it had no effect"));
       return;
     }
-    for (int i = 0; i < group.size(); i++) {
-      complete(((Batch) group.get(i)).result(), outcomes.get(i));
+    int first = 0;
+    for (Waiting each : group) {
+      complete((Batches) each, outcomes.subList(first, first + each.parts()));
+      first += each.parts();
     }
   }
 
-  private static void complete(CompletableFuture<WriteResult> write, BatchOutcome outcome) {
+  private static void complete(Batches write, List<BatchOutcome> outcomes) {
     try {
-      write.complete(outcome.result());
+      write.result().complete(outcomes.stream().map(BatchOutcome::result).toList());
     } catch (VicinalException e) {
-      write.completeExceptionally(e);
+      write.result().completeExceptionally(e);
     }
   }
 

@@ -336,6 +336,7 @@ final class SimulatedNode {
       }
       case SUBMIT,
           WRITE,
+          WRITE_ALL,
           WRITE_CONDITIONALLY,
           COMMIT,
           STEP,

@@ -2,12 +2,15 @@ package io.vicinal.cluster.entry;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.arrow.BatchMessage;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.UnsupportedFormatException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.arrow.vector.VectorSchemaRoot;
 
 /**
  * An entry of a replicated log.
@@ -55,25 +58,46 @@ public record LogEntry(int version, EntryType type, List<ByteBuffer> parts) {
     return target.flip();
   }
 
+  /** The bytes of an entry of batches without patches and conditions, which are copied once. */
+  public static ByteBuffer encodeWrites(List<VectorSchemaRoot> batches) {
+    List<BatchMessage> messages = new ArrayList<>(batches.size());
+    try {
+      batches.forEach(batch -> messages.add(BatchMessage.of(batch)));
+      int[] lengths = messages.stream().mapToInt(BatchMessage::bytes).toArray();
+      ByteBuffer head = head(EntryDescriptor.VERSIONS.oldest(), EntryType.WRITE, lengths);
+      ByteBuffer target = ByteBuffer.allocate(head.remaining() + IntStream.of(lengths).sum());
+      target.put(head);
+      messages.forEach(message -> message.writeTo(target));
+      return target.flip();
+    } finally {
+      messages.forEach(BatchMessage::close);
+    }
+  }
+
   /** What the bytes of this entry consist of: what comes before the parts, and the parts. */
   List<ByteBuffer> pieces() {
-    long bytes = encodedBytes(parts.size(), parts.stream().mapToLong(ByteBuffer::remaining).sum());
+    List<ByteBuffer> pieces = new ArrayList<>(parts.size() + 1);
+    pieces.add(head(version, type, parts.stream().mapToInt(ByteBuffer::remaining).toArray()));
+    pieces.addAll(parts);
+    return pieces;
+  }
+
+  /** What comes before parts of those lengths. */
+  private static ByteBuffer head(int version, EntryType type, int[] lengths) {
+    long bytes = encodedBytes(lengths.length, IntStream.of(lengths).asLongStream().sum());
     if (bytes > Integer.MAX_VALUE) {
       throw new VicinalException(
           ErrorCode.TOO_LARGE, "a write of " + bytes + " bytes; expected less than 2 GiB");
     }
     ByteBuffer head =
-        ByteBuffer.allocate(EntryDescriptor.partsStart(parts.size()))
+        ByteBuffer.allocate(EntryDescriptor.partsStart(lengths.length))
             .order(ByteOrder.LITTLE_ENDIAN);
     head.put((byte) version);
     head.put((byte) type.code());
     head.putShort((short) 0);
-    head.putInt(parts.size());
-    parts.forEach(part -> head.putInt(part.remaining()));
-    List<ByteBuffer> pieces = new ArrayList<>(parts.size() + 1);
-    pieces.add(head.flip());
-    pieces.addAll(parts);
-    return pieces;
+    head.putInt(lengths.length);
+    IntStream.of(lengths).forEach(head::putInt);
+    return head.flip();
   }
 
   /**

@@ -25,6 +25,9 @@ import java.util.UUID;
  * @param body depends on the kind
  */
 public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
+  /** The version of entries that came with {@link Kind#WRITE_ALL}. */
+  public static final int WITH_WRITE_ALL = 15;
+
   private static final int VERSION = 1;
   private static final int HEADER_BYTES = 4 + 2 * Long.BYTES;
 
@@ -79,7 +82,12 @@ public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
     /** To take a step of a snapshot of several shards, as the leader: {@link CutStep}. */
     CUT(24),
     /** To send the catalog; the body has the members of its log, sorted, with commas between. */
-    CATALOG(25);
+    CATALOG(25),
+    /**
+     * To write batches without patches and conditions, all or none; the body is an entry of them.
+     * Nodes know it that know {@link #WITH_WRITE_ALL}.
+     */
+    WRITE_ALL(26);
 
     private final int code;
 

@@ -21,6 +21,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.apache.arrow.vector.VectorSchemaRoot;
 
 /** A shard of a collection, on this node or on others. Thread safe. */
 public interface ShardAccess {
@@ -72,6 +73,14 @@ public interface ShardAccess {
 
   /** Writes a batch that fits the schema of the collection; it is copied at once. */
   CompletableFuture<WriteResult> write(EntryBatch batch);
+
+  /**
+   * Writes valid batches without patches and conditions as one entry, so all of them or none. While
+   * a node of the cluster is too old for that, only the first is written. They are copied at once.
+   *
+   * @return what each did that was written
+   */
+  CompletableFuture<List<WriteResult>> writeLeading(List<VectorSchemaRoot> batches);
 
   /** Logs a step of a transaction; one that is refused fails with its conflict. */
   CompletableFuture<StepOutcome> step(Step step);
