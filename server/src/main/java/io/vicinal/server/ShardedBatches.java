@@ -78,6 +78,11 @@ final class ShardedBatches implements BatchDatabase {
     }
 
     @Override
+    public List<WriteResult> writeLeading(List<VectorSchemaRoot> batches) {
+      return sharded.writeLeading(batches);
+    }
+
+    @Override
     public WriteResult commit(TransactionId transaction, VectorSchemaRoot batch) {
       return sharded.commitBatch(transaction, batch);
     }

@@ -14,6 +14,7 @@ import io.vicinal.protocol.CommitDocument;
 import io.vicinal.protocol.ShardList;
 import io.vicinal.server.flight.BatchCollection;
 import io.vicinal.server.flight.BatchSource;
+import java.util.List;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
@@ -48,6 +49,12 @@ record GuardedBatches(BatchCollection inner, Caller caller) implements BatchColl
   public WriteResult write(VectorSchemaRoot batch) {
     requireWritable();
     return inner.write(batch);
+  }
+
+  @Override
+  public List<WriteResult> writeLeading(List<VectorSchemaRoot> batches) {
+    requireWritable();
+    return inner.writeLeading(batches);
   }
 
   @Override

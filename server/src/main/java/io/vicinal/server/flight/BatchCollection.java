@@ -62,6 +62,16 @@ public interface BatchCollection {
   WriteResult write(VectorSchemaRoot batch);
 
   /**
+   * As {@link #write} of the first of a writer's batches, and of as many of the next as can be
+   * applied with it, all or none.
+   *
+   * @return what each did that was applied, at least the first
+   */
+  default List<WriteResult> writeLeading(List<VectorSchemaRoot> batches) {
+    return List.of(write(batches.get(0)));
+  }
+
+  /**
    * As {@link #write}, once however often it is called; see {@link VectorCollection#commit}. By way
    * of records, where there is no shorter one.
    */

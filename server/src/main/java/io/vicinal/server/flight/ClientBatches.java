@@ -114,6 +114,23 @@ final class ClientBatches implements AutoCloseable {
     loaded().getDictionaryIds().forEach(id -> loaded().lookup(id).getVector().clear());
   }
 
+  /** What is charged for the present batch: its messages, and what the reader made of them. */
+  long bytes() {
+    long messages = InboundMessages.current().map(InboundMessages::takenBytes).orElse(0L);
+    return messages + meter.taken() - lastingBytes;
+  }
+
+  /** Whether {@link #next} has a batch without waiting for the client. */
+  boolean hasArrived() {
+    return InboundMessages.current().filter(messages -> messages.waitingBatches() > 0).isPresent();
+  }
+
+  /** Throws what {@link #descriptor} does, once the node stops or the client is gone. */
+  synchronized void requireOpen() {
+    stopIfCancelled();
+    requireNotStopped();
+  }
+
   /** What the encoded columns of the present batch refer to. */
   DictionaryProvider dictionaries() {
     return dictionaries;

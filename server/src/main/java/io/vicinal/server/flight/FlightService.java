@@ -132,8 +132,8 @@ public final class FlightService implements AutoCloseable {
   }
 
   /**
-   * Refuses new calls and the next batches of streams, and waits for what runs. The batch of a
-   * stream that is being applied is acknowledged; what its client sent after it is not applied.
+   * Refuses new calls and the next batches of streams, and waits for what runs. Batches of a stream
+   * that are being applied are acknowledged; those behind them are not applied.
    *
    * @return whether all calls ended before the deadline
    */

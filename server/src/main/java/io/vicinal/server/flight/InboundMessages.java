@@ -85,6 +85,16 @@ final class InboundMessages {
     takenBytes = 0;
   }
 
+  /** The bytes of the messages of the batch that the reader took last. */
+  long takenBytes() {
+    return takenBytes;
+  }
+
+  /** How many batches have arrived that the reader has not taken. */
+  int waitingBatches() {
+    return batches.size();
+  }
+
   /** The dictionaries that came before the batch that the reader has just taken, by their ids. */
   Map<Long, DictionaryUpdate> takeDictionaryUpdates() {
     Batch taken = batches.remove();

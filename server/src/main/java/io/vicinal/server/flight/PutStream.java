@@ -7,17 +7,26 @@ import io.vicinal.arrow.WriteBatches;
 import io.vicinal.protocol.Json;
 import io.vicinal.protocol.PutAcknowledgement;
 import io.vicinal.protocol.TransactionDocument;
+import io.vicinal.server.admission.Admission;
+import io.vicinal.server.flight.WaitingBatches.Batch;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.arrow.flight.FlightProducer.StreamListener;
 import org.apache.arrow.flight.PutResult;
 import org.apache.arrow.memory.ArrowBuf;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The server's side of a stream of writes: one batch after the other is applied and acknowledged.
- * Concurrency comes from several streams, whose batches share a log entry and its sync. The first
- * batch that fails ends the stream; those before it were applied and acknowledged.
+ * The server's side of a stream of writes, whose batches are applied and acknowledged in order. The
+ * first batch that fails ends the stream; those before it were applied and acknowledged.
+ *
+ * <p>Batches arrive while others are written. Those that have arrived go into the log together,
+ * where the collection can apply all of them or none: a writer that does not wait pays for one sync
+ * and one round of replication, and not for one a batch. The next write begins only when this one
+ * has succeeded. So no batch overtakes another, whatever is retried and whoever leads.
  */
 final class PutStream implements Runnable {
   private final BatchCollection target;
@@ -26,6 +35,13 @@ final class PutStream implements Runnable {
   private final StreamListener<PutResult> acknowledgements;
   private final BufferAllocator allocator;
   private final int maxBatchRows;
+  private final Admission admission;
+  private final WriteBatches writes;
+  private long received;
+  private boolean hasMore = true;
+
+  /** Why no more is received; it ends the stream after the batches before it. */
+  private @Nullable RuntimeException unreadable;
 
   PutStream(
       BatchCollection target,
@@ -39,33 +55,74 @@ final class PutStream implements Runnable {
     this.acknowledgements = acknowledgements;
     this.allocator = limits.allocator();
     this.maxBatchRows = limits.maxBatchRows();
+    this.admission = limits.admission();
+    this.writes = WriteBatches.of(target.collection().schema());
   }
 
   @Override
   public void run() {
-    WriteBatches writes = WriteBatches.of(target.collection().schema());
-    for (long batch = 0; batches.next(); batch++) {
-      if (batches.hasRoot()) {
-        acknowledge(PutAcknowledgement.of(batch, apply(writes, batches.root(), batch)));
+    try (WaitingBatches waiting = new WaitingBatches()) {
+      for (receive(waiting); !waiting.isEmpty(); receive(waiting)) {
+        for (WriteResult result : write(waiting)) {
+          acknowledge(PutAcknowledgement.of(waiting.remove(), result));
+        }
+        if (!waiting.isEmpty()) {
+          // They could overtake what a client that has given up sends again.
+          batches.requireOpen();
+        }
       }
+    }
+    if (unreadable != null) {
+      throw unreadable;
     }
     acknowledgements.onCompleted();
   }
 
-  private WriteResult apply(WriteBatches writes, VectorSchemaRoot received, long batch) {
+  /** Waits for a batch if there is none, and takes those that have arrived beside it. */
+  private void receive(WaitingBatches waiting) {
     try {
-      Limits.checkRows(received.getRowCount(), maxBatchRows);
-      Optional<TransactionId> transaction = batches.metadata().map(PutStream::transaction);
-      try (VectorSchemaRoot conformed =
-          writes.conform(received, batches.dictionaries(), allocator)) {
-        return fence.apply(
-            () ->
-                transaction.isPresent()
-                    ? target.commit(transaction.get(), conformed)
-                    : target.write(conformed));
+      while (hasMore && (waiting.isEmpty() || mayReadAhead(waiting))) {
+        waiting.charge();
+        hasMore = batches.next();
+        if (hasMore && batches.hasRoot()) {
+          waiting.add(ofBatch(received, this::conformed));
+        }
+        received++;
       }
+    } catch (RuntimeException e) {
+      hasMore = false;
+      unreadable = e;
+    }
+  }
+
+  private boolean mayReadAhead(WaitingBatches waiting) {
+    return waiting.hasRoom() && batches.hasArrived() && admission.hasSpare();
+  }
+
+  private Batch conformed() {
+    Limits.checkRows(batches.root().getRowCount(), maxBatchRows);
+    Optional<TransactionId> transaction = batches.metadata().map(PutStream::transaction);
+    VectorSchemaRoot rows = writes.conform(batches.root(), batches.dictionaries(), allocator);
+    return new Batch(received, rows, transaction, batches.bytes());
+  }
+
+  /** Writes the first, and perhaps more. */
+  private List<WriteResult> write(WaitingBatches waiting) {
+    Batch first = waiting.first();
+    Supplier<List<WriteResult>> write =
+        () ->
+            first.transaction().isPresent()
+                ? List.of(target.commit(first.transaction().get(), first.rows()))
+                : target.writeLeading(waiting.beforeTransaction());
+    return ofBatch(first.number(), () -> fence.apply(write));
+  }
+
+  /** Names a batch in what a step fails with. */
+  private static <T> T ofBatch(long number, Supplier<T> step) {
+    try {
+      return step.get();
     } catch (VicinalException e) {
-      throw new VicinalException(e.code(), "batch " + batch + ": " + e.getMessage(), e);
+      throw new VicinalException(e.code(), "batch " + number + ": " + e.getMessage(), e);
     }
   }
 

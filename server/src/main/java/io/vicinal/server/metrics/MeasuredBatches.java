@@ -12,6 +12,7 @@ import io.vicinal.protocol.CommitDocument;
 import io.vicinal.protocol.ShardList;
 import io.vicinal.server.flight.BatchCollection;
 import io.vicinal.server.flight.BatchSource;
+import java.util.List;
 import java.util.function.Supplier;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -49,6 +50,19 @@ final class MeasuredBatches implements BatchCollection {
   @Override
   public WriteResult write(VectorSchemaRoot batch) {
     return written(() -> inner.write(batch));
+  }
+
+  @Override
+  public List<WriteResult> writeLeading(List<VectorSchemaRoot> batches) {
+    OngoingOperation writes = metrics.begin(Operation.WRITE);
+    try {
+      List<WriteResult> results = writes.step(() -> inner.writeLeading(batches));
+      writes.end(results.size());
+      results.forEach(metrics::written);
+      return results;
+    } finally {
+      writes.end();
+    }
   }
 
   @Override
