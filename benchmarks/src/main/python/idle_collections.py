@@ -5,6 +5,7 @@ import json
 import os
 import pathlib
 import re
+import subprocess
 import sys
 import time
 import urllib.error
@@ -17,8 +18,10 @@ from ann.errors import Refused
 from cluster import processes
 
 PROG = "bin/bench collections"
+FOLDER = kernels.WORK / "collections"
 # Until the compilers rest, and the threads that opened logs have ended.
 SETTLING_SECONDS = 5
+HEADS = ["node", "took, s", "CPU, s", "heap, MiB", "resident, MiB", "threads", "files", "idle CPU"]
 RECORD = {"id": 1, "vectors": {"v": [1, 2, 3, 4]}}
 
 
@@ -29,6 +32,7 @@ class State:
     name: str
     seconds: float
     cpu_seconds: float
+    heap_bytes: int
     resident_bytes: int
     threads: int
     open_files: int
@@ -39,6 +43,7 @@ class State:
             self.name,
             f"{self.seconds:.1f}",
             f"{self.cpu_seconds:.1f}",
+            f"{self.heap_bytes / tables.MIB:,.0f}",
             f"{self.resident_bytes / tables.MIB:,.0f}",
             f"{self.threads:,}",
             f"{self.open_files:,}",
@@ -60,6 +65,14 @@ def parser() -> commandline.Parser:
     return made
 
 
+def live_heap(pid: int) -> int:
+    """The bytes that a full collection leaves. What they are is written beside the node's log."""
+    jcmd = pathlib.Path(os.environ["BENCH_JAVA"]).resolve().with_name("jcmd")
+    classes = subprocess.check_output([jcmd, str(pid), "GC.class_histogram"], text=True)
+    (FOLDER / "heap.txt").write_text(classes, encoding="utf-8")
+    return int(classes.split()[-1])
+
+
 def at_rest(node: processes.Node, name: str, began: float, cpu_before: float, idle: int) -> State:
     """Measures a node that has just finished what began at that moment."""
     seconds = time.monotonic() - began
@@ -75,6 +88,7 @@ def at_rest(node: processes.Node, name: str, began: float, cpu_before: float, id
         name,
         seconds,
         cpu_seconds,
+        live_heap(node.process.pid),
         1024 * int(resident[0]),
         len(os.listdir(home / "task")),
         len(os.listdir(home / "fd")),
@@ -102,7 +116,7 @@ def require_records(node: processes.Node, count: int) -> None:
 
 def measure(count: int, idle: int) -> list[State]:
     began = time.monotonic()
-    with processes.cluster(1, kernels.WORK / "collections") as (node,):
+    with processes.cluster(1, FOLDER) as (node,):
         empty = at_rest(node, "started empty", began, 0, idle)
         say(f"creating {count:,} collections")
         began, cpu_before = time.monotonic(), processes.cpu_seconds(node.process)
@@ -121,8 +135,7 @@ def main() -> None:
     settings = parser().parse_args()
     os.environ["VICINAL_JAVA_OPTS"] = f"-Xmx{settings.heap}m"
     states = measure(settings.collections, settings.idle)
-    heads = ["node", "took, s", "CPU, s", "resident, MiB", "threads", "open files", "idle CPU"]
-    table = tables.table(heads, [state.cells() for state in states])
+    table = tables.table(HEADS, [state.cells() for state in states])
     words = f"A standalone node with {settings.heap} MiB of heap, one record in each collection."
     facts = [
         *machine.facts(),
