@@ -72,7 +72,8 @@ final class SchemaEvolution {
             throw new VicinalException(
                 ErrorCode.INVALID_ARGUMENT,
                 ("%s '%s' is '%s', which the new schema would lose; keep it, or say which schema is"
-                        + " altered: send {\"from\": PRESENT, \"to\": NEW}, or in Java pass a function")
+                        + " altered: send {\"from\": PRESENT, \"to\": NEW}, or in Java pass"
+                        + " a function")
                     .formatted(kind, name, value));
           }
         });

@@ -102,10 +102,8 @@ final class FlightActions {
       }
       case Actions.ADD_ATTRIBUTES -> add(Json.readRequest(body, AttributeAddition.class, "body"));
       case Actions.ALTER_COLLECTION -> CollectionDescription.of(alteration(body).applyTo(database));
-      case Actions.REVERT_ALTERATION ->
-          CollectionDescription.of(alteration(body).revertIn(database));
-      case Actions.STAGE_COLLECTION ->
-          stage(Json.readRequest(body, CollectionStaging.class, "body"));
+      case Actions.REVERT_ALTERATION -> revert(alteration(body));
+      case Actions.STAGE_COLLECTION -> stage(body);
       case Actions.PUBLISH_COLLECTION ->
           publish(Json.readRequest(body, CollectionPublication.class, "body"));
       case Actions.LIST_COLLECTIONS -> new CollectionList(database.collectionNames());
@@ -164,11 +162,16 @@ final class FlightActions {
     return CollectionDescription.of(database.addAttributes(wanted.collection(), attributes));
   }
 
+  private CollectionDescription revert(AlterationDocument made) {
+    return CollectionDescription.of(made.revertIn(database));
+  }
+
   private static AlterationDocument alteration(byte[] body) {
     return AlterationDocument.read(Json.readRequest(body, JsonNode.class, "body"));
   }
 
-  private CollectionDescription stage(CollectionStaging wanted) {
+  private CollectionDescription stage(byte[] body) {
+    CollectionStaging wanted = Json.readRequest(body, CollectionStaging.class, "body");
     return CollectionDescription.of(
         database.stageCollection(wanted.collection().toSpec(), wanted.keep()));
   }
