@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class Linker {
   private static final Logger logger = LoggerFactory.getLogger(Linker.class);
 
-  /** About 100,000 rows of 128 components, whose codes are scanned in a millisecond. */
+  /** About 100,000 rows of 128 components, whose codes are scanned in a few milliseconds. */
   static final long FULL_TAIL = 3L << 22;
 
   private static final Duration RETRY = Duration.ofSeconds(1);
@@ -62,7 +62,7 @@ final class Linker {
     this.builders = builders;
     this.lifetime = lifetime;
     this.full = full;
-    this.pressure = new BackPressure(full);
+    this.pressure = new BackPressure(full, System.nanoTime());
   }
 
   /** Links these from now on, and abandons the others. One thread at a time. */
@@ -77,7 +77,7 @@ final class Linker {
     List<GrowingIndex> growing = indexes;
     long before = size(growing);
     T outcome = entry.get();
-    pressure.appended(size(growing) - before, tail());
+    pressure.appended(size(growing) - before, tail(), System.nanoTime());
     linkLater();
     return outcome;
   }
@@ -107,6 +107,7 @@ final class Linker {
 
   /** Notes that the engine is searched. */
   void searched() {
+    pressure.searched();
     if (!searched) {
       searched = true;
     }

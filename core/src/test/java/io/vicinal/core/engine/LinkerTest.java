@@ -15,6 +15,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -133,7 +134,7 @@ class LinkerTest {
 
   @Test
   void pausesBeginAtAFullTailAndGrowWithIt() {
-    BackPressure pressure = new BackPressure(1000);
+    BackPressure pressure = new BackPressure(1000, 0);
     pressure.linked(1000, Duration.ofSeconds(1));
     assertThat(pressure.pause(10, 1000)).isZero();
     assertThat(pressure.pause(10, 1001)).isBetween(Duration.ofMillis(10), Duration.ofMillis(11));
@@ -142,17 +143,32 @@ class LinkerTest {
   }
 
   @Test
+  void manySearchesKeepTheTailShort() {
+    long second = Duration.ofSeconds(1).toNanos();
+    BackPressure pressure = new BackPressure(1000, 0);
+    pressure.linked(1000, Duration.ofSeconds(1));
+    IntStream.range(0, 20).forEach(search -> pressure.searched());
+    pressure.appended(1, 1, second);
+    assertThat(pressure.pause(10, 250)).isZero();
+    assertThat(pressure.pause(10, 1000)).isEqualTo(Duration.ofMillis(160));
+
+    IntStream.range(0, 39).forEach(search -> pressure.searched());
+    pressure.appended(1, 1, 3 * second);
+    assertThat(pressure.pause(10, 1000)).isZero();
+  }
+
+  @Test
   void aPauseEndsByItselfOrWithARun() {
-    BackPressure pressure = new BackPressure(1000);
-    pressure.appended(10, 1001);
+    BackPressure pressure = new BackPressure(1000, 0);
+    pressure.appended(10, 1001, 0);
     assertThat(pressure.turn()).succeedsWithin(Duration.ofMinutes(1));
 
     // Minutes of them.
     for (int entry = 0; entry < 50; entry++) {
-      pressure.appended(1 << 30, 2000);
+      pressure.appended(1 << 30, 2000, 0);
     }
     CompletableFuture<Void> earlier = pressure.turn();
-    pressure.appended(1 << 30, 2000);
+    pressure.appended(1 << 30, 2000, 0);
     CompletableFuture<Void> later = pressure.turn();
     assertThat(List.of(earlier, later)).noneMatch(CompletableFuture::isDone);
     pressure.linked(2000, Duration.ofSeconds(1));
