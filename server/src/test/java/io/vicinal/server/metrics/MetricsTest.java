@@ -1,6 +1,7 @@
 package io.vicinal.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.Mutation;
@@ -50,7 +51,13 @@ class MetricsTest {
         cursor.forEachRemaining(record -> {});
       }
     }
-    lines = node.get("/metrics").body().lines().toList();
+    lines =
+        await()
+            .atMost(Duration.ofMinutes(1))
+            .pollDelay(Duration.ZERO)
+            .until(
+                () -> node.get("/metrics").body().lines().toList(),
+                scraped -> scraped.contains("vicinal_unindexed_rows 0.0"));
   }
 
   @AfterAll
