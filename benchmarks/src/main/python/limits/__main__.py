@@ -1,6 +1,7 @@
 """The command line of bin/bench limits."""
 
 import os
+import re
 import sys
 
 import kernels
@@ -23,7 +24,7 @@ def parser() -> commandline.Parser:
     )
     add = made.add_argument
     add("--heap", type=positive, default=512, metavar="MIB", help="of the node; default 512")
-    add("--only", default="", metavar="TEXT", help="the inputs whose names contain it")
+    add("--only", default="", metavar="REGEX", help="the inputs whose names match")
     options.add_out(add, "limits.md goes")
     return made
 
@@ -38,7 +39,7 @@ def measure(only: str) -> tuple[list[list[str]], list[str]]:
         inputs.prepare(client)
         trial.await_rest(node)
         for each in inputs.every(client):
-            if only in each.name:
+            if re.search(only, each.name):
                 results.append(trial.run(node, each))
                 say("; ".join(results[-1].cells()))
         failures = [result.name for result in results if not result.passed()]

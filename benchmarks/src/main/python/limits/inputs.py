@@ -105,7 +105,8 @@ def searches(node: Clients) -> Iterator[Input]:
     yield post(node, "k and ef 100,000, all fields", search, most)
     yield post(node, "k and ef 100,000, all fields", search, most, 8)
     yield post(node, "100,000 groups", search, {**one, "k": POINTS, "groupBy": "n"})
-    yield post(node, "MMR of 1,000", search, {**one, "k": 1000, "mmr": {"candidates": 1000}})
+    mmr = {"lambda": 0.5, "candidates": 1000}
+    yield post(node, "MMR of 1,000", search, {**one, "k": 1000, "mmr": mmr})
     examples = {"positive": list(range(1000)), "strategy": "average"}
     yield post(node, "1,000 examples", search, {"k": 10, "recommend": examples})
     branches = [{"vector": [1, 1], "candidates": POINTS // 16}] * 16

@@ -58,7 +58,7 @@ def run(node: processes.Node, sent: Input) -> Result:
             await_rest(node)
         finally:
             done.set()
-    return Result(sent.name, outcomes, _cpu_seconds(node) - before, probes.result())
+    return Result(sent.name, outcomes, max(0, _cpu_seconds(node) - before), probes.result())
 
 
 def await_rest(node: processes.Node) -> None:

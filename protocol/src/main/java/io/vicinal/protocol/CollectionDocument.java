@@ -147,10 +147,9 @@ public record CollectionDocument(
 
   /** What the document describes; ranges are checked here. */
   public CollectionSpec toSpec() {
-    SchemaCost.charge(
-        vectors.size()
-            + (sparse == null ? 0 : sparse.size())
-            + (attributes == null ? 0 : attributes.size()),
+    SchemaCost.chargeShards(
+        vectors.size() + (sparse == null ? 0 : sparse.size()),
+        attributes == null ? 0 : attributes.size(),
         shards == null ? 1 : shards);
     List<String> key = primaryKey == null ? List.of(CollectionSchema.ID) : primaryKey;
     CollectionSchema schema = CollectionSchema.ofTable(tableColumns(key), key);

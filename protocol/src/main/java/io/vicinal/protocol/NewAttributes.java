@@ -45,7 +45,6 @@ public record NewAttributes(Map<String, AttributeType> attributes) {
 
   /** What the document describes; names are checked here. */
   public List<Attribute> toAttributes() {
-    SchemaCost.charge(attributes.size(), 1);
     return attributes.entrySet().stream()
         .map(each -> new Attribute(each.getKey(), each.getValue()))
         .toList();

@@ -12,9 +12,17 @@ final class SchemaCost {
 
   private SchemaCost() {}
 
+  /** Charges an attribute, and the fields of its structs, before its type is parsed. */
+  static void chargeType(String text) {
+    RequestMeter.current().take(COLUMN_BYTES * (1 + text.chars().filter(c -> c == ',').count()));
+  }
+
   /** A number of shards that is out of range is left to the error that names it. */
-  static void charge(int columns, int shards) {
+  static void chargeShards(int vectorFields, int attributes, int shards) {
     int copies = shards > CollectionSpec.MAX_SHARDS ? 1 : Math.max(1, shards);
-    RequestMeter.current().take(columns * (COLUMN_BYTES + copies * COLUMN_BYTES_OF_SHARD));
+    RequestMeter.current()
+        .take(
+            vectorFields * COLUMN_BYTES
+                + copies * COLUMN_BYTES_OF_SHARD * (vectorFields + attributes));
   }
 }

@@ -32,6 +32,11 @@ final class TreeReader {
   private static final int DECIMAL_BYTES = 112;
   private static final int COMPONENT_BYTES = 2 * Float.BYTES;
 
+  private static final int LONG_KEY = 64;
+
+  /** For each character beyond: the parser copies all keys that it knows for every 16 KiB more. */
+  private static final long LONG_KEY_BYTES = 32;
+
   /** The parser has a string in chunks of chars and in a builder before it is one. */
   private static final int COPIES_OF_TEXT = 4;
 
@@ -131,7 +136,7 @@ final class TreeReader {
     charge(OBJECT_BYTES);
     ObjectNode object = NODES.objectNode();
     for (String key = parser.nextFieldName(); key != null; key = parser.nextFieldName()) {
-      charge(KEY_BYTES + (long) Character.BYTES * key.length());
+      charge(KEY_BYTES + key.length() + LONG_KEY_BYTES * Math.max(0, key.length() - LONG_KEY));
       parser.nextToken();
       object.set(key, value(parser, place.ofKey(key)));
     }

@@ -57,7 +57,7 @@ final class ValueTypesModule extends SimpleModule {
     constants(ChangeType.class);
     constants(StageCommand.Content.class);
     constants(ElementType.class);
-    named(AttributeType.class, TypeNames::of, TypeNames::attributeType);
+    named(AttributeType.class, TypeNames::of, ValueTypesModule::attributeType);
     addSerializer(ScalarType.class, new NameSerializer<>(TypeNames::of));
     addSerializer(ListType.class, new NameSerializer<>(TypeNames::of));
     addSerializer(RecordId.class, new IdSerializer());
@@ -65,6 +65,11 @@ final class ValueTypesModule extends SimpleModule {
     addDeserializer(JsonNode.class, new SharedNodes());
     addSerializer(Projection.class, new ProjectionSerializer());
     addDeserializer(Projection.class, new ProjectionDeserializer());
+  }
+
+  private static AttributeType attributeType(String text) {
+    SchemaCost.chargeType(text);
+    return TypeNames.attributeType(text);
   }
 
   private <E extends Enum<E>> void constants(Class<E> type) {

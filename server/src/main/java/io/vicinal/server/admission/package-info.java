@@ -35,7 +35,7 @@
  *   <li>{@code CallMemory}: the bytes of Flight messages, as they arrive.
  *   <li>{@code StreamSchemas}: each field of a stream's schema, however the message shares them.
  *   <li>{@code BatchLoads}: what Arrow allocates while it loads compressed batches, or row counts
- *       without bytes.
+ *       without bytes, and while a scan copies rows.
  *   <li>{@code ForeignValues}: the values that dictionaries, runs and lists of nulls stand for.
  *   <li>{@code MeteredSource}, {@code NearestStream}, {@code AnswerStream}: what waits to be sent
  *       to a slow reader.

@@ -10,8 +10,9 @@ import org.apache.arrow.memory.ArrowBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges what Arrow allocates while it loads a client's batch. It decompresses buffers, and makes
- * those that a message leaves out as large as the row count says.
+ * Charges what Arrow allocates while a batch is loaded, before it does. For a client's batch it
+ * decompresses buffers, and makes those that the message leaves out as large as the row count says.
+ * For a scan it copies rows into buffers that double.
  */
 final class BatchLoads implements AllocationListener {
   /** For the allocator of the streams. */
@@ -20,20 +21,25 @@ final class BatchLoads implements AllocationListener {
   private static final ThreadLocal<Load> CURRENT = new ThreadLocal<>();
 
   private static final class Load {
-    private final RequestMeter meter = RequestMeter.current();
+    private final RequestMeter meter;
     private final List<ArrowBuf> buffers = new ArrayList<>();
     private @Nullable VicinalException refusal;
+    private long bytes;
+
+    Load(RequestMeter meter) {
+      this.meter = meter;
+    }
   }
 
   private BatchLoads() {}
 
   /**
-   * Loads, at the cost of the current request.
+   * Loads, and charges a meter for the buffers that this leaves allocated.
    *
    * @param clear empties the columns after a failure, if any buffer was {@linkplain #track tracked}
    */
-  static boolean run(BooleanSupplier loader, Runnable clear) {
-    Load load = new Load();
+  static boolean run(RequestMeter meter, BooleanSupplier loader, Runnable clear) {
+    Load load = new Load(meter);
     CURRENT.set(load);
     try {
       return loader.getAsBoolean();
@@ -63,10 +69,21 @@ final class BatchLoads implements AllocationListener {
     if (load != null) {
       try {
         load.meter.take(size);
+        load.bytes += size;
       } catch (VicinalException e) {
         load.refusal = e;
         throw e;
       }
+    }
+  }
+
+  @Override
+  public void onRelease(long size) {
+    Load load = CURRENT.get();
+    if (load != null) {
+      long own = Math.min(size, load.bytes);
+      load.bytes -= own;
+      load.meter.giveBack(own);
     }
   }
 

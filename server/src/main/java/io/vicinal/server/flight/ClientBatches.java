@@ -84,7 +84,7 @@ final class ClientBatches implements AutoCloseable {
    */
   boolean next() {
     finishBatch();
-    boolean more = await(() -> BatchLoads.run(stream::next, this::clear));
+    boolean more = await(() -> BatchLoads.run(meter, stream::next, this::clear));
     if (more) {
       InboundMessages.current()
           .ifPresent(

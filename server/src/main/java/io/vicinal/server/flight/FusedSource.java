@@ -2,7 +2,6 @@ package io.vicinal.server.flight;
 
 import io.vicinal.api.FusedNeighbor;
 import io.vicinal.api.FusedResult;
-import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.arrow.ColumnWidth;
 import io.vicinal.protocol.FusedBatches;
 import java.util.List;
@@ -52,11 +51,9 @@ final class FusedSource implements BatchSource {
     int most = Math.min(RecordSource.MAX_ROWS, neighbors.size() - sent);
     int rows = 0;
     long rowBytes = ColumnWidth.of(root.getSchema().getFields());
-    long bytes = 0;
-    for (; rows < most && bytes < RecordSize.MESSAGE_BYTES; rows++) {
+    for (long bytes = 0; rows < most && bytes < RecordSize.MESSAGE_BYTES; rows++) {
       bytes += RecordSize.of(neighbors.get(sent + rows).record(), rowBytes);
     }
-    RequestMeter.current().take(bytes);
     return rows;
   }
 }

@@ -37,12 +37,13 @@ final class MeteredSource implements BatchSource {
   @Override
   public boolean loadNext() {
     batch.clear();
-    if (!batch.call(source::loadNext)) {
-      return false;
+    try (RequestMeter records = account.meter()) {
+      if (!records.call(() -> BatchLoads.run(batch, source::loadNext, () -> {}))) {
+        return false;
+      }
     }
     long bytes = root().getFieldVectors().stream().mapToLong(FieldVector::getBufferSize).sum();
-    // gRPC copies the batch. What it was made of is garbage by then, or the engine's.
-    batch.clear();
+    // gRPC copies the batch.
     batch.take(backlog + bytes);
     backlog = Math.min(mostBacklog, backlog + bytes);
     account.beginAnswer();

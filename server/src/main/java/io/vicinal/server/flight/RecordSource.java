@@ -1,7 +1,6 @@
 package io.vicinal.server.flight;
 
 import io.vicinal.api.VectorRecord;
-import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.arrow.ColumnWidth;
 import io.vicinal.arrow.RecordBatches;
 import java.util.ArrayList;
@@ -83,7 +82,6 @@ final class RecordSource implements BatchSource {
       bytes += RecordSize.of(record, rowBytes);
       batch.add(record);
     }
-    RequestMeter.current().take(bytes);
     return batch;
   }
 
