@@ -140,6 +140,23 @@ final class GraphLinks {
     }
   }
 
+  /** As {@link #link} on the ground, for up to a list of nodes, with one selection at most. */
+  void linkAll(int node, int[] added, int more, Scratch scratch) {
+    synchronized (stripe(node)) {
+      int count = graph.neighbors(node, 0, scratch.batch);
+      int room = graph.room(node, 0);
+      if (count + more <= room) {
+        for (int i = 0; i < more; i++) {
+          graph.links(0).set(node, count + i, added[i]);
+        }
+        return;
+      }
+      System.arraycopy(added, 0, scratch.batch, count, more);
+      rankList(node, count + more, scratch);
+      shorten(node, 0, count + more, room, scratch);
+    }
+  }
+
   /** Makes candidates of the first nodes of the batch, by their distance to a node. */
   private void rankList(int node, int count, Scratch scratch) {
     VectorQuery query = scratch.vectorQuery.ofRow(node);

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HnswInserter {
   /** A shorter row has no room for a parent, children, copies and others. */
-  private static final int LEAST_WIDTH_FOR_COPIES = 4;
+  static final int LEAST_WIDTH_FOR_COPIES = 4;
 
   private final HnswGraph graph;
   private final IndexVectors vectors;
@@ -53,12 +53,17 @@ final class HnswInserter {
    * @param codes to walk on, which that vector has, too; null to walk on vectors
    */
   void insert(int node, @Nullable CodeStorage codes, Scratch scratch) {
+    insert(node, parameters.efConstruction(), codes, scratch);
+  }
+
+  /** As above, by walks of that width. */
+  void insert(int node, int width, @Nullable CodeStorage codes, Scratch scratch) {
     int level = graph.drawLevel(node);
     graph.allocate(node, level);
     if (level > HnswGraph.entryLevel(graph.entry())) {
-      insertAndPromote(node, level, codes, scratch);
+      insertAndPromote(node, level, width, codes, scratch);
     } else {
-      connect(node, level, graph.entry(), codes, scratch);
+      connect(node, level, width, graph.entry(), codes, scratch);
     }
     graph.countInserted();
   }
@@ -85,10 +90,19 @@ final class HnswInserter {
     graph.countInserted();
   }
 
-  private void insertAndPromote(int node, int level, @Nullable CodeStorage codes, Scratch scratch) {
+  /** Inserts a node whose vector is stored, and is that of a complete node. */
+  void insertCopy(int node, int equal, Scratch scratch) {
+    graph.allocate(node, 0);
+    links.addCopy(node, graph.original(equal), scratch);
+    graph.countInserted();
+  }
+
+  private void insertAndPromote(
+      int node, int level, int width, @Nullable CodeStorage codes, Scratch scratch) {
     synchronized (promotion) {
       long entry = graph.entry();
-      boolean original = entry == HnswGraph.NO_ENTRY || connect(node, level, entry, codes, scratch);
+      boolean original =
+          entry == HnswGraph.NO_ENTRY || connect(node, level, width, entry, codes, scratch);
       if (original && level > HnswGraph.entryLevel(entry)) {
         graph.enter(node, level);
       }
@@ -100,12 +114,12 @@ final class HnswInserter {
    * or, and then returns false, puts it below one with its vector.
    */
   private boolean connect(
-      int node, int level, long entry, @Nullable CodeStorage codes, Scratch scratch) {
+      int node, int level, int width, long entry, @Nullable CodeStorage codes, Scratch scratch) {
     QueryRanks query = query(node, codes, scratch);
     int top = Math.min(level, HnswGraph.entryLevel(entry));
     int nearest = walk.descend(query, entry, top, scratch);
     for (int layer = top; layer >= 0; layer--) {
-      walk.walkForNeighbors(query, nearest, layer, parameters.efConstruction(), scratch);
+      walk.walkForNeighbors(query, nearest, layer, width, scratch);
       if (!choose(node, layer, codes, scratch)) {
         return false;
       }

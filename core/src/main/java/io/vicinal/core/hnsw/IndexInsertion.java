@@ -3,21 +3,24 @@ package io.vicinal.core.hnsw;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * How rows come into an index: their vectors are stored, coded, and inserted into the graph.
  *
- * <p>Most of an insertion is a walk to the new row's neighbours. It goes on codes where there are
- * some ({@link InsertionCodes}), which takes about half the time; the neighbours are chosen by
- * vectors.
+ * <p>A long run of rows goes to the {@link BulkLinker}. Most of the insertion of any other is a
+ * walk to the new row's neighbours. It goes on codes where there are some ({@link InsertionCodes}),
+ * which takes about half the time; the neighbours are chosen by vectors.
  *
  * <p>Thread safety: that of {@link HnswIndex#add}, {@link HnswIndex#append} and {@link
  * HnswIndex#link}.
  */
 final class IndexInsertion {
   private final VectorStorage vectors;
+  private final IndexVectors linkedOn;
   private final HnswInserter inserter;
+  private final BulkLinker bulk;
   private final Scratch.Pool scratches;
   private final AtomicInteger linked;
 
@@ -39,8 +42,11 @@ final class IndexInsertion {
       Scratch.Pool scratches,
       @Nullable InsertionCodes choice) {
     this.vectors = vectors;
-    this.inserter = new HnswInserter(graph, vectors, new GraphLinks(graph));
-    this.scratches = scratches;
+    this.linkedOn = LogPolarVectors.forLinking(vectors);
+    this.scratches = scratches.of(linkedOn);
+    GraphLinks links = new GraphLinks(graph);
+    this.inserter = new HnswInserter(graph, linkedOn, links);
+    this.bulk = new BulkLinker(graph, linkedOn, links, inserter, this.scratches);
     this.choice = choice;
     this.linked = new AtomicInteger(graph.size());
   }
@@ -71,6 +77,10 @@ final class IndexInsertion {
       throw new IllegalStateException("rows that were appended wait to be linked");
     }
     int row = vectors.append(source, sourceRow);
+    CodeStorage coded = codes;
+    if (coded != null) {
+      code(row, coded);
+    }
     insert(row);
     linked.accumulateAndGet(row + 1, Math::max);
     return row;
@@ -101,7 +111,15 @@ final class IndexInsertion {
    * meanwhile.
    */
   private void linkRun(int first, int upTo, SharedWork work, IntConsumer before) {
-    chooseCodes(first);
+    CodeStorage coded = codes;
+    if (coded != null) {
+      // Searches may walk on them.
+      work.each(first, upTo, row -> code(row, coded));
+    }
+    if (bulk.link(IntStream.range(first, upTo).toArray(), upTo, work, before)) {
+      return;
+    }
+    chooseCodes(upTo);
     work.each(
         first,
         upTo,
@@ -111,24 +129,26 @@ final class IndexInsertion {
         });
   }
 
-  private void chooseCodes(int inserted) {
+  private void chooseCodes(int rows) {
     if (choice == null || !choice.isDue(vectors.size())) {
       return;
     }
     CodeStorage chosen = choice.choose(vectors, scratches.another());
     if (chosen != null) {
-      chosen.setAll(vectors, inserted, scratches.another(), () -> {});
+      chosen.setAll(vectors, rows, scratches.another(), () -> {});
     }
     settle(chosen);
   }
 
+  private void code(int row, CodeStorage coded) {
+    Scratch scratch = scratches.borrow();
+    coded.set(vectors, row, scratch);
+    scratches.giveBack(scratch);
+  }
+
   private void insert(int row) {
     Scratch scratch = scratches.borrow();
-    CodeStorage coded = codes;
-    if (coded != null) {
-      coded.set(vectors, row, scratch);
-    }
-    inserter.insert(row, coded, scratch);
+    inserter.insert(row, linkedOn == vectors ? codes : null, scratch);
     scratches.giveBack(scratch);
   }
 }

@@ -5,16 +5,19 @@ import io.vicinal.api.Storage;
 import io.vicinal.api.VectorField;
 import io.vicinal.core.distance.MetricDistance;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes one index of the live rows of several. One thread.
  *
  * <p>The graph of the part with the most live rows is kept, without its deleted nodes. The rows of
- * the others are inserted, and their old graphs say near which nodes they are. Rows keep their
- * order, so that the nodes of the kept graph get other numbers.
+ * the others are linked in bulk; where they are few they are inserted, and their old graphs say
+ * near which nodes they are. Rows keep their order, so that the nodes of the kept graph get other
+ * numbers.
  */
 public final class IndexMerge {
   /**
@@ -35,6 +38,7 @@ public final class IndexMerge {
   private final List<GraphPart> parts = new ArrayList<>();
   private final Runnable beforeRow;
   private final IndexVectors vectors;
+  private final IndexVectors linkedOn;
   private final HnswGraph graph;
   private final GraphLinks links;
   private final HnswInserter inserter;
@@ -54,12 +58,13 @@ public final class IndexMerge {
     }
     this.beforeRow = beforeRow;
     this.vectors = vectors(field, rows, source, beforeRow);
+    this.linkedOn = LogPolarVectors.forLinking(vectors);
     this.graph = new HnswGraph(field.hnsw(), rows, rows);
     this.links = new GraphLinks(graph);
-    this.inserter = new HnswInserter(graph, vectors, links);
+    this.inserter = new HnswInserter(graph, linkedOn, links);
     int degree = Math.max(field.hnsw().maxM(), field.hnsw().maxM0());
     this.codeChoice = InsertionCodes.of(field, rows, rows);
-    this.scratches = new Scratch.Pool(1, degree, vectors);
+    this.scratches = new Scratch.Pool(1, degree, linkedOn);
     this.scratch = scratches.borrow();
   }
 
@@ -93,7 +98,9 @@ public final class IndexMerge {
     long codes = 2 * ChunkLayout.mostBytes(vectors / Float.BYTES);
     long copies = field.storage() == Storage.MEMORY ? ChunkLayout.mostBytes(vectors) : 0;
     long training = CoderTraining.memoryNeeded(field.dimension(), rows);
-    return graph + codes + copies + training + (long) rows * SCRATCH_BYTES;
+    long linking = BulkLinker.memoryNeeded(hnsw, field.dimension(), rows);
+    // Linking in bulk is over before anything is coded.
+    return graph + copies + Math.max(linking, codes + training) + (long) rows * SCRATCH_BYTES;
   }
 
   private static IndexVectors vectors(
@@ -112,13 +119,30 @@ public final class IndexMerge {
 
   private void run() {
     int count = vectors.size();
+    GraphPart kept = kept();
+    BitSet others = new BitSet(count);
+    others.set(0, count);
+    if (kept != null) {
+      new GraphCopy(kept, graph, linkedOn, links, beforeRow).run(scratch);
+      IntStream.range(0, kept.size())
+          .filter(kept::isLinked)
+          .map(kept::number)
+          .forEach(others::clear);
+    }
+    SharedWork alone = new SharedWork("merging indexes", Runnable::run, 1);
+    if (!new BulkLinker(graph, linkedOn, links, inserter, scratches)
+        .link(others.stream().toArray(), count, alone, row -> beforeRow.run())) {
+      insertOneByOne(kept);
+    }
+  }
+
+  private void insertOneByOne(@Nullable GraphPart kept) {
+    int count = vectors.size();
     codes = codeChoice.isDue(count) ? codeChoice.choose(vectors, scratches) : null;
     if (codes != null) {
       codes.setAll(vectors, count, scratches, beforeRow);
     }
-    GraphPart kept = kept();
     if (kept != null) {
-      new GraphCopy(kept, graph, vectors, links, beforeRow).run(scratch);
       insertCopies(kept);
     }
     for (GraphPart part : parts) {
@@ -130,6 +154,10 @@ public final class IndexMerge {
 
   /** The part whose graph is kept, if that pays for one: vectors are compared until it is found. */
   private @Nullable GraphPart kept() {
+    if (linkedOn != vectors) {
+      // A file does not say whether its graph was built on inner products, which find less.
+      return null;
+    }
     HnswParameters wanted = graph.parameters();
     return parts.stream()
         .filter(part -> part.graph().parameters().withEfSearch(wanted.efSearch()).equals(wanted))

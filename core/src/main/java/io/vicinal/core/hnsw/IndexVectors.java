@@ -8,7 +8,7 @@ import io.vicinal.core.distance.MetricDistance;
  * <p>Rows are compared by a {@linkplain #newQuery query} of their own kind, which knows where they
  * are: a walk asks for the kind once a batch of rows, and no distance does.
  */
-abstract sealed class IndexVectors permits VectorStorage, MappedVectors {
+abstract sealed class IndexVectors permits VectorStorage, MappedVectors, LogPolarVectors {
   private static final int LINE = 16;
 
   private final MetricDistance metric;

@@ -1,5 +1,6 @@
 package io.vicinal.core.hnsw;
 
+import io.vicinal.api.Metric;
 import io.vicinal.api.Quantization;
 import io.vicinal.api.Quantization.Scheme;
 import io.vicinal.api.VectorField;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Chooses the codes that inserts walk on: the shortest that order some of the rows well.
  *
  * <p>There are none before most rows are there. Codes that order the first rows say nothing of
- * others that are not like them, and a graph that was built on them hides those for good.
+ * others that are not like them, and a graph that was built on them hides those for good. Nor are
+ * there any under inner products, whose graph is built on {@link LogPolarVectors}.
  *
  * @param expectedRows how many rows there will be; 0 if unknown
  * @param leastRows there are no codes below that many
@@ -47,6 +49,7 @@ record InsertionCodes(int expectedRows, int leastRows, Quantization searched, lo
   /** Codes for the rows of an index, of which none is coded yet; null if there are none that do. */
   @Nullable CodeStorage choose(IndexVectors vectors, Scratch.Pool scratches) {
     if (vectors.dimension() > Scheme.MAX_DIMENSION
+        || vectors.metric().metric() == Metric.DOT
         || !VectorCoder.supports(vectors.metric().metric())) {
       return null;
     }

@@ -54,6 +54,11 @@ final class KeptVectors {
     return false;
   }
 
+  /** Whether they are {@link LogPolarVectors}. */
+  boolean areLogPolar() {
+    return vectors instanceof LogPolarVectors;
+  }
+
   /** Puts the array of a node at a position, and returns where the vector begins in it. */
   private int locate(int node, int position) {
     RowPlace place = places[position];

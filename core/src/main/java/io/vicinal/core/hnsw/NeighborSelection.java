@@ -36,6 +36,25 @@ final class NeighborSelection {
         free--;
       }
     }
+    int least = Math.min(limit, graph.parameters().m());
+    return scratch.keptVectors.areLogPolar() ? fill(candidates, count, size, least, scratch) : size;
+  }
+
+  /**
+   * Adds the nearest of the dropped candidates until a list has {@code least} nodes. The best rows
+   * by inner product lie on the rim of the data, where the heuristic leaves the fewest edges.
+   */
+  private static int fill(long[] candidates, int count, int chosen, int least, Scratch scratch) {
+    int size = chosen;
+    int passed = 0;
+    for (int i = 0; i < count && size < least; i++) {
+      int node = Candidates.node(candidates[i]);
+      if (passed < chosen && scratch.kept[passed] == node) {
+        passed++;
+      } else {
+        scratch.kept[size++] = node;
+      }
+    }
     return size;
   }
 

@@ -67,6 +67,15 @@ final class RowBlock {
     return Math.max(1, most / TileKernels.TILE_ROWS) * TileKernels.TILE_ROWS;
   }
 
+  /** Takes another centre away from the rows that are added from now on. */
+  void centreOn(float[] centre) {
+    int at = 0;
+    for (float[] slice : centres) {
+      System.arraycopy(centre, at, slice, 0, slice.length);
+      at += slice.length;
+    }
+  }
+
   /** Forgets the rows. */
   void clear() {
     longest = 0;
@@ -102,14 +111,19 @@ final class RowBlock {
 
   /** Computes the {@link #sums} for a panel. */
   void compare(float[] panel) {
+    compare(panel, sums);
+  }
+
+  /** As above, into another array of that length. */
+  void compare(float[] panel, float[] into) {
     int count = roundedUp(size);
-    Arrays.fill(sums, 0, count * tiles.panelQueries(), 0);
+    Arrays.fill(into, 0, count * tiles.panelQueries(), 0);
     int first = 0;
     for (int i = 0; i < slices.length; i++) {
       int width = centres[i].length;
       switch (metric) {
-        case EUCLIDEAN, COSINE, DOT -> tiles.products(slices[i], count, panel, first, width, sums);
-        case MANHATTAN -> tiles.differences(slices[i], count, panel, first, width, sums);
+        case EUCLIDEAN, COSINE, DOT -> tiles.products(slices[i], count, panel, first, width, into);
+        case MANHATTAN -> tiles.differences(slices[i], count, panel, first, width, into);
       }
       first += width;
     }

@@ -49,7 +49,7 @@ final class Scratch {
   /** A list of neighbours that outlives the next batch. */
   final int[] hop;
 
-  /** Candidates of a neighbour selection: a full list and one more. */
+  /** Candidates of a neighbour selection: a full list and as many more. */
   final long[] list;
 
   /** Nodes that a selection has kept. */
@@ -70,7 +70,7 @@ final class Scratch {
     batch = new int[2 * maxDegree];
     ranks = new float[2 * maxDegree];
     hop = new int[maxDegree];
-    list = new long[maxDegree + 1];
+    list = new long[2 * maxDegree];
     kept = new int[maxDegree];
   }
 
@@ -118,6 +118,11 @@ final class Scratch {
       this.idle = new AtomicReferenceArray<>(slots);
       this.maxDegree = maxDegree;
       this.vectors = vectors;
+    }
+
+    /** A pool for the same index, with other vectors of its rows; this one for its own. */
+    Pool of(IndexVectors others) {
+      return others == vectors ? this : new Pool(idle.length(), maxDegree, others);
     }
 
     /** An empty pool of one slot for the same index. */

@@ -11,6 +11,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 
 /**
  * Work that the caller's thread does with the help of others of an executor, as far as it has them
@@ -23,9 +24,15 @@ import java.util.function.IntConsumer;
 public record SharedWork(String name, Executor executor, int threads) {
   /** Calls {@code each} with the numbers {@code from..to − 1}, and returns when all are done. */
   public void each(int from, int to, IntConsumer each) {
-    AtomicInteger next = new AtomicInteger(from);
+    eachWith(to - from, () -> i -> each.accept(from + i));
+  }
+
+  /** As above from 0 on, where each thread makes a worker of its own first. */
+  void eachWith(int to, Supplier<IntConsumer> worker) {
+    AtomicInteger next = new AtomicInteger();
     run(
         () -> {
+          IntConsumer each = worker.get();
           for (int i = next.getAndIncrement(); i < to; i = next.getAndIncrement()) {
             each.accept(i);
           }

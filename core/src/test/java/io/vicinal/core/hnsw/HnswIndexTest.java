@@ -163,12 +163,12 @@ class HnswIndexTest {
         .isEqualTo(2000);
   }
 
-  /** By inner product, each walk finds the longest vectors, which soon have no room for others. */
+  /** All distances overflow: each walk finds the first rows, which soon have no room for others. */
   @Test
   void rowsThatFindTheSameNeighboursDoNotMakeALine() {
     float[][] base = new float[4000][];
-    Arrays.setAll(base, row -> new float[] {base.length - row});
-    HnswIndex index = indexOf(HnswParameters.of(4, 20, 20), Metric.DOT, base);
+    Arrays.setAll(base, row -> new float[] {row * 1e25f});
+    HnswIndex index = indexOf(HnswParameters.of(4, 20, 20), Metric.EUCLIDEAN, base);
     assertSound(index);
     assertThat(treeDepth(index)).isLessThan(20);
   }

@@ -30,7 +30,7 @@ class IndexInsertionTest {
   private final ClusteredVectors source = ClusteredVectors.of(SEED, DIMENSION, 20);
 
   @ParameterizedTest
-  @CsvSource({"EUCLIDEAN,1", "COSINE,2", "DOT,1"})
+  @CsvSource({"EUCLIDEAN,1", "COSINE,2"})
   void findsWhatAnIndexBuiltOnVectorsFinds(Metric metric, int threads) {
     float[][] base = source.next(ROWS);
     float[][] queries = source.next(100);

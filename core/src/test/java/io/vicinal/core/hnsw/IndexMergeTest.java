@@ -183,12 +183,12 @@ class IndexMergeTest {
     assertFindsWhatABuiltOneFinds(merged, queries);
   }
 
-  /** Near the rows that lose their parents nobody has room for them. */
+  /** All distances overflow, so near the rows that lose their parents nobody has room for them. */
   @Test
   void rowsThatFindTheSameNeighboursDoNotMakeALine() {
-    VectorField field = new VectorField("v", 1, Metric.DOT, HnswParameters.of(4, 20, 20));
+    VectorField field = new VectorField("v", 1, Metric.EUCLIDEAN, HnswParameters.of(4, 20, 20));
     float[][] rows = new float[4000][];
-    Arrays.setAll(rows, row -> new float[] {rows.length - row});
+    Arrays.setAll(rows, row -> new float[] {row * 1e25f});
     Part merged = merge(field, 0.3, List.of(part(field, rows)));
     assertThat(HnswIndexTest.treeDepth(merged.index)).isLessThan(40);
   }
