@@ -56,7 +56,7 @@ final class HnswInserter {
     insert(node, parameters.efConstruction(), codes, scratch);
   }
 
-  /** As above, by walks of that width. */
+  /** As above, by a walk of that width on the ground. */
   void insert(int node, int width, @Nullable CodeStorage codes, Scratch scratch) {
     int level = graph.drawLevel(node);
     graph.allocate(node, level);
@@ -119,7 +119,8 @@ final class HnswInserter {
     int top = Math.min(level, HnswGraph.entryLevel(entry));
     int nearest = walk.descend(query, entry, top, scratch);
     for (int layer = top; layer >= 0; layer--) {
-      walk.walkForNeighbors(query, nearest, layer, width, scratch);
+      int ef = layer == 0 ? width : parameters.efConstruction();
+      walk.walkForNeighbors(query, nearest, layer, ef, scratch);
       if (!choose(node, layer, codes, scratch)) {
         return false;
       }

@@ -68,7 +68,7 @@ final class Partition {
 
   /** As many as make finding a row's cells cost about half as much as scanning them. */
   static int cells(int rows) {
-    return (int) Math.max(1, Math.min(rows / LEAST_CELL, 2 * Math.sqrt(rows)));
+    return Math.max(1, Math.min(rows / LEAST_CELL, (int) (2 * Math.sqrt(rows))));
   }
 
   /** How many vectors are packed at a time. */
