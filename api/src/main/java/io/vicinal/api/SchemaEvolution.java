@@ -114,7 +114,10 @@ final class SchemaEvolution {
 
   private static boolean isStoredAlike(TableColumn next, TableColumn earlier) {
     return (next instanceof VectorField field && earlier instanceof VectorField before)
-        ? field.withSearchDefaults(before.hnsw().efSearch(), before.recallTarget()).equals(before)
+        ? field
+            .withSearchDefaults(before.hnsw().efSearch(), before.recallTarget())
+            .with(before.storage())
+            .equals(before)
         : next.equals(earlier);
   }
 

@@ -5,7 +5,10 @@ package io.vicinal.api;
  * growing segment, and a segment that is being built, have their vectors in memory in any case.
  */
 public enum Storage {
-  /** In memory, beside the rows on disk. */
+  /**
+   * In memory, beside the rows on disk. Writes that add records are refused when the memory is
+   * full.
+   */
   MEMORY,
   /**
    * In the rows on disk, which are mapped. In memory are the graph and the codes on which a search
@@ -13,5 +16,10 @@ public enum Storage {
    * Quantization} gives them codes: where there are none, a search reads every vector that it comes
    * to.
    */
-  MAPPED
+  MAPPED,
+  /**
+   * As {@link #MEMORY} while there is room, and as {@link #MAPPED} in the segments for which there
+   * is none. If that is not enough, graphs and codes are read from mapped files, too. The default.
+   */
+  AUTO
 }

@@ -83,9 +83,9 @@ public record VectorField(
         false);
   }
 
-  /** A field whose codes are chosen by trial, and whose vectors are in memory. */
+  /** A field whose codes are chosen by trial, and whose vectors are in memory while they fit. */
   public VectorField(String name, int dimension, Metric metric, HnswParameters hnsw) {
-    this(name, dimension, metric, hnsw, Quantization.AUTO, Storage.MEMORY, Optional.empty());
+    this(name, dimension, metric, hnsw, Quantization.AUTO, Storage.AUTO, Optional.empty());
   }
 
   /** A field with the default HNSW parameters. */

@@ -11,10 +11,10 @@ class StorageTest {
   @Test
   void isMemoryUnlessTheFieldSaysOtherwise() {
     VectorField field = VectorField.of("v", 3, Metric.COSINE);
-    assertThat(field.storage()).isEqualTo(Storage.MEMORY);
+    assertThat(field.storage()).isEqualTo(Storage.AUTO);
     assertThat(field.with(Storage.MAPPED).storage()).isEqualTo(Storage.MAPPED);
     assertThat(field.with(Storage.MAPPED)).isNotEqualTo(field);
-    assertThat(field.with(Storage.MAPPED).with(Storage.MEMORY)).isEqualTo(field);
+    assertThat(field.with(Storage.MAPPED).with(Storage.AUTO)).isEqualTo(field);
   }
 
   @Test

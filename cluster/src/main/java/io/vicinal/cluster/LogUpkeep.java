@@ -67,6 +67,7 @@ final class LogUpkeep {
         engine.recoverSpace(now);
       }
       keepShort(now);
+      engine.balanceMemory();
     } catch (Throwable e) {
       if (!engine.hasEnded()) {
         logger.error("maintenance of the log of {} failed and will be retried", name, e);

@@ -17,6 +17,7 @@ import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.engine.Ending;
 import io.vicinal.core.engine.MemoryUse;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.memory.MemoryBudget;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Collections;
@@ -130,6 +131,10 @@ final class OpenCollections {
   /** How the logs of all shards are doing. */
   List<LogStatus> logs() {
     return shards().stream().map(Shard::status).toList();
+  }
+
+  MemoryBudget budget() {
+    return options.budget();
   }
 
   /** Memory of all shards. */

@@ -55,16 +55,16 @@ record ShardContext(
     return new ShardContext(
         membership.isAlone() ? engineOptions : engineOptions.keepingExpired(),
         memory,
-        new WriteBudget(options.maxWriteBytes()),
-        new WriteBudget(options.maxWriteBytes()),
+        new WriteBudget(options.maxWriteBytes(), options.budget()),
+        new WriteBudget(options.maxWriteBytes(), options.budget()),
         threads.searchers(),
         threads.openers(),
         membership,
         new ClusterNodes(membership),
         new BegunShards(node),
         new PeerLoads(),
-        new SearchCache(options.searchCacheBytes()),
-        new SegmentRoom(node::freeBytes, Runtime.getRuntime().maxMemory()));
+        new SearchCache(options.searchCacheBytes(), options.budget()),
+        new SegmentRoom(node::freeBytes, options.budget()));
   }
 
   /** The searches of a replica that has just opened its log. */

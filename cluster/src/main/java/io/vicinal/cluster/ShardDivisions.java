@@ -7,10 +7,11 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.log.ReplicatedLogs;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
-import io.vicinal.cluster.transaction.SegmentRoom;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.ShardLayout;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.segment.SegmentSchema;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -98,11 +99,11 @@ final class ShardDivisions implements AutoCloseable {
     for (Shard shard : collection.shards()) {
       shard.requireAllSnapshots();
       shard.engine().checkpoint();
-      added += factor * shard.engine().memoryUse().sealed().total();
+      // Each new shard has the keys of all rows. Vectors are mapped until the old ones are freed.
+      added += factor * shard.engine().memoryDemand().floor();
     }
-    long room =
-        (long) (SegmentRoom.HEAP_SHARE * Runtime.getRuntime().maxMemory())
-            - collections.memoryUse().sealed().total();
+    MemoryBudget budget = collections.budget();
+    long room = budget.limit(MemoryPart.SEALED) - budget.demand().floor();
     if (added > room) {
       throw new VicinalException(
           ErrorCode.TOO_LARGE,
@@ -110,8 +111,10 @@ final class ShardDivisions implements AutoCloseable {
               + spec.name()
               + "' need "
               + added
-              + " bytes of heap until they are compacted; expected at most "
-              + Math.max(0, room));
+              + " bytes of heap memory until they are compacted; expected at most "
+              + Math.max(0, room)
+              + ": "
+              + budget.moreMemory());
     }
   }
 

@@ -104,6 +104,7 @@ record ShardLeader(
 
   /** Every batch passes here before it is logged, however it came. */
   private void admit(Kind kind, ByteBuffer batch) {
+    engine.admission().checkMemory(batch);
     if (kind != Kind.WRITE) {
       engine.admission().checkPatches(batch);
     }
@@ -114,6 +115,7 @@ record ShardLeader(
     if (step instanceof Step.Stage stage
         && stage.segmentFile().isEmpty()
         && stage.content().hasRemaining()) {
+      engine.admission().checkMemory(stage.content());
       engine.admission().checkPatches(stage.content());
     }
   }

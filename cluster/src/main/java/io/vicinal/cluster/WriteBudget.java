@@ -2,6 +2,9 @@ package io.vicinal.cluster;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.memory.MemoryPart;
+import io.vicinal.core.memory.Reservation;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -12,10 +15,13 @@ import java.util.function.Supplier;
  */
 final class WriteBudget {
   private final long maxBytes;
+  private final Reservation charged;
   private long taken;
 
-  WriteBudget(long maxBytes) {
+  /** Room for so many bytes, which count as memory of logs while they are taken. */
+  WriteBudget(long maxBytes, MemoryBudget budget) {
     this.maxBytes = maxBytes;
+    this.charged = budget.charge(MemoryPart.LOGS, 0);
   }
 
   /**
@@ -34,9 +40,10 @@ final class WriteBudget {
               + target
               + " while "
               + this
-              + " are taken by writes under way; try again later");
+              + " of memory are taken by writes under way; try again later");
     }
     taken += bytes;
+    charged.set(taken);
   }
 
   /** Takes so many bytes as above until some work is done. */
@@ -55,6 +62,7 @@ final class WriteBudget {
   /** Gives back what was taken. */
   synchronized void giveBack(long bytes) {
     taken -= bytes;
+    charged.set(taken);
   }
 
   /** What is taken at present. */

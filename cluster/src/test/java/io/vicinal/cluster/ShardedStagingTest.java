@@ -3,7 +3,6 @@ package io.vicinal.cluster;
 import static io.vicinal.testkit.Refusal.assertRefused;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.CollectionSchema;
@@ -42,6 +41,8 @@ import io.vicinal.core.ledger.HeldPart;
 import io.vicinal.core.ledger.Ledger;
 import io.vicinal.core.ledger.PartHeader;
 import io.vicinal.core.ledger.Step;
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.memory.MemoryPart;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -408,21 +409,26 @@ class ShardedStagingTest {
 
   @Test
   void admitsASegmentOnlyIfItFitsBesideThoseThatAreStaged(@TempDir Path folder) {
-    PartHeader header = new PartHeader(new UUID(0, 1), HOUR, 0, 80, false);
+    MemoryBudget budget = MemoryBudget.ofHeap(1 << 20);
+    long limit = budget.limit(MemoryPart.SEALED);
+    PartHeader header = new PartHeader(new UUID(0, 1), HOUR, 0, limit, false);
     Step piece = new Step.Stage(header, Optional.of("keys.idx"), ByteBuffer.allocate(10));
-    SegmentRoom littleHeap = new SegmentRoom(() -> Long.MAX_VALUE, 100).counting(shard(1).engine());
-    SegmentRoom littleDisk = new SegmentRoom(() -> 30, Long.MAX_VALUE).counting(shard(1).engine());
+    SegmentRoom littleHeap =
+        new SegmentRoom(() -> Long.MAX_VALUE, budget).counting(shard(1).engine());
+    SegmentRoom littleDisk =
+        new SegmentRoom(() -> 30, MemoryBudget.ofHeap(1L << 40)).counting(shard(1).engine());
     littleHeap.admit(piece);
     littleDisk.admit(piece);
 
     upload(points, 0, 30, 1, folder);
 
-    assertRefused(ErrorCode.TOO_LARGE, () -> littleHeap.admit(piece), "heap", "at most 80");
+    assertRefused(
+        ErrorCode.TOO_LARGE, () -> littleHeap.admit(piece), "heap", "at most " + limit, "-Xmx");
     assertRefused(ErrorCode.TOO_LARGE, () -> littleDisk.admit(piece), "disk", "at most 30");
   }
 
   @Test
-  void knowsOfAStagedSegmentWhatItWillTakeOfTheHeap(@TempDir Path folder) {
+  void knowsOfAStagedSegmentWhatItCannotDoWithoutOfTheHeap(@TempDir Path folder) {
     StagedPart part =
         staging.stageSegment(Points.segments(points.spec(), 0, 300, 1, folder).get(0), HOUR);
     CollectionEngine engine = shard(0).engine();
@@ -430,7 +436,7 @@ class ShardedStagingTest {
 
     commit(1, part);
 
-    assertThat(announced).isCloseTo(engine.memoryUse().sealed().total(), withinPercentage(10));
+    assertThat(announced).isPositive().isEqualTo(engine.memoryDemand().heap());
   }
 
   private void assertNotTaken(Path segment, String reason) {

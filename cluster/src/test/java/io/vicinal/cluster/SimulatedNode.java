@@ -64,16 +64,16 @@ final class SimulatedNode {
             new ShardContext(
                 EngineOptions.of(storage, 1, background::add, background::add, background::add),
                 memory,
-                new WriteBudget(Long.MAX_VALUE),
-                new WriteBudget(Long.MAX_VALUE),
+                new WriteBudget(Long.MAX_VALUE, storage.budget()),
+                new WriteBudget(Long.MAX_VALUE, storage.budget()),
                 Runnable::run,
                 Runnable::run,
                 membership,
                 new ClusterNodes(membership),
                 new BegunShards(home),
                 new PeerLoads(),
-                new SearchCache(0),
-                new SegmentRoom(() -> 0, 0));
+                new SearchCache(0, storage.budget()),
+                new SegmentRoom(() -> 0, storage.budget()));
   }
 
   /** Whether an error comes from a fault of a disk that was asked for. */

@@ -22,6 +22,7 @@ import io.vicinal.core.engine.BatchOutcome;
 import io.vicinal.core.engine.Ending;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.log.LogPosition;
+import io.vicinal.core.memory.MemoryBudget;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,7 @@ class WriteGatheringTest {
   private final Sizes machine = new Sizes();
   private final SimulatedReplicatedLog log =
       SimulatedReplicatedLogs.create(MAX_ENTRY_BYTES).open(new UUID(0, 1), "sizes", machine);
-  private final WriteBudget budget = new WriteBudget(100_000);
+  private final WriteBudget budget = new WriteBudget(100_000, MemoryBudget.ofHeap(1 << 30));
   private final WriteGathering writes = new WriteGathering("sizes", log, budget);
 
   /** A state machine that counts: each write of n bytes upserts n records. */

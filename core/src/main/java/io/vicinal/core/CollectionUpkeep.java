@@ -42,6 +42,7 @@ final class CollectionUpkeep {
       engine.recoverSpace(now);
       sealWhatIsOld(now);
       cutLog();
+      engine.balanceMemory();
     } catch (RuntimeException | Error e) {
       if (engine.hasEnded()) {
         logger.debug("maintenance of collection '{}' ended because it was closed", name, e);

@@ -201,7 +201,7 @@ public record CollectionDocument(
    * @param hnsw parameters of the index; the defaults if absent
    * @param quantization what a search walks on; auto if absent
    * @param oversampling see {@link Quantization}; its default if absent
-   * @param storage where searches find the vectors; memory if absent
+   * @param storage where searches find the vectors; auto if absent
    * @param recallTarget see {@link VectorField}; none if absent
    * @param elementType the declared type of the components; float32 if absent
    * @param nullable whether a record may lack the vector; false if absent
@@ -238,7 +238,7 @@ public record CollectionDocument(
           HnswDocument.of(field.hnsw()),
           codes.scheme() == Scheme.AUTO ? null : codes.scheme(),
           codes.oversampling() == Quantization.DEFAULT_OVERSAMPLING ? null : codes.oversampling(),
-          field.storage() == Storage.MEMORY ? null : field.storage(),
+          field.storage() == Storage.AUTO ? null : field.storage(),
           field.recallTarget().map(RecallTarget::recall).orElse(null),
           field.elementType() == ElementType.FLOAT32 ? null : field.elementType(),
           field.nullable() ? Boolean.TRUE : null);
@@ -253,7 +253,7 @@ public record CollectionDocument(
           metric,
           parameters,
           toQuantization(),
-          storage == null ? Storage.MEMORY : storage,
+          storage == null ? Storage.AUTO : storage,
           Optional.ofNullable(recallTarget).map(RecallTarget::new),
           elementType == null ? ElementType.FLOAT32 : elementType,
           Boolean.TRUE.equals(nullable));

@@ -7,7 +7,6 @@ import io.vicinal.cluster.ApiKeys;
 import io.vicinal.cluster.ClusterChanges;
 import io.vicinal.cluster.Membership;
 import io.vicinal.cluster.ShardedDatabase;
-import io.vicinal.cluster.ShardedOptions;
 import io.vicinal.cluster.log.LogStatus;
 import io.vicinal.cluster.log.LogStorage;
 import io.vicinal.cluster.read.CacheUse;
@@ -102,10 +101,7 @@ public final class Node implements AutoCloseable {
         () -> Optional.ofNullable(database).map(ShardedDatabase::unindexedRows).orElse(0L));
     this.metrics.observeStaging(
         () -> Optional.ofNullable(database).map(ShardedDatabase::stagedUse).orElse(Map.of()));
-    this.metrics.observeMemory(
-        this::memoryUse,
-        configuration.engine().snapshotBytes(),
-        configuration.engine().filterBytes());
+    this.metrics.observeMemory(this::memoryUse, configuration.engine().within(budget).storage());
   }
 
   /**
@@ -279,12 +275,7 @@ public final class Node implements AutoCloseable {
     try {
       return ShardedDatabase.open(
           configuration.dataDirectory(),
-          ShardedOptions.within(budget)
-              .withMergePace(configuration.engine().mergeBytesPerSecond())
-              .withSnapshotMemory(configuration.engine().snapshotBytes())
-              .withFilterMemory(configuration.engine().filterBytes())
-              .withSearchCache(configuration.engine().searchCacheBytes())
-              .withEncryption(encryption),
+          configuration.engine().within(budget).withEncryption(encryption),
           membership,
           DatabaseMemory.newAllocator());
     } catch (VicinalException e) {

@@ -70,7 +70,7 @@ final class TableDefinitionTest {
         .contains("vector.a.dimension=3", "vector.a.metric=manhattan", "vector.a.hnsw.max-m0=20")
         .contains(
             "vector.b.metric=cosine",
-            "vector.a.storage=memory",
+            "vector.a.storage=auto",
             "vector.b.quantization=sq8",
             "vector.b.storage=mapped",
             "attribute.payload.type=json",

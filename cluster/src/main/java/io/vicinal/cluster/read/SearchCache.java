@@ -7,6 +7,9 @@ import io.vicinal.cluster.shard.SearchTrace;
 import io.vicinal.core.engine.Hit;
 import io.vicinal.core.engine.ShardSearch;
 import io.vicinal.core.engine.ShardSearcher;
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.memory.MemoryPart;
+import io.vicinal.core.memory.Reservation;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +36,7 @@ public final class SearchCache {
   private static final int LEAST_ANSWERS = 16;
 
   private final long limit;
+  private final Reservation charged;
   private final Map<Key, Answer> answers = new LinkedHashMap<>(16, 0.75f, true);
   private final AtomicIntegerArray seen = new AtomicIntegerArray(REMEMBERED);
   private long bytes;
@@ -68,8 +72,11 @@ public final class SearchCache {
 
   record Answer(long version, List<Hit> hits, long bytes) {}
 
-  /** A cache of at most so many bytes; 0 switches it off. */
-  public SearchCache(long limit) {
+  /**
+   * A cache of at most so many bytes; 0 switches it off. What it holds is charged to the budget.
+   */
+  public SearchCache(long limit, MemoryBudget budget) {
+    this.charged = budget.charge(MemoryPart.CACHES, 0);
     this.limit = limit;
   }
 
@@ -120,6 +127,7 @@ public final class SearchCache {
     if (answer != null && answer.version() < version) {
       answers.remove(key);
       bytes -= answer.bytes();
+      charged.set(bytes);
     }
     misses++;
     return Optional.empty();
@@ -146,12 +154,14 @@ public final class SearchCache {
       oldest.remove();
       evictions++;
     }
+    charged.set(bytes);
   }
 
   /** Frees the answers of a replica that was closed. */
   synchronized void forget(Object replica) {
     answers.keySet().removeIf(key -> key.replica.equals(replica));
     bytes = answers.values().stream().mapToLong(Answer::bytes).sum();
+    charged.set(bytes);
   }
 
   /** Counts since the start, and the present size. */

@@ -5,6 +5,8 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.core.engine.CollectionEngine;
 import io.vicinal.core.ledger.HeldPart;
 import io.vicinal.core.ledger.Step;
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.memory.MemoryPart;
 import java.util.Collections;
 import java.util.Set;
 import java.util.WeakHashMap;
@@ -15,19 +17,16 @@ import java.util.function.LongSupplier;
  * back. Thread safe.
  */
 public final class SegmentRoom {
-  /** The part of the heap that sealed segments may take. */
-  public static final double HEAP_SHARE = 0.8;
-
   private final LongSupplier freeDisk;
-  private final long heap;
+  private final MemoryBudget budget;
 
   /** Weakly, since one that is closed still has its indexes. */
   private final Set<CollectionEngine> engines = Collections.newSetFromMap(new WeakHashMap<>());
 
-  /** Of a node with so many free bytes on its disk, and a heap of so many. */
-  public SegmentRoom(LongSupplier freeDisk, long maxHeap) {
+  /** Of a node with so many free bytes on its disk, and that memory. */
+  public SegmentRoom(LongSupplier freeDisk, MemoryBudget budget) {
     this.freeDisk = freeDisk;
-    this.heap = (long) (HEAP_SHARE * maxHeap);
+    this.budget = budget;
   }
 
   /** Counts a shard until it is closed; returns this. */
@@ -49,11 +48,10 @@ public final class SegmentRoom {
 
   private synchronized void requireRoom(Step.Stage stage) {
     engines.removeIf(CollectionEngine::hasEnded);
-    long onHeap = stage.header().heapBytes();
+    long onHeap = budget.demand().heap() + stage.header().heapBytes();
     // In the log, staged and in place; of what is staged already only the last is to come.
     long onDisk = 3L * stage.content().remaining();
     for (CollectionEngine engine : engines) {
-      onHeap += engine.memoryUse().sealed().total();
       for (HeldPart part : engine.ledger().parts().values()) {
         if (part.isSegment() && !part.header().id().equals(stage.header().id())) {
           onHeap += part.header().heapBytes();
@@ -61,11 +59,15 @@ public final class SegmentRoom {
         onDisk += part.pieces().stream().mapToLong(piece -> piece.checksum().length()).sum();
       }
     }
-    require(onHeap, heap, "of heap, with the segments that it has");
-    require(onDisk, freeDisk.getAsLong(), "more on its disk");
+    require(
+        onHeap,
+        budget.limit(MemoryPart.SEALED),
+        "of heap memory, with the segments that it has",
+        "use storage 'auto', or " + budget.moreMemory());
+    require(onDisk, freeDisk.getAsLong(), "more on its disk", "free space on it");
   }
 
-  private static void require(long needed, long room, String what) {
+  private static void require(long needed, long room, String what, String remedy) {
     if (needed > room) {
       throw new VicinalException(
           ErrorCode.TOO_LARGE,
@@ -74,7 +76,9 @@ public final class SegmentRoom {
               + " bytes "
               + what
               + "; expected at most "
-              + room);
+              + room
+              + ": "
+              + remedy);
     }
   }
 }

@@ -38,7 +38,7 @@ public final class SegmentUpload implements AutoCloseable {
    * A segment that a collection can take.
    *
    * @param shard of its records
-   * @param heapBytes that it takes when it is open
+   * @param heapBytes that it cannot do without when it is open
    * @param directory which has its files and no others
    */
   public record Verified(int shard, long heapBytes, StorageDirectory directory) {}

@@ -6,7 +6,6 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.SparseField;
-import io.vicinal.api.Storage;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.WriteBatches;
@@ -59,38 +58,17 @@ final class SegmentVerification {
     // The rows first: indexes are read on the understanding that these are sound.
     SegmentRecords records = records(files, spec, allocator);
     int shard = records.shard();
+    // Uploads are verified side by side, before anybody asks whether the heap has room for them.
     SealedSegment segment =
-        SealedSegment.open(home, id, descriptor, mapped(spec.schema()), allocator);
+        SealedSegment.openMapped(home, id, descriptor, spec.schema(), allocator);
     try {
       requireKeys(segment, records);
       requireIndexes(files, segment, spec.schema());
       return new SegmentUpload.Verified(
-          shard, heapBytes(segment, spec.schema()), files.directory());
+          shard, segment.demand(segment.rows().count()).heap(), files.directory());
     } finally {
       segment.release();
     }
-  }
-
-  /** Uploads are verified side by side, before anybody asks whether the heap has room for them. */
-  private static CollectionSchema mapped(CollectionSchema schema) {
-    return new CollectionSchema(
-        schema.idType(),
-        schema.vectorFields().stream().map(field -> field.with(Storage.MAPPED)).toList(),
-        schema.sparseFields(),
-        schema.attributes(),
-        schema.versionField(),
-        schema.layout());
-  }
-
-  /** What a segment whose vectors are mapped will take when it is opened as the schema says. */
-  private static long heapBytes(SealedSegment segment, CollectionSchema schema) {
-    return segment.memory().total()
-        + schema.vectorFields().stream()
-            .filter(field -> field.storage() == Storage.MEMORY)
-            .mapToLong(
-                field ->
-                    HnswIndex.vectorBytes(field.dimension(), segment.index(field.name()).size()))
-            .sum();
   }
 
   private static SegmentRecords records(

@@ -105,7 +105,7 @@ public final class SpecJson {
         node.put("quantization", field.quantization().scheme().name());
         node.put("oversampling", field.quantization().oversampling());
       }
-      if (field.storage() != Storage.MEMORY) {
+      if (field.storage() != Storage.AUTO) {
         node.put("storage", field.storage().name());
       }
       field.recallTarget().ifPresent(target -> node.put("recallTarget", target.recall()));
@@ -185,7 +185,7 @@ public final class SpecJson {
               Metric.valueOf(node.path("metric").asText()),
               readHnsw(node.path("hnsw")),
               readQuantization(node),
-              node.has("storage") ? Storage.valueOf(node.path("storage").asText()) : Storage.MEMORY,
+              node.has("storage") ? Storage.valueOf(node.path("storage").asText()) : Storage.AUTO,
               node.has("recallTarget")
                   ? Optional.of(new RecallTarget(node.path("recallTarget").asDouble()))
                   : Optional.empty(),
@@ -223,7 +223,7 @@ public final class SpecJson {
   }
 
   private static boolean isOfVersion1(VectorField field) {
-    return isAuto(field) && field.storage() == Storage.MEMORY && field.recallTarget().isEmpty();
+    return isAuto(field) && field.storage() == Storage.AUTO && field.recallTarget().isEmpty();
   }
 
   private static boolean isAuto(VectorField field) {

@@ -3,6 +3,7 @@ package io.vicinal.core.check;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.IdType;
 import io.vicinal.api.SparseField;
+import io.vicinal.api.Storage;
 import io.vicinal.api.VectorField;
 import io.vicinal.core.hnsw.HnswIndex;
 import io.vicinal.core.hnsw.IndexFaults;
@@ -118,8 +119,10 @@ final class SegmentCheck {
       for (VectorField field : schema.vectorFields()) {
         if (intact.contains(SegmentFiles.graph(field)) || !files.hasGraph(field)) {
           RowVectors vectors = new RowVectors(rows, field);
+          // A segment may be larger than the heap.
+          VectorField mapped = field.with(Storage.MAPPED);
           examination
-              .read(path(SegmentFiles.graph(field)), remedy, () -> files.index(field, vectors))
+              .read(path(SegmentFiles.graph(field)), remedy, () -> files.index(mapped, vectors))
               .ifPresent(index -> checkIndex(field, index, vectors.ordinals()));
         }
       }

@@ -30,6 +30,11 @@ final class EncryptedDirectory extends ForwardingDirectory {
   }
 
   @Override
+  public boolean mapsFiles() {
+    return false;
+  }
+
+  @Override
   public AppendableFile create(String file) {
     AppendableFile output = directory.create(file);
     try {

@@ -17,6 +17,7 @@ import io.vicinal.core.manifest.ManifestStore;
 import io.vicinal.core.manifest.SavedSnapshot;
 import io.vicinal.core.manifest.StateCopier;
 import io.vicinal.core.manifest.StateDivider;
+import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.segment.SegmentWriter;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongToIntFunction;
 import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
@@ -86,7 +88,8 @@ final class Checkpoints {
       ManifestStore manifests,
       CollectionSchema schema,
       BufferAllocator allocator,
-      IndexBuilders readers) {
+      IndexBuilders readers,
+      MemoryBudget budget) {
     Manifest manifest = manifests.current();
     manifest.ledger().pieces().forEach(piece -> piece.verify(directory));
     int count = manifest.segments().size();
@@ -97,7 +100,8 @@ final class Checkpoints {
           i -> {
             ManifestSegment entry = manifest.segments().get(i);
             SealedSegment segment =
-                SealedSegment.open(directory, entry.id(), entry.descriptor(), schema, allocator);
+                SealedSegment.open(
+                    directory, entry.id(), entry.descriptor(), schema, allocator, budget);
             segments[i] = new SegmentView(segment, segment.rows(), new RoaringBitmap());
             segments[i] = withDeletes(directory, manifest.version(), entry, segment);
           });
@@ -245,8 +249,8 @@ final class Checkpoints {
   }
 
   /** Chooses a compaction; the caller becomes a user of the rows of its sources. */
-  synchronized Compaction beginCompaction() {
-    Compaction compaction = Compaction.choose(saved.segments());
+  synchronized Compaction beginCompaction(Function<List<SegmentView>, Compaction> choice) {
+    Compaction compaction = choice.apply(saved.segments());
     compaction.sources().forEach(source -> source.rows().retain());
     return compaction;
   }
@@ -325,6 +329,7 @@ final class Checkpoints {
                 .map(each -> each.segment() == growing ? each.with(segment, view.rows()) : each)
                 .toList());
     growing.release();
+    segment.chargeTo(state.budget());
     return view;
   }
 

@@ -30,10 +30,16 @@ record ChunkLimits(int rows, long bytes) {
 
   /** The limits of a collection: not more rows than have room for their vectors. */
   static ChunkLimits of(CollectionSchema schema) {
+    return of(schema, MOST_BYTES);
+  }
+
+  /** As above, where memory may be too short for chunks of the usual size. */
+  static ChunkLimits of(CollectionSchema schema, long room) {
+    long bytes = Math.min(MOST_BYTES, room);
     long bytesPerRow =
         schema.vectorFields().stream().mapToLong(f -> (long) f.dimension() * Float.BYTES).sum();
-    int rows = (int) Math.max(1, Math.min(MOST_ROWS, MOST_BYTES / bytesPerRow));
-    return new ChunkLimits(rows, MOST_BYTES);
+    int rows = (int) Math.max(1, Math.min(MOST_ROWS, bytes / bytesPerRow));
+    return new ChunkLimits(rows, bytes);
   }
 
   /**

@@ -9,6 +9,7 @@ import io.vicinal.core.ledger.Step;
 import io.vicinal.core.ledger.StepOutcome;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.manifest.ManifestStore;
+import io.vicinal.core.memory.Demand;
 import io.vicinal.core.segment.SegmentWriter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -64,6 +65,8 @@ public final class CollectionEngine implements AutoCloseable {
   private final SnapshotReader snapshots;
   private final SnapshotViews snapshotViews;
   private final SpaceRecovery recovery = new SpaceRecovery();
+  private final MemoryRelief relief;
+  private final AtomicBoolean restoring = new AtomicBoolean();
   private final AtomicBoolean rotating = new AtomicBoolean();
   private final AtomicBoolean compacting = new AtomicBoolean();
   private final AtomicBoolean trying = new AtomicBoolean();
@@ -97,6 +100,7 @@ public final class CollectionEngine implements AutoCloseable {
             checkpoints::bytesBeside);
     this.commits = new CommitReads(state, reader);
     this.snapshots = snapshots;
+    this.relief = new MemoryRelief(this, state, location, rotating::get);
   }
 
   /**
@@ -132,10 +136,11 @@ public final class CollectionEngine implements AutoCloseable {
         allocator.newChildAllocator("collection " + directory.location(), 0, Long.MAX_VALUE);
     try {
       IndexBuilders builders = new IndexBuilders(options.buildExecutor(), options.buildThreads());
-      SavedState saved = Checkpoints.open(directory, manifests, schema, memory, builders);
+      SavedState saved =
+          Checkpoints.open(directory, manifests, schema, memory, builders, options.budget());
       Lifetime lifetime = new Lifetime();
       Linker linker = new Linker(directory.location(), builders, lifetime, Linker.FULL_TAIL);
-      EngineState state = EngineState.of(schema, memory, linker, saved, freed);
+      EngineState state = EngineState.of(schema, memory, linker, saved, options.budget(), freed);
       SegmentWriter writer = new SegmentWriter(directory, schema, memory, lifetime::requireOpen);
       Checkpoints checkpoints =
           new Checkpoints(directory, state, manifests, writer, options.deletionClock(), saved);
@@ -145,8 +150,10 @@ public final class CollectionEngine implements AutoCloseable {
       SegmentWriter merger = new SegmentWriter(paced, schema, memory, lifetime::requireOpen);
       Compactor compactor = new Compactor(schema, state, checkpoints, merger, memory, lifetime);
       StepApplication steps = new StepApplication(directory, schema, state, checkpoints, memory);
-      return new CollectionEngine(
-          steps, options, state, checkpoints, snapshots, compactor, lifetime);
+      CollectionEngine engine =
+          new CollectionEngine(steps, options, state, checkpoints, snapshots, compactor, lifetime);
+      options.budget().growing().add(engine.relief);
+      return engine;
     } catch (RuntimeException | Error e) {
       memory.close();
       throw e;
@@ -210,14 +217,18 @@ public final class CollectionEngine implements AutoCloseable {
     if (isFull(BACK_PRESSURE)) {
       checkpoints.checkpoint();
     }
+    // An entry is logged, so it is applied even if no room can be made.
+    options.budget().growing().makeRoom();
     T outcome = state.linker().append(entry);
     if (isFull(1)) {
       sealLater();
     }
+    options.budget().growing().relieve();
     return outcome;
   }
 
-  private void sealLater() {
+  /** Seals the growing segment in the background, unless that is under way. */
+  void sealLater() {
     if (rotating.compareAndSet(false, true)) {
       inBackground(options.sealExecutor(), "sealing a segment", this::checkpoint, rotating);
     }
@@ -458,6 +469,25 @@ public final class CollectionEngine implements AutoCloseable {
     return state.linker().tailRows();
   }
 
+  /** What of that memory its records cannot do without. */
+  public Demand memoryDemand() {
+    return state.account().demand();
+  }
+
+  /**
+   * Follows the room that the memory budget has: indexes leave the heap or return to it, and merges
+   * that were put off are tried again. To be called from time to time.
+   */
+  public void balanceMemory() {
+    options.budget().residents().shrink();
+    if (compactor.isPutOff()) {
+      compactLater();
+    }
+    if (relief.canRestore() && restoring.compareAndSet(false, true)) {
+      inBackground(options.mergeExecutor(), "reading indexes", relief::restore, restoring);
+    }
+  }
+
   /** Has the segments tried that cannot say how wide to search; later searches are faster. */
   private void tryLater(EngineSearch search) {
     state.linker().searched();
@@ -490,6 +520,7 @@ public final class CollectionEngine implements AutoCloseable {
   /** As {@link #close()}; later calls are told how it ended. */
   public void close(Ending how) {
     lifetime.end(how);
+    relief.leave();
     compactor.await();
     snapshotViews.close();
     rowSets.close();

@@ -7,6 +7,8 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.core.hnsw.HnswIndex;
 import io.vicinal.core.hnsw.IndexMerge;
 import io.vicinal.core.hnsw.IndexPart;
+import io.vicinal.core.memory.MemoryPart;
+import io.vicinal.core.memory.Reservation;
 import io.vicinal.core.segment.RowVectors;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.SegmentSchema;
@@ -31,6 +33,7 @@ final class Compactor {
   private final SegmentWriter writer;
   private final BufferAllocator allocator;
   private final Lifetime lifetime;
+  private final MergeMemory memory;
   private final Semaphore running = new Semaphore(1);
 
   Compactor(
@@ -46,6 +49,7 @@ final class Compactor {
     this.writer = writer;
     this.allocator = allocator;
     this.lifetime = lifetime;
+    this.memory = new MergeMemory(schema, state.budget());
   }
 
   /**
@@ -73,14 +77,29 @@ final class Compactor {
     running.release();
   }
 
+  /** Whether a compaction waits for memory. */
+  boolean isPutOff() {
+    return memory.isPutOff();
+  }
+
   private boolean compactOnce() {
-    Compaction compaction = checkpoints.beginCompaction();
+    try (Reservation reservation = state.budget().charge(MemoryPart.MERGES, 0)) {
+      return compact(
+          checkpoints.beginCompaction(segments -> memory.choose(segments, reservation)),
+          reservation);
+    }
+  }
+
+  private boolean compact(Compaction compaction, Reservation reservation) {
     try {
       if (compaction.isEmpty()) {
         return false;
       }
-      SealedSegment merged = write(compaction);
+      state.budget().residents().shrink();
+      SealedSegment merged = write(compaction, reservation);
       try {
+        reservation.close();
+        merged.chargeTo(state.budget());
         checkpoints.finishCompaction(compaction, merged);
       } catch (RuntimeException | Error e) {
         merged.release();
@@ -92,14 +111,15 @@ final class Compactor {
     }
   }
 
-  private SealedSegment write(Compaction compaction) {
-    ChunkLimits limits = ChunkLimits.of(schema);
+  private SealedSegment write(Compaction compaction, Reservation reservation) {
+    ChunkLimits limits = memory.limits();
     try (LiveRows rows = new LiveRows(compaction, SegmentSchema.of(schema), limits, allocator)) {
       return writer.write(
           state.takeSegmentId(),
           () -> rows,
           row -> true,
-          (field, written) -> mergeIndexes(compaction, field, written));
+          (field, written) ->
+              mergeIndexes(compaction, memory.placed(field, written.size(), reservation), written));
     }
   }
 

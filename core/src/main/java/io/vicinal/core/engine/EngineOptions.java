@@ -65,7 +65,7 @@ public record EngineOptions(
         mergeExecutor,
         WritePace.of(storage.mergeBytesPerSecond()),
         SnapshotMemory.of(storage.snapshotBytes()),
-        new FilterMemory(storage.filterBytes()),
+        new FilterMemory(storage.filterBytes(), storage.budget()),
         new ExpiryClock(storage.clock()),
         false);
   }

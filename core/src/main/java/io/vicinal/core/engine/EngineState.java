@@ -7,6 +7,7 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.core.ledger.Decision;
 import io.vicinal.core.ledger.Ledger;
 import io.vicinal.core.log.LogPosition;
+import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.segment.ReferenceCount;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.Segment;
@@ -45,6 +46,7 @@ final class EngineState {
   private final BufferAllocator allocator;
   private final Linker linker;
   private final ReferenceCount memory;
+  private final MemoryAccount account;
   private final CommitHistory history = new CommitHistory();
 
   private volatile EngineView view;
@@ -60,6 +62,7 @@ final class EngineState {
       Linker linker,
       SavedState saved,
       GrowingSegment growing,
+      MemoryBudget budget,
       Runnable freed) {
     this.schema = schema;
     this.columns = SegmentSchema.of(schema);
@@ -78,6 +81,8 @@ final class EngineState {
     memory.retain();
     this.view = EngineView.of(saved.position(), saved.ledger(), segments, memory::release);
     linker.follow(growing.indexes());
+    this.account = new MemoryAccount(budget, schema);
+    account.count(segments);
   }
 
   /**
@@ -91,9 +96,10 @@ final class EngineState {
       BufferAllocator allocator,
       Linker linker,
       SavedState saved,
+      MemoryBudget budget,
       Runnable freed) {
     GrowingSegment growing = GrowingSegment.create(saved.nextSegmentId(), schema, allocator);
-    return new EngineState(schema, allocator, linker, saved, growing, freed);
+    return new EngineState(schema, allocator, linker, saved, growing, budget, freed);
   }
 
   /** The present view; the caller closes it. */
@@ -109,6 +115,14 @@ final class EngineState {
 
   CollectionSchema schema() {
     return schema;
+  }
+
+  MemoryAccount account() {
+    return account;
+  }
+
+  MemoryBudget budget() {
+    return account.budget();
   }
 
   /** Open for as long as the caller holds a view. */
@@ -270,6 +284,7 @@ final class EngineState {
       return;
     }
     ending = how;
+    account.close();
     history.forgetBefore(Long.MAX_VALUE);
     view.segments().forEach(segment -> segment.segment().release());
     view.close();
@@ -289,6 +304,7 @@ final class EngineState {
     view = EngineView.of(position, ledger, segments, memory::release);
     growingBytes = growing().mapToLong(GrowingSegment::bytes).sum();
     linker.follow(growing().flatMap(segment -> segment.indexes().stream()).toList());
+    account.count(segments);
     before.close();
   }
 

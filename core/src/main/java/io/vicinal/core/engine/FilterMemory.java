@@ -1,6 +1,9 @@
 package io.vicinal.core.engine;
 
 import io.vicinal.core.filter.RowFilter;
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.memory.MemoryPart;
+import io.vicinal.core.memory.Reservation;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Map;
@@ -8,6 +11,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of sealed segments that passed filters, kept because the same filters come again: those
@@ -23,6 +27,7 @@ public final class FilterMemory {
   private static final int ENTRY_BYTES = 160;
 
   private final long limit;
+  private final @Nullable Reservation charged;
 
   private final Map<Key, Kept> recent = new ConcurrentHashMap<>();
 
@@ -46,6 +51,13 @@ public final class FilterMemory {
   /** Room for so many bytes; with 0 nothing is kept. */
   FilterMemory(long limit) {
     this.limit = limit;
+    this.charged = null;
+  }
+
+  /** As above; what is kept is charged to a budget. */
+  FilterMemory(long limit, MemoryBudget budget) {
+    this.limit = limit;
+    this.charged = budget.charge(MemoryPart.CACHES, 0);
   }
 
   /** The share of one more engine, which closes it. */
@@ -80,6 +92,9 @@ public final class FilterMemory {
   private void count(RowSets owner, long bytes) {
     owner.bytes += bytes;
     used += bytes;
+    if (charged != null) {
+      charged.set(used);
+    }
   }
 
   /** The sets of one engine. Its fields are guarded by the monitor of the memory. */

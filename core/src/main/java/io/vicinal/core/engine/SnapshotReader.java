@@ -94,7 +94,8 @@ final class SnapshotReader {
         SealedSegment segment =
             shared.isPresent()
                 ? shared.get()
-                : SealedSegment.open(directory, entry.id(), entry.descriptor(), schema, allocator);
+                : SealedSegment.open(
+                    directory, entry.id(), entry.descriptor(), schema, allocator, state.budget());
         if (shared.isEmpty()) {
           opened.add(segment);
         }

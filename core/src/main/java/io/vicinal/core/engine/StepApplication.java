@@ -161,7 +161,8 @@ final class StepApplication {
         String file = piece.segmentFile().orElseThrow();
         piece.transferTo(bytes -> assembly.append(file, bytes), directory);
       }
-      return SealedSegment.open(directory, id, assembly.finish(), schema, allocator);
+      return SealedSegment.open(
+          directory, id, assembly.finish(), schema, allocator, state.budget());
     }
   }
 }

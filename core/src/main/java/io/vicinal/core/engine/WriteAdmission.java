@@ -6,7 +6,9 @@ import io.vicinal.arrow.WriteBatches;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.apache.arrow.vector.VectorSchemaRoot;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import org.apache.arrow.vector.TinyIntVector;
 
 /**
  * Checks writes before they are logged. What it refuses reaches no replica, and what is in a log is
@@ -31,10 +33,12 @@ public final class WriteAdmission {
    * see {@link WriteBatches}.
    *
    * @throws VicinalException {@link ErrorCode#UNKNOWN_FIELD}, {@link ErrorCode#INVALID_RECORD},
-   *     {@link ErrorCode#INVALID_VECTOR}, or as {@link #checkPatches(ByteBuffer)} does
+   *     {@link ErrorCode#INVALID_VECTOR}, or as {@link #checkPatches(ByteBuffer)} and {@link
+   *     #checkMemory(ByteBuffer)} do
    */
   public void check(EntryBatch batch) {
     validator.validate(batch.changes());
+    state.account().refusal().ifPresent(refusal -> refuseNewRows(batch, refusal));
     if (WriteBatches.isConditional(batch.changes())) {
       try (EngineView view = state.acquire()) {
         checkSizes(batch, view);
@@ -49,7 +53,36 @@ public final class WriteAdmission {
    */
   public void checkPatches(ByteBuffer message) {
     if (!EntryBatchFormat.hasColumns(message, batches.schema(), "a write")) {
-      decodeAndCheck(message);
+      decoded(
+          message,
+          (batch, view) -> {
+            if (WriteBatches.isConditional(batch.changes())) {
+              checkSizes(batch, view);
+            }
+          });
+    }
+  }
+
+  /**
+   * Refuses a valid batch in its {@link EntryBatchFormat} that adds rows, if the memory is full.
+   *
+   * @throws VicinalException {@link ErrorCode#OVERLOADED}, naming the memory and the remedy
+   */
+  public void checkMemory(ByteBuffer message) {
+    state
+        .account()
+        .refusal()
+        .ifPresent(refusal -> decoded(message, (batch, view) -> refuseNewRows(batch, refusal)));
+  }
+
+  /** A transaction that is repeated learns that it has committed, however full the memory is. */
+  private void refuseNewRows(EntryBatch batch, VicinalException refusal) {
+    TinyIntVector operations = WriteBatches.operations(batch.changes());
+    boolean addsRows =
+        IntStream.range(0, batch.changes().getRowCount())
+            .anyMatch(row -> operations.get(row) != WriteBatches.DELETE);
+    if (addsRows && batch.transaction().filter(state.ledger().writers()::haveCommitted).isEmpty()) {
+      throw refusal;
     }
   }
 
@@ -62,15 +95,15 @@ public final class WriteAdmission {
   }
 
   /** One at a time: no write budget counts the copy. */
-  private synchronized void decodeAndCheck(ByteBuffer message) {
+  private synchronized void decoded(ByteBuffer message, BiConsumer<EntryBatch, EngineView> check) {
     // The view also keeps the allocator open.
     try (EngineView view = state.acquire()) {
       EntryBatch batch =
           EntryBatchFormat.decode(message, batches.schemas(), state.allocator(), "a write");
-      try (VectorSchemaRoot changes = batch.changes()) {
-        if (WriteBatches.isConditional(changes)) {
-          checkSizes(batch, view);
-        }
+      try {
+        check.accept(batch, view);
+      } finally {
+        batch.changes().close();
       }
     }
   }

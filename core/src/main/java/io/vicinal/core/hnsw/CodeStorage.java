@@ -6,9 +6,9 @@ import io.vicinal.core.quantization.QueryCode;
 import io.vicinal.core.quantization.VectorCoder;
 
 /**
- * The codes of an index's vectors on the heap, in rows of whole cache lines or of an even part of
- * one. A row is written by one thread, and read by those that learnt of it from what that thread
- * wrote with release afterwards.
+ * The codes of an index's vectors, in rows of whole cache lines or of an even part of one. A row is
+ * written by one thread, and read by those that learnt of it from what that thread wrote with
+ * release afterwards.
  */
 final class CodeStorage {
   private final VectorCoder coder;
@@ -23,6 +23,12 @@ final class CodeStorage {
     this.coder = coder;
     this.oversampling = oversampling;
     this.rows = rows;
+  }
+
+  /** Reads the codes of so many rows, without room for others. */
+  static CodeStorage read(
+      ChecksummedInput input, VectorCoder coder, int count, double oversampling, TablePlace place) {
+    return new CodeStorage(coder, place.read(input, coder.codeInts(), count), oversampling);
   }
 
   /** These codes, to which nobody adds any more, without room for others. */
@@ -98,8 +104,13 @@ final class CodeStorage {
     rows.writeTo(output, count);
   }
 
-  /** Fills a storage that nobody else knows yet. */
-  void readFrom(ChecksummedInput input, int count) {
-    rows.readFrom(input, count);
+  /** Whether the codes lie in a mapped file, from which they are {@linkplain #copy copied}. */
+  boolean isMapped() {
+    return rows.isMapped();
+  }
+
+  /** Copies the code of a row. */
+  void copy(int row, int[] into, int at) {
+    rows.copy(row, into, at);
   }
 }

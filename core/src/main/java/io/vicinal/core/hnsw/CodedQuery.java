@@ -15,6 +15,9 @@ final class CodedQuery implements QueryRanks {
   /** Where the codes of a batch of rows lie. */
   private int[] places = {};
 
+  /** One array, with copies of the codes of a batch of rows if they are mapped. */
+  private final int[][] copies = {{}};
+
   /** What {@link CodeStorage#touch} loaded: nobody reads it, but the loads are not dropped. */
   @SuppressWarnings("UnusedVariable")
   private int touched;
@@ -69,8 +72,26 @@ final class CodedQuery implements QueryRanks {
     if (places.length < 2 * count) {
       places = new int[2 * count];
     }
+    if (codes.isMapped()) {
+      copy(rows, count);
+      codes.coder().ranks(query, copies, places, count, into);
+      return;
+    }
     codes.layout().locate(rows, count, places);
     touched += codes.touch(places, count);
     codes.coder().ranks(query, codes.chunks(), places, count, into);
+  }
+
+  /** The kernels read arrays. */
+  private void copy(int[] rows, int count) {
+    int width = codes.coder().codeInts();
+    if (copies[0].length < count * width) {
+      copies[0] = new int[count * width];
+    }
+    for (int i = 0; i < count; i++) {
+      codes.copy(rows[i], copies[0], i * width);
+      places[2 * i] = 0;
+      places[2 * i + 1] = i * width;
+    }
   }
 }

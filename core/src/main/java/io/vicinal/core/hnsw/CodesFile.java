@@ -38,6 +38,16 @@ final class CodesFile {
     }
   }
 
+  /** As below, to the heap. */
+  static CodeStorage read(
+      StorageDirectory directory,
+      String file,
+      UUID owner,
+      IndexVectors vectors,
+      double oversampling) {
+    return read(directory, file, owner, vectors, oversampling, TablePlace.HEAP);
+  }
+
   /**
    * Reads codes.
    *
@@ -49,7 +59,8 @@ final class CodesFile {
       String file,
       UUID owner,
       IndexVectors vectors,
-      double oversampling) {
+      double oversampling,
+      TablePlace place) {
     try (ChecksummedInput input =
         ChecksummedInput.open(directory, file, FileKind.CODES, CodesFormat.SUPPORTED)) {
       input.header().requireOwner(input.location(), owner);
@@ -70,8 +81,7 @@ final class CodesFile {
             input.remaining() + " bytes");
       }
       VectorCoder coder = VectorCoder.read(input, vectors.metric().metric(), dimension, shape);
-      CodeStorage codes = new CodeStorage(coder, rows, oversampling);
-      codes.readFrom(input, rows);
+      CodeStorage codes = CodeStorage.read(input, coder, rows, oversampling, place);
       input.finish();
       return codes;
     }

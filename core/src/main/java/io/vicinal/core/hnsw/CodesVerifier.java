@@ -28,6 +28,7 @@ final class CodesVerifier {
     VectorCoder coder = codes.coder();
     QueryCode query = coder.newQuery();
     int[] again = new int[coder.codeInts()];
+    int[] stored = new int[coder.codeInts()];
     RowPlace place = new RowPlace();
     QueryCode other = coder.newQuery();
     if (vectors.size() > 0) {
@@ -38,14 +39,13 @@ final class CodesVerifier {
     for (int row = 0; row < vectors.size() && faults.size() < MOST_FAULTS; row += step) {
       vectors.locate(row, place);
       coder.encode(place.array(), place.offset(), query, again, 0);
-      int[] chunk = codes.chunk(row);
-      int offset = codes.offset(row);
-      if (Arrays.equals(again, 0, again.length, chunk, offset, offset + again.length)) {
+      codes.copy(row, stored, 0);
+      if (Arrays.equals(again, stored)) {
         continue;
       }
       coder.code(place.array(), place.offset(), query);
       float expected = coder.rank(query, again, 0);
-      float found = coder.rank(query, chunk, offset);
+      float found = coder.rank(query, stored, 0);
       // Two products may cancel out in an inner product: another rank tells how large they are.
       float scale = Math.max(Math.abs(expected), Math.abs(coder.rank(other, again, 0)));
       if (!(Math.abs(found - expected) <= TOLERANCE * scale)) {

@@ -214,7 +214,7 @@ final class GraphWalk {
 
   /** Loads of a list what lies in other cache lines, without waiting for it; likely the next. */
   private void touchList(int node, int level, Scratch scratch) {
-    if (node != IntTable.NONE) {
+    if (node != IntTable.NONE && !graph.links(level).isMapped()) {
       IntTable links = graph.links(level);
       int row = graph.row(node, level);
       int[] chunk = links.chunk(row);
@@ -227,7 +227,7 @@ final class GraphWalk {
     IntTable links = graph.links(level);
     int row = graph.row(node, level);
     return scratch.visited.addAll(
-        links.chunk(row), links.offset(row), links.width(), scratch.batch);
+        links.chunk(row, scratch.links), links.offset(row), links.width(), scratch.batch);
   }
 
   /**
@@ -257,7 +257,7 @@ final class GraphWalk {
   }
 
   private int gatherAccepted(int node, int gathered, IntPredicate accept, Scratch scratch) {
-    int[] chunk = graph.links(0).chunk(node);
+    int[] chunk = graph.links(0).chunk(node, scratch.links);
     int start = graph.links(0).offset(node);
     int count = gathered;
     for (int i = start; i < start + graph.links(0).width(); i++) {

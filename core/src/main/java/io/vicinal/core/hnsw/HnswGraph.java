@@ -102,6 +102,24 @@ final class HnswGraph {
     return new IntTable(width, expectedRows > 0 ? expectedRows : Math.max(1, 4096 / width));
   }
 
+  /** Reads the tables of a graph that takes no more nodes; {@link #enter} makes it searchable. */
+  HnswGraph(
+      HnswParameters parameters,
+      long seed,
+      ChecksummedInput input,
+      int nodeCount,
+      int upperRowCount,
+      TablePlace place) {
+    this.parameters = parameters;
+    this.seed = seed;
+    this.nodes = place.read(input, NODE_COLUMNS, nodeCount);
+    this.ground = place.read(input, parameters.maxM0(), nodeCount);
+    this.upper = place.read(input, parameters.maxM(), upperRowCount);
+    this.size.set(nodeCount);
+    this.upperRows.set(upperRowCount);
+    this.copies = IntStream.range(0, nodeCount).anyMatch(this::hasCopies);
+  }
+
   private HnswGraph(HnswGraph complete) {
     this.parameters = complete.parameters;
     this.seed = complete.seed;
@@ -231,12 +249,11 @@ final class HnswGraph {
 
   /** Lists the copies just below a node and returns how many. */
   int copies(int node, int[] into) {
-    int[] chunk = ground.chunk(node);
-    int end = ground.offset(node) + ground.width() - 1;
+    int end = ground.width() - 1;
     int count = 0;
-    for (int copy = IntTable.load(chunk, end); copy < IntTable.NONE; ) {
+    for (int copy = ground.get(node, end); copy < IntTable.NONE; ) {
       into[count++] = FIRST_COPY - copy;
-      copy = count < ground.width() ? IntTable.load(chunk, end - count) : IntTable.NONE;
+      copy = count < ground.width() ? ground.get(node, end - count) : IntTable.NONE;
     }
     return count;
   }
@@ -259,11 +276,11 @@ final class HnswGraph {
     return links(level).width() - (level == 0 && hasCopies(node) ? 1 : 0);
   }
 
-  /** Copies a list of neighbours and returns how many. */
+  /** Copies a list of neighbours to an array with room for a full one, and returns how many. */
   int neighbors(int node, int level, int[] into) {
     IntTable table = links(level);
     int row = row(node, level);
-    int[] chunk = table.chunk(row);
+    int[] chunk = table.chunk(row, into);
     int start = table.offset(row);
     for (int i = 0; i < table.width(); i++) {
       int neighbor = IntTable.load(chunk, start + i);
@@ -290,15 +307,5 @@ final class HnswGraph {
     nodes.writeTo(output, size());
     ground.writeTo(output, size());
     upper.writeTo(output, upperRows());
-  }
-
-  /** Fills an empty graph that nobody else knows yet; {@link #enter} makes it searchable. */
-  void readTables(ChecksummedInput input, int nodeCount, int upperRowCount) {
-    nodes.readFrom(input, nodeCount);
-    ground.readFrom(input, nodeCount);
-    upper.readFrom(input, upperRowCount);
-    copies = IntStream.range(0, nodeCount).anyMatch(this::hasCopies);
-    size.set(nodeCount);
-    upperRows.set(upperRowCount);
   }
 }

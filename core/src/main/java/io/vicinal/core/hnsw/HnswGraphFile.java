@@ -44,12 +44,18 @@ final class HnswGraphFile {
     }
   }
 
+  /** As below, to the heap. */
+  static HnswGraph read(StorageDirectory directory, String file, UUID owner, IndexVectors vectors) {
+    return read(directory, file, owner, vectors, TablePlace.HEAP);
+  }
+
   /**
    * Reads a graph.
    *
    * @throws DamagedFileException when it is not a sound graph over {@code vectors}
    */
-  static HnswGraph read(StorageDirectory directory, String file, UUID owner, IndexVectors vectors) {
+  static HnswGraph read(
+      StorageDirectory directory, String file, UUID owner, IndexVectors vectors, TablePlace place) {
     try (ChecksummedInput input =
         ChecksummedInput.open(directory, file, FileKind.HNSW, HnswGraphFormat.SUPPORTED)) {
       input.header().requireOwner(input.location(), owner);
@@ -82,8 +88,7 @@ final class HnswGraphFile {
           "bytes of tables",
           HnswGraphFormat.tablesLength(nodes, upperRows, parameters.maxM(), parameters.maxM0()),
           input.remaining());
-      HnswGraph graph = new HnswGraph(parameters, seed, nodes);
-      graph.readTables(input, nodes, upperRows);
+      HnswGraph graph = new HnswGraph(parameters, seed, input, nodes, upperRows, place);
       input.finish();
       checkTables(input, graph, nodes, upperRows);
       if (nodes > 0) {

@@ -156,14 +156,35 @@ public final class HnswIndex {
       VectorField field,
       int rows,
       VectorSource source) {
+    return read(directory, file, owner, field, rows, source, TablePlace.HEAP);
+  }
+
+  /** As above, with the graph in that place. */
+  public static HnswIndex read(
+      StorageDirectory directory,
+      String file,
+      UUID owner,
+      VectorField field,
+      int rows,
+      VectorSource source,
+      TablePlace place) {
     MetricDistance metric = MetricDistance.of(field.metric());
     IndexVectors vectors =
         switch (field.storage()) {
-          case MEMORY -> VectorStorage.of(metric, field.dimension(), rows, source);
+          case MEMORY, AUTO -> VectorStorage.of(metric, field.dimension(), rows, source);
           case MAPPED -> MappedVectors.of(metric, field.dimension(), rows, source);
         };
-    HnswGraph graph = HnswGraphFile.read(directory, file, owner, vectors);
-    return new HnswIndex(vectors, graph.trimmed(), null);
+    return new HnswIndex(vectors, HnswGraphFile.read(directory, file, owner, vectors, place), null);
+  }
+
+  /** An index of the same vectors with the graph of their file in that place, and no codes. */
+  public HnswIndex reread(StorageDirectory directory, String file, UUID owner, TablePlace place) {
+    return new HnswIndex(vectors, HnswGraphFile.read(directory, file, owner, vectors, place), null);
+  }
+
+  /** Whether vectors are read from their source when they are needed. */
+  public boolean isMapped() {
+    return vectors instanceof MappedVectors;
   }
 
   /**
@@ -468,9 +489,17 @@ public final class HnswIndex {
    */
   public void readCodes(
       StorageDirectory directory, String file, UUID owner, Quantization quantization) {
-    codes =
-        CodesFile.read(directory, file, owner, vectors, quantization.oversampling())
-            .trimmed(size());
+    readCodes(directory, file, owner, quantization, TablePlace.HEAP);
+  }
+
+  /** As above, to that place. */
+  public void readCodes(
+      StorageDirectory directory,
+      String file,
+      UUID owner,
+      Quantization quantization,
+      TablePlace place) {
+    codes = CodesFile.read(directory, file, owner, vectors, quantization.oversampling(), place);
   }
 
   /**

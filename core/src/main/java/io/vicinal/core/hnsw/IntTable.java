@@ -2,9 +2,13 @@ package io.vicinal.core.hnsw;
 
 import io.vicinal.core.io.ChecksummedInput;
 import io.vicinal.core.io.ChecksummedOutput;
+import io.vicinal.core.io.MappedRegion;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.IntBuffer;
 import java.util.Arrays;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A growing table of rows of ints; fresh elements are {@value #NONE}.
@@ -13,24 +17,63 @@ import java.util.Arrays;
  * all that its writer did before. Growing adds chunks and never moves one, so {@link #chunk} and
  * {@link #offset} of a row stay valid for ever. Who learnt of a row from an element, or under a
  * lock, sees its chunk.
+ *
+ * <p>A {@linkplain #map mapped} table is read-only and has no arrays: its rows are read by {@link
+ * #get}, {@link #copy} and {@link #chunk(int, int[])}.
  */
 final class IntTable {
   static final int NONE = -1;
 
   private static final int LINE = 16;
 
+  /** Elements of a mapping at most: 1 GiB. */
+  private static final int MOST_MAPPED = 1 << 28;
+
   private static final VarHandle ELEMENT = MethodHandles.arrayElementVarHandle(int[].class);
 
   private final ChunkLayout layout;
   private volatile int[][] chunks;
 
+  /** In place of the chunks, by the same layout but without its origin; null on the heap. */
+  private final IntBuffer @Nullable [] mapped;
+
   IntTable(int width, int expectedRows) {
-    this(ChunkLayout.of(width, expectedRows), new int[0][]);
+    this(ChunkLayout.of(width, expectedRows), new int[0][], null);
   }
 
-  private IntTable(ChunkLayout layout, int[][] chunks) {
+  private IntTable(ChunkLayout layout, int[][] chunks, IntBuffer @Nullable [] mapped) {
     this.layout = layout;
     this.chunks = chunks;
+    this.mapped = mapped;
+  }
+
+  /** Reads rows that lie one after the other to the heap, without room for others. */
+  static IntTable read(ChecksummedInput input, int width, int rows) {
+    ChunkLayout layout = ChunkLayout.of(width, rows);
+    int[][] chunks = new int[layout.chunks(rows)][];
+    for (int i = 0; i < chunks.length; i++) {
+      chunks[i] = new int[layout.chunkLength(i, rows)];
+      input.getInts(chunks[i], ChunkLayout.ORIGIN, chunks[i].length - ChunkLayout.ORIGIN);
+    }
+    return new IntTable(layout, chunks, null);
+  }
+
+  /**
+   * Maps rows that lie one after the other.
+   *
+   * @param owner takes each mapping, and closes it after the last reader of the table
+   */
+  static IntTable map(ChecksummedInput input, int width, int rows, Consumer<MappedRegion> owner) {
+    ChunkLayout layout =
+        new ChunkLayout(width, 31 - Integer.numberOfLeadingZeros(MOST_MAPPED / width));
+    IntBuffer[] mapped = new IntBuffer[layout.chunks(rows)];
+    for (int i = 0; i < mapped.length; i++) {
+      int elements = layout.chunkLength(i, rows) - ChunkLayout.ORIGIN;
+      MappedRegion region = input.map((long) elements * Integer.BYTES);
+      owner.accept(region);
+      mapped[i] = region.buffer().asIntBuffer();
+    }
+    return new IntTable(layout, new int[0][], mapped);
   }
 
   /**
@@ -38,12 +81,15 @@ final class IntTable {
    * that are full are shared.
    */
   IntTable trimmed(int rows) {
+    if (mapped != null) {
+      return this;
+    }
     int[][] kept = Arrays.copyOf(chunks, layout.chunks(rows));
-    if (rows > 0) {
-      int last = kept.length - 1;
+    int last = kept.length - 1;
+    if (rows > 0 && kept[last].length > layout.chunkLength(last, rows)) {
       kept[last] = Arrays.copyOf(kept[last], layout.chunkLength(last, rows));
     }
-    return new IntTable(layout, kept);
+    return new IntTable(layout, kept, null);
   }
 
   int width() {
@@ -89,9 +135,31 @@ final class IntTable {
     return chunks[layout.chunk(row)];
   }
 
+  /** As above, of a table that may be mapped: then it is {@code room}, with a copy of the row. */
+  int[] chunk(int row, int[] room) {
+    if (mapped == null) {
+      return chunk(row);
+    }
+    copy(row, room, 0);
+    return room;
+  }
+
   /** The first element of the row in its array. */
   int offset(int row) {
-    return layout.offset(row);
+    return mapped == null ? layout.offset(row) : 0;
+  }
+
+  boolean isMapped() {
+    return mapped != null;
+  }
+
+  /** Copies a row that nobody is writing. */
+  void copy(int row, int[] into, int at) {
+    if (mapped == null) {
+      System.arraycopy(chunk(row), offset(row), into, at, width());
+    } else {
+      mapped[layout.chunk(row)].get(layout.offset(row) - ChunkLayout.ORIGIN, into, at, width());
+    }
   }
 
   /**
@@ -147,7 +215,9 @@ final class IntTable {
   }
 
   int get(int row, int column) {
-    return load(chunk(row), offset(row) + column);
+    return mapped == null
+        ? load(chunk(row), layout.offset(row) + column)
+        : mapped[layout.chunk(row)].get(layout.offset(row) - ChunkLayout.ORIGIN + column);
   }
 
   void set(int row, int column, int value) {
@@ -159,15 +229,6 @@ final class IntTable {
     for (int row = 0; row < rows; row += layout.rows()) {
       int count = Math.min(rows - row, layout.rows());
       output.putInts(chunk(row), offset(row), count * width());
-    }
-  }
-
-  /** Replaces the first rows of a table that nobody else knows yet. */
-  void readFrom(ChecksummedInput input, int rows) {
-    ensureRows(rows);
-    for (int row = 0; row < rows; row += layout.rows()) {
-      int count = Math.min(rows - row, layout.rows());
-      input.getInts(chunk(row), offset(row), count * width());
     }
   }
 }

@@ -49,6 +49,9 @@ final class Scratch {
   /** A list of neighbours that outlives the next batch. */
   final int[] hop;
 
+  /** Room for the copy of a list of a graph that is mapped. */
+  final int[] links;
+
   /** Candidates of a neighbour selection: a full list and as many more. */
   final long[] list;
 
@@ -70,6 +73,7 @@ final class Scratch {
     batch = new int[2 * maxDegree];
     ranks = new float[2 * maxDegree];
     hop = new int[maxDegree];
+    links = new int[maxDegree];
     list = new long[2 * maxDegree];
     kept = new int[maxDegree];
   }

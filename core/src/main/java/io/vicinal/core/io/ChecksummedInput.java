@@ -166,6 +166,13 @@ public final class ChecksummedInput implements AutoCloseable {
     }
   }
 
+  /** Maps the next bytes and passes over them; the caller closes the region. */
+  public MappedRegion map(long bytes) {
+    long start = position();
+    skip(bytes);
+    return file.map(start, bytes);
+  }
+
   /** Passes over bytes, which count for the checksum all the same. */
   public void skip(long bytes) {
     requireRemaining(bytes);

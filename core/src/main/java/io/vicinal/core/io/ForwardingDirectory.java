@@ -54,6 +54,11 @@ public abstract class ForwardingDirectory implements StorageDirectory {
   }
 
   @Override
+  public boolean mapsFiles() {
+    return directory.mapsFiles();
+  }
+
+  @Override
   public AppendableFile create(String file) {
     return directory.create(file);
   }

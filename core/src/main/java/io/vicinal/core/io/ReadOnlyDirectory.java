@@ -69,6 +69,11 @@ final class ReadOnlyDirectory implements StorageDirectory {
   }
 
   @Override
+  public boolean mapsFiles() {
+    return directory.mapsFiles();
+  }
+
+  @Override
   public AppendableFile create(String file) {
     throw refusal("create " + file);
   }

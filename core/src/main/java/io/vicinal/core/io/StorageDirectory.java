@@ -48,6 +48,11 @@ public interface StorageDirectory {
   /** How many more bytes its disk has room for, about. */
   long freeBytes();
 
+  /** Whether {@link ReadableFile#map} maps; otherwise it takes direct memory for a copy. */
+  default boolean mapsFiles() {
+    return true;
+  }
+
   /** Creates a file; one of that name must not be here. The name is durable after {@link #sync}. */
   AppendableFile create(String file);
 

@@ -10,7 +10,7 @@ import java.util.UUID;
  * @param keepFor after so long it counts as abandoned
  * @param changeBytes of its changes on all shards together, or of the ids if it only deletes; 0 of
  *     a segment
- * @param heapBytes that a segment takes when it is open; 0 of changes
+ * @param heapBytes that a segment cannot do without when it is open; 0 of changes
  * @param isRegistration whether this is the part's very first step, which goes to the first shard.
  *     Only a part that began so can be committed: one that was discarded while it was staged does
  *     not come back with a late piece

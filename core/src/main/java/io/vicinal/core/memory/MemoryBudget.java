@@ -20,7 +20,10 @@ public final class MemoryBudget {
   private final MemoryLimits limits;
   private final MemoryShares shares;
   private final long[] used = new long[MemoryPart.values().length];
+  private final Residents residents = new Residents(this);
+  private final GrowingSegments growing = new GrowingSegments(this);
   private long data;
+  private Demand demand = Demand.NONE;
 
   private MemoryBudget(MemoryLimits limits) {
     this.limits = limits;
@@ -83,10 +86,50 @@ public final class MemoryBudget {
     return used[part.ordinal()];
   }
 
-  /** The bytes that a part could reserve at present. */
+  /** The bytes that a part could reserve at present, if the {@link #residents} gave way. */
   public synchronized long available(MemoryPart part) {
     long own = limit(part) - used(part);
-    return Math.max(0, part == MemoryPart.REQUESTS ? own : Math.min(own, shares.data() - data));
+    long free = shares.data() - data;
+    if (part == MemoryPart.REQUESTS || own <= free) {
+      return Math.max(0, own);
+    }
+    return Math.max(0, Math.min(own, free + residents.spareBytes()));
+  }
+
+  /** Decides which indexes of sealed segments are on the heap. */
+  public Residents residents() {
+    return residents;
+  }
+
+  /** Decides when growing segments are sealed early. */
+  public GrowingSegments growing() {
+    return growing;
+  }
+
+  /** What the records of all collections need. New ones are refused beyond the limits below. */
+  public synchronized Demand demand() {
+    return demand;
+  }
+
+  /** Adds to the {@link #demand}, or takes from it what is negative. */
+  public synchronized void addDemand(Demand change) {
+    demand = demand.plus(change);
+  }
+
+  /** The most for {@link Demand#decrypted}; that for its heap is the limit of sealed segments. */
+  public long decryptedLimit() {
+    return limits.direct() - shares.requests() - shares.growing();
+  }
+
+  /** The bytes that sealed segments may have beside what the other parts hold. */
+  synchronized long spareRoom() {
+    long others = data - used(MemoryPart.SEALED) - used(MemoryPart.GROWING);
+    return Math.min(limit(MemoryPart.SEALED), shares.data() - shares.growing() - others);
+  }
+
+  /** The bytes beyond which even those give way that were asked to stay on the heap. */
+  long lastRoom() {
+    return shares.data() - shares.growing() / 4;
   }
 
   /** The error for bytes that a part cannot have; it names the amounts and the remedy. */

@@ -6,11 +6,11 @@ import java.util.Locale;
 public enum MemoryPart {
   /** Rows and indexes of segments that are not sealed yet. */
   GROWING,
-  /** What sealed segments keep outside their mapped files. */
+  /** What sealed segments have on the heap, those of opened snapshots included. */
   SEALED,
   /** Merges and other rewrites of segments. */
   MERGES,
-  /** Results of filters and searches, and opened snapshots. */
+  /** Results of recent filters and searches. */
   CACHES,
   /** Buffers of logs, and writes that wait for a log. */
   LOGS,

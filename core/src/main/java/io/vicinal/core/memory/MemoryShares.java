@@ -29,16 +29,16 @@ record MemoryShares(long requests, long data, long growing, long merges, long ca
     return new MemoryShares(
         requests,
         data,
-        Math.min(data / 3, limits.direct() / 4),
-        data / 3,
-        data / 8,
+        Math.min(data / 4, limits.direct() / 4),
+        data / 2,
+        data / 10,
         Math.min(data / 2, limits.direct() / 4));
   }
 
   long limit(MemoryPart part) {
     return switch (part) {
       case GROWING -> growing;
-      case SEALED -> data;
+      case SEALED -> data - growing - caches;
       case MERGES -> merges;
       case CACHES -> caches;
       case LOGS -> logs;

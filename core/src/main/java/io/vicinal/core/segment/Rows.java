@@ -2,6 +2,8 @@ package io.vicinal.core.segment;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * The rows of a segment at one moment: chunks, one after the other. Immutable; a user of the rows
@@ -12,6 +14,8 @@ public final class Rows {
   private final int[] starts;
   private final int count;
   private final ReferenceCount users;
+  private final Queue<Runnable> dependents = new ConcurrentLinkedQueue<>();
+  private volatile boolean freed;
 
   private Rows(List<RowChunk> chunks) {
     this.chunks = List.copyOf(chunks);
@@ -22,7 +26,24 @@ public final class Rows {
       rows = Math.addExact(rows, chunks.get(i).rowCount());
     }
     this.count = rows;
-    this.users = new ReferenceCount(() -> this.chunks.forEach(RowChunk::release));
+    this.users = new ReferenceCount(this::free);
+  }
+
+  private void free() {
+    // One may wait for work that adds another.
+    for (Runnable next = dependents.poll(); next != null; next = dependents.poll()) {
+      next.run();
+    }
+    freed = true;
+    chunks.forEach(RowChunk::release);
+  }
+
+  /**
+   * Runs something after the last user has gone, in the order of these calls, while the rows can
+   * still be read.
+   */
+  void beforeFreed(Runnable dependent) {
+    dependents.add(dependent);
   }
 
   /** Rows of these chunks, of which it becomes a user; the caller is its first user. */
@@ -58,9 +79,9 @@ public final class Rows {
     users.retain();
   }
 
-  /** Whether there is a user; who is none itself learns only that there was one just now. */
+  /** Whether they can be read; who is no user learns only that they could just now. */
   boolean isInUse() {
-    return users.isInUse();
+    return !freed;
   }
 
   /** Removes a user. */

@@ -6,19 +6,24 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.SparseField;
 import io.vicinal.api.VectorField;
 import io.vicinal.core.hnsw.HnswIndex;
-import io.vicinal.core.hnsw.SearchTrials;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.memory.Demand;
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.memory.MemoryPart;
+import io.vicinal.core.memory.Resident;
 import io.vicinal.core.sparse.SealedPostings;
 import io.vicinal.core.sparse.SparseIndex;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.FieldVector;
 
 /**
- * A segment in files that never change: rows mapped, graphs, codes and keys in memory, and vectors
- * where their field's storage says. Safe for use by several threads.
+ * A segment in files that never change: rows mapped, keys in memory, and vectors, graphs and codes
+ * where their field's storage and the memory budget say. Safe for use by several threads.
  *
  * <p>An index whose vectors are mapped reads them from {@link #rows}, which are unmapped after
  * their last user has released them. So whoever searches an index is a user of the rows from before
@@ -33,16 +38,18 @@ public final class SealedSegment implements Segment {
   private final Map<String, FieldIndex> indexes;
   private final Map<String, SealedPostings> sparseIndexes;
   private final KeyIndex keys;
+  private final boolean isMapped;
 
   SealedSegment(
-      SegmentDescriptor descriptor,
+      SegmentFiles files,
       FileChecksum descriptorChecksum,
       IdType idType,
       Rows rows,
       Map<String, FieldIndex> indexes,
       Map<String, SealedPostings> sparseIndexes,
       KeyIndex keys) {
-    this.descriptor = descriptor;
+    this.descriptor = files.descriptor();
+    this.isMapped = files.directory().mapsFiles();
     this.descriptorChecksum = descriptorChecksum;
     this.idType = idType;
     this.rows = rows;
@@ -64,40 +71,119 @@ public final class SealedSegment implements Segment {
       FileChecksum expected,
       CollectionSchema schema,
       BufferAllocator allocator) {
-    SegmentFiles files = SegmentFiles.open(parent, id, expected, schema);
+    return open(
+        SegmentFiles.open(parent, id, expected, schema),
+        expected,
+        allocator,
+        index -> index.moveTo(index.highest()));
+  }
+
+  /**
+   * As above, with as much on the heap as a budget has room for, which counts it until it is freed.
+   */
+  public static SealedSegment open(
+      StorageDirectory parent,
+      long id,
+      FileChecksum expected,
+      CollectionSchema schema,
+      BufferAllocator allocator,
+      MemoryBudget budget) {
+    SealedSegment segment =
+        open(
+            SegmentFiles.open(parent, id, expected, schema),
+            expected,
+            allocator,
+            index -> {
+              index.leaveWithRows(budget.residents());
+              budget.residents().open(index);
+            });
+    segment.chargeKeys(budget);
+    return segment;
+  }
+
+  /** As above, with as little on the heap as can be: to look at a segment of any size once. */
+  public static SealedSegment openMapped(
+      StorageDirectory parent,
+      long id,
+      FileChecksum expected,
+      CollectionSchema schema,
+      BufferAllocator allocator) {
+    return open(
+        SegmentFiles.open(parent, id, expected, schema),
+        expected,
+        allocator,
+        index -> index.moveTo(index.lowest()));
+  }
+
+  private static SealedSegment open(
+      SegmentFiles files,
+      FileChecksum checksum,
+      BufferAllocator allocator,
+      Consumer<FieldIndex> placement) {
     files.names().forEach(files::verify);
+    CollectionSchema schema = files.schema();
     Rows rows = files.rows(allocator);
     try {
-      return read(files, expected, schema, rows);
+      KeyIndex keys = files.keys();
+      Map<String, FieldIndex> indexes = new LinkedHashMap<>();
+      for (VectorField field : schema.vectorFields()) {
+        FieldIndex index = new FieldIndex(files, field, rows, new RowVectors(rows, field));
+        placement.accept(index);
+        indexes.put(field.name(), index);
+      }
+      Map<String, SealedPostings> sparse = new LinkedHashMap<>();
+      for (SparseField field : schema.sparseFields()) {
+        sparse.put(field.name(), files.postings(field, rows.count()));
+      }
+      return new SealedSegment(files, checksum, schema.idType(), rows, indexes, sparse, keys);
     } catch (RuntimeException | Error e) {
       rows.release();
       throw e;
     }
   }
 
-  private static SealedSegment read(
-      SegmentFiles files, FileChecksum checksum, CollectionSchema schema, Rows rows) {
-    KeyIndex keys = files.keys();
-    Map<String, FieldIndex> indexes = new LinkedHashMap<>();
-    for (VectorField field : schema.vectorFields()) {
-      RowVectors vectors = new RowVectors(rows, field);
-      HnswIndex index = files.index(field, vectors);
-      if (files.hasCodes(field)) {
-        files.readCodes(index, field);
-      }
-      SearchTrials trials = files.descriptor().trials().get(field.name());
-      if (trials != null) {
-        // The descriptor counts rows, and the trials were made on those with a vector.
-        index.readTrials(new SearchTrials(index.size(), trials.profile(), trials.recall()));
-      }
-      indexes.put(field.name(), new FieldIndex(index, vectors.ordinals()));
+  /**
+   * Has a budget count a segment that was just written, and move its indexes, until it is freed.
+   */
+  public void chargeTo(MemoryBudget budget) {
+    chargeKeys(budget);
+    for (FieldIndex index : indexes.values()) {
+      index.leaveWithRows(budget.residents());
+      budget.residents().add(index);
     }
-    Map<String, SealedPostings> sparse = new LinkedHashMap<>();
-    for (SparseField field : schema.sparseFields()) {
-      sparse.put(field.name(), files.postings(field, rows.count()));
+  }
+
+  private void chargeKeys(MemoryBudget budget) {
+    rows.beforeFreed(budget.charge(MemoryPart.SEALED, unmovableBytes())::close);
+  }
+
+  private long unmovableBytes() {
+    return keys.memoryBytes() + postingBytes();
+  }
+
+  private long postingBytes() {
+    return sparseIndexes.values().stream().mapToLong(SealedPostings::memoryBytes).sum();
+  }
+
+  /** Its indexes of vector fields, which a budget moves. */
+  public List<Resident> residents() {
+    return List.copyOf(indexes.values());
+  }
+
+  /**
+   * The memory that it cannot do without. Vectors of deleted rows are not requested: until a merge
+   * drops them, a segment can be mapped.
+   */
+  public Demand demand(int liveRows) {
+    long floor = unmovableBytes();
+    long requested = 0;
+    for (FieldIndex index : indexes.values()) {
+      long least = index.bytes(index.lowest());
+      floor += least;
+      requested += index.isRequired() ? index.bytes(index.highest()) - least : 0;
     }
-    return new SealedSegment(
-        files.descriptor(), checksum, schema.idType(), rows, indexes, sparse, keys);
+    double live = liveRows / (double) Math.max(1, rows.count());
+    return new Demand(floor, (long) (live * requested), isMapped ? 0 : rowBytes());
   }
 
   /** What the segment consists of. */
@@ -123,8 +209,8 @@ public final class SealedSegment implements Segment {
   /** What it takes beside {@link #rowBytes}. */
   public SegmentMemory memory() {
     return new SegmentMemory(
-        indexes.values().stream().mapToLong(FieldIndex::memoryBytes).sum(),
-        sparseIndexes.values().stream().mapToLong(SealedPostings::memoryBytes).sum(),
+        indexes.values().stream().mapToLong(FieldIndex::bytes).sum(),
+        postingBytes(),
         keys.memoryBytes());
   }
 

@@ -4,6 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.SparseField;
 import io.vicinal.api.VectorField;
 import io.vicinal.core.hnsw.HnswIndex;
+import io.vicinal.core.hnsw.TablePlace;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.StorageDirectory;
@@ -11,6 +12,7 @@ import io.vicinal.core.sparse.SealedPostings;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
 
 /**
@@ -25,8 +27,8 @@ public final class SegmentFiles {
   private final SegmentDescriptor descriptor;
   private final CollectionSchema schema;
 
-  private SegmentFiles(
-      StorageDirectory directory, SegmentDescriptor descriptor, CollectionSchema schema) {
+  /** The files of a segment whose descriptor is known. */
+  SegmentFiles(StorageDirectory directory, SegmentDescriptor descriptor, CollectionSchema schema) {
     this.directory = directory;
     this.descriptor = descriptor;
     this.schema = schema;
@@ -68,6 +70,10 @@ public final class SegmentFiles {
   /** Where they are. */
   public StorageDirectory directory() {
     return directory;
+  }
+
+  CollectionSchema schema() {
+    return schema;
   }
 
   /** What the segment consists of. */
@@ -154,9 +160,14 @@ public final class SegmentFiles {
    * @throws DamagedFileException when it is no graph of these vectors
    */
   public HnswIndex index(VectorField field, RowVectors vectors) {
+    return index(field, vectors, TablePlace.HEAP);
+  }
+
+  /** As above, with the graph in that place. */
+  HnswIndex index(VectorField field, RowVectors vectors, TablePlace place) {
     if (hasGraph(field)) {
       return HnswIndex.read(
-          directory, graph(field), descriptor.uuid(), field, vectors.size(), vectors);
+          directory, graph(field), descriptor.uuid(), field, vectors.size(), vectors, place);
     }
     if (vectors.size() > 0 || hasCodes(field)) {
       throw damaged(
@@ -174,7 +185,20 @@ public final class SegmentFiles {
 
   /** Reads the codes of a field, which the descriptor names. */
   public void readCodes(HnswIndex index, VectorField field) {
-    index.readCodes(directory, codes(field), descriptor.uuid(), field.quantization());
+    readCodes(index, field, TablePlace.HEAP);
+  }
+
+  /** As above, to that place. */
+  void readCodes(HnswIndex index, VectorField field, TablePlace place) {
+    index.readCodes(directory, codes(field), descriptor.uuid(), field.quantization(), place);
+  }
+
+  /** Bytes of the files with the graph and the codes of a field: about what they take when read. */
+  long indexBytes(VectorField field) {
+    return Stream.of(graph(field), codes(field))
+        .filter(descriptor.files()::containsKey)
+        .mapToLong(file -> descriptor.checksum(file).length())
+        .sum();
   }
 
   /** Reads the lists of a sparse field. */

@@ -2,6 +2,7 @@ package io.vicinal.core.segment;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.SparseField;
+import io.vicinal.api.Storage;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.core.hnsw.HnswIndex;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.FieldVector;
@@ -135,7 +137,7 @@ public final class SegmentWriter {
       BiFunction<VectorField, RowVectors, HnswIndex> indexes,
       Map<String, FileChecksum> files) {
     UUID uuid = UUID.randomUUID();
-    Map<String, FieldIndex> built = new LinkedHashMap<>();
+    Map<String, Function<SegmentFiles, FieldIndex>> built = new LinkedHashMap<>();
     Map<String, SearchTrials> trials = new LinkedHashMap<>();
     for (VectorField field : schema.vectorFields()) {
       RowVectors vectors = new RowVectors(rows, field);
@@ -155,7 +157,9 @@ public final class SegmentWriter {
         IndexFiles.writeCodes(index, directory, codesFile(field), uuid);
         files.put(codesFile(field), FileChecksum.ofFramed(directory, codesFile(field)));
       }
-      built.put(field.name(), new FieldIndex(stored(index, field, vectors), vectors.ordinals()));
+      HnswIndex stored = stored(index, field, vectors);
+      built.put(
+          field.name(), written -> new FieldIndex(written, field, rows, vectors).holding(stored));
     }
     Map<String, SealedPostings> sparse = writePostings(directory, rows, uuid, files);
     KeyIndex keys = keys(rows, exists);
@@ -166,15 +170,17 @@ public final class SegmentWriter {
     descriptor.write(directory);
     directory.sync();
     FileChecksum checksum = FileChecksum.of(directory, SegmentDescriptor.FILE);
-    return new SealedSegment(descriptor, checksum, schema.idType(), rows, built, sparse, keys);
+    SegmentFiles written = new SegmentFiles(directory, descriptor, schema);
+    Map<String, FieldIndex> dense = new LinkedHashMap<>();
+    built.forEach((field, index) -> dense.put(field, index.apply(written)));
+    return new SealedSegment(written, checksum, schema.idType(), rows, dense, sparse, keys);
   }
 
   /** As searches will use it; what was built on the way is let go. */
   private static HnswIndex stored(HnswIndex index, VectorField field, RowVectors vectors) {
-    return switch (field.storage()) {
-      case MEMORY -> index.trimmed();
-      case MAPPED -> index.mapped(vectors);
-    };
+    return field.storage() == Storage.MAPPED || index.isMapped()
+        ? index.mapped(vectors)
+        : index.trimmed();
   }
 
   private Map<String, SealedPostings> writePostings(

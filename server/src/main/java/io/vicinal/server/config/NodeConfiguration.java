@@ -2,10 +2,12 @@ package io.vicinal.server.config;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.ShardedOptions;
 import io.vicinal.cluster.log.LogMember;
 import io.vicinal.core.backup.Compression;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.encryption.KeyReference;
+import io.vicinal.core.memory.MemoryBudget;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -13,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
@@ -168,7 +171,7 @@ public record NodeConfiguration(
   }
 
   /**
-   * The engine behind the collections.
+   * The engine behind the collections. Sizes that are empty follow the memory budget.
    *
    * @param mergeBytesPerSecond how fast merged segments are written; {@link Long#MAX_VALUE} is no
    *     limit
@@ -177,7 +180,20 @@ public record NodeConfiguration(
    * @param searchCacheBytes what the answers to repeated searches may take of it; 0 for no cache
    */
   public record Engine(
-      long mergeBytesPerSecond, long snapshotBytes, long filterBytes, long searchCacheBytes) {}
+      long mergeBytesPerSecond,
+      OptionalLong snapshotBytes,
+      OptionalLong filterBytes,
+      OptionalLong searchCacheBytes) {
+    /** The options of a node with that memory. */
+    public ShardedOptions within(MemoryBudget budget) {
+      ShardedOptions usual = ShardedOptions.within(budget);
+      return usual
+          .withMergePace(mergeBytesPerSecond)
+          .withSnapshotMemory(snapshotBytes.orElse(usual.storage().snapshotBytes()))
+          .withFilterMemory(filterBytes.orElse(usual.storage().filterBytes()))
+          .withSearchCache(searchCacheBytes.orElse(usual.searchCacheBytes()));
+    }
+  }
 
   /**
    * REST.

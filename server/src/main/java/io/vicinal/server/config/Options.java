@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Every option there is. */
 public final class Options {
@@ -87,24 +88,27 @@ public final class Options {
           "Bytes per second that compaction writes, over all collections, or unlimited.");
 
   /** What opened snapshots take of the memory. */
-  public static final Option<Long> SNAPSHOT_MEMORY =
+  public static final Option<OptionalLong> SNAPSHOT_MEMORY =
       new Option<>(
           "snapshot.memory",
-          ValueType.size(),
-          "512MiB",
+          ValueType.orAuto(ValueType.size()),
+          "auto",
           "Memory for recently read snapshots. The last one always stays open.");
 
   /** What the results of filters take of the memory. */
-  public static final Option<Long> FILTER_MEMORY =
+  public static final Option<OptionalLong> FILTER_MEMORY =
       new Option<>(
-          "filter.memory", ValueType.size(), "64MiB", "Memory for the results of recent filters.");
+          "filter.memory",
+          ValueType.orAuto(ValueType.size()),
+          "auto",
+          "Memory for the results of recent filters.");
 
   /** What the answers to repeated searches take of the memory. */
-  public static final Option<Long> SEARCH_CACHE =
+  public static final Option<OptionalLong> SEARCH_CACHE =
       new Option<>(
           "search.cache",
-          ValueType.sizeOrNone(),
-          "32MiB",
+          ValueType.orAuto(ValueType.sizeOrNone()),
+          "auto",
           "Memory for the results of repeated searches, or none.");
 
   /** The address of REST. */

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -114,6 +115,16 @@ public record ValueType<T>(
     return new ValueType<>(
         size.expected() + ", or none",
         text -> text.equals("none") ? Optional.of(0L) : size.parse().apply(text));
+  }
+
+  /** A size of that type; empty where it is to follow the memory budget. */
+  static ValueType<OptionalLong> orAuto(ValueType<Long> size) {
+    return new ValueType<>(
+        size.expected() + ", or auto",
+        text ->
+            text.equals("auto")
+                ? Optional.of(OptionalLong.empty())
+                : size.parse().apply(text).map(OptionalLong::of));
   }
 
   /** Bytes a second, at least one; {@link Long#MAX_VALUE} where there is no limit. */

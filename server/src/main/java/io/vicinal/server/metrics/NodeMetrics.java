@@ -19,6 +19,7 @@ import io.vicinal.cluster.log.LogStorage;
 import io.vicinal.cluster.read.CacheUse;
 import io.vicinal.cluster.transaction.StagedUse;
 import io.vicinal.core.engine.MemoryUse;
+import io.vicinal.core.engine.StorageOptions;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -137,11 +138,11 @@ public final class NodeMetrics {
   /**
    * Adds what records take of the memory.
    *
-   * @param snapshotLimit bytes that opened snapshots may take
-   * @param filterLimit bytes that the rows which passed recent filters may take
+   * @param limits those of snapshots and filters, and the budget
    */
-  public void observeMemory(Supplier<MemoryUse> memory, long snapshotLimit, long filterLimit) {
-    registry.register(new MemoryMetrics(memory, snapshotLimit, filterLimit));
+  public void observeMemory(Supplier<MemoryUse> memory, StorageOptions limits) {
+    registry.register(new MemoryMetrics(memory, limits.snapshotBytes(), limits.filterBytes()));
+    registry.register(new BudgetMetrics(limits.budget()));
   }
 
   /** Adds how many vectors wait for their graph. */

@@ -97,8 +97,12 @@ class MetricsTest {
     assertThat(value("vicinal_memory_bytes{part=\"growing\"}")).isPositive();
     assertThat(value("vicinal_memory_bytes{part=\"indexes\"}")).isZero();
     assertThat(value("vicinal_memory_bytes{part=\"snapshots\"}")).isZero();
-    assertThat(value("vicinal_snapshot_memory_limit_bytes")).isEqualTo(512 << 20);
-    assertThat(value("vicinal_filter_memory_limit_bytes")).isEqualTo(64 << 20);
+    double caches = value("vicinal_memory_budget_limit_bytes{part=\"caches\"}");
+    assertThat(value("vicinal_snapshot_memory_limit_bytes")).isBetween(1.0, caches / 2);
+    assertThat(value("vicinal_filter_memory_limit_bytes")).isBetween(1.0, caches / 4);
+    assertThat(value("vicinal_memory_budget_used_bytes{part=\"growing\"}")).isPositive();
+    assertThat(value("vicinal_memory_budget_used_bytes{part=\"merges\"}")).isZero();
+    assertThat(value("vicinal_memory_required_bytes")).isZero();
   }
 
   @Test

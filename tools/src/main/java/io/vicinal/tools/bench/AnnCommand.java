@@ -154,7 +154,7 @@ public final class AnnCommand implements Callable<Integer> {
       AnnIndex inMemory = AnnIndex.build(baseSet, field, buildThreads, progress);
       AnnIndex built =
           switch (storage) {
-            case MEMORY -> inMemory.trimmed();
+            case MEMORY, AUTO -> inMemory.trimmed();
             case MAPPED -> inMemory.mapped(baseSet, progress);
           };
       if (!recallTargets.isEmpty()) {

@@ -44,7 +44,7 @@ class AnnCommandTest {
     assertThat(
             BenchRun.of("ann --base %s --query %s --metric dot --storage disk", base, query)
                 .errors())
-        .contains("unknown storage 'disk'; expected one of [memory, mapped]");
+        .contains("unknown storage 'disk'; expected one of [memory, mapped, auto]");
   }
 
   @Test

@@ -1,0 +1,203 @@
+package io.vicinal.core.memory;
+
+import io.vicinal.api.VicinalException;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides which indexes of sealed segments are on the heap, for all collections of a budget.
+ *
+ * <p>What is on the heap has a {@link Priority}. The lowest gives way first, and of that the
+ * largest. Something comes to the heap only in place of lower priorities, so no two take turns.
+ *
+ * <p>Thread safe. Indexes leave the heap under this object's monitor, by whichever thread needs the
+ * room; they are read to the heap outside of it. Lock order: this, a resident, the budget.
+ */
+public final class Residents {
+  private static final Logger logger = LoggerFactory.getLogger(Residents.class);
+
+  /** Nothing returns to the last of so many parts of the room, which merges and logs come to. */
+  private static final int MARGIN = 8;
+
+  private final MemoryBudget budget;
+  private final Map<Resident, Reservation> held = new ConcurrentHashMap<>();
+
+  /** Those whose files cannot be read, as when a merge has deleted them under a reader. */
+  private final Set<Resident> stuck = ConcurrentHashMap.newKeySet();
+
+  /** A byte of graph or codes saves a search many more reads than a byte of vectors does. */
+  private enum Priority {
+    VECTORS,
+    INDEX,
+    REQUIRED_VECTORS,
+    REQUIRED_INDEX;
+
+    /** Of what a resident has with a residency, and lacks with the next lower one. */
+    static Priority of(Resident resident, Residency residency) {
+      if (resident.isRequired()) {
+        return residency == Residency.ALL ? REQUIRED_VECTORS : REQUIRED_INDEX;
+      }
+      return residency == Residency.ALL ? VECTORS : INDEX;
+    }
+
+    boolean isBelow(Priority other) {
+      return compareTo(other) < 0;
+    }
+  }
+
+  Residents(MemoryBudget budget) {
+    this.budget = budget;
+  }
+
+  /**
+   * Has an index that is nowhere yet move to the most that there is room for, and counts it until
+   * it is {@linkplain #remove removed}. There is always room for its lowest.
+   */
+  public void open(Resident resident) {
+    Residency residency = resident.highest();
+    try (Reservation loading = budget.charge(MemoryPart.SEALED, 0)) {
+      while (residency != resident.lowest()
+          && !makeRoom(loading, resident.bytes(residency), Priority.of(resident, residency), 0)) {
+        residency = residency.lower();
+      }
+      resident.moveTo(residency);
+    }
+    add(resident);
+  }
+
+  /** Counts an index that was just built until it is {@linkplain #remove removed}. */
+  public void add(Resident resident) {
+    held.put(resident, budget.charge(MemoryPart.SEALED, resident.bytes()));
+    shrink();
+  }
+
+  /** Forgets an index that is closed, if it was counted. Waits for no other. */
+  public void remove(Resident resident) {
+    Optional.ofNullable(held.remove(resident)).ifPresent(Reservation::close);
+    stuck.remove(resident);
+  }
+
+  /** Moves indexes to mapped files until the rest fits, or none can move. */
+  public void shrink() {
+    if (budget.used(MemoryPart.SEALED) > room(Priority.VECTORS)) {
+      evict();
+    }
+  }
+
+  /** Whether so many more bytes would have no index leave the heap. */
+  public boolean hasRoom(long bytes) {
+    return fits(bytes, Priority.VECTORS, 0);
+  }
+
+  /** Whether {@link #restore} would move an index at present. */
+  public boolean canRestore(Resident resident) {
+    Residency present = resident.residency();
+    return present != resident.highest()
+        && !stuck.contains(resident)
+        && fits(
+            resident.bytes(present.higher()) - resident.bytes(present),
+            Priority.of(resident, present.higher()),
+            margin(resident));
+  }
+
+  /** Reads an index back to the heap as far as there is room; the caller keeps it open. */
+  public void restore(Resident resident) {
+    while (canRestore(resident)) {
+      Residency next = resident.residency().higher();
+      long bytes = resident.bytes(next) - resident.bytes(next.lower());
+      try (Reservation loading = budget.charge(MemoryPart.SEALED, 0)) {
+        if (makeRoom(loading, bytes, Priority.of(resident, next), margin(resident))) {
+          move(resident, next);
+        }
+      }
+    }
+  }
+
+  /** Bytes that give way to any other part of the budget. Takes no lock. */
+  long spareBytes() {
+    return bytesBelow(Priority.REQUIRED_VECTORS);
+  }
+
+  private long margin(Resident resident) {
+    return budget.limit(MemoryPart.SEALED) / (resident.isRequired() ? MARGIN * MARGIN : MARGIN);
+  }
+
+  private synchronized boolean makeRoom(
+      Reservation loading, long bytes, Priority priority, long margin) {
+    if (!fits(bytes, priority, margin)) {
+      return false;
+    }
+    loading.set(bytes);
+    shrink();
+    return true;
+  }
+
+  private boolean fits(long bytes, Priority priority, long margin) {
+    long excess = budget.used(MemoryPart.SEALED) + bytes + margin - room(priority);
+    return excess <= 0 || (priority != Priority.VECTORS && excess <= bytesBelow(priority));
+  }
+
+  private long room(Priority priority) {
+    return priority.isBelow(Priority.REQUIRED_VECTORS) ? budget.spareRoom() : budget.lastRoom();
+  }
+
+  private long bytesBelow(Priority priority) {
+    long bytes = 0;
+    for (Resident resident : held.keySet()) {
+      Residency residency = resident.residency();
+      while (canLeave(resident, residency) && Priority.of(resident, residency).isBelow(priority)) {
+        bytes += saving(resident, residency);
+        residency = residency.lower();
+      }
+    }
+    return bytes;
+  }
+
+  private synchronized void evict() {
+    for (Priority priority : Priority.values()) {
+      while (budget.used(MemoryPart.SEALED) > room(priority)) {
+        Optional<Resident> largest = largest(priority);
+        if (largest.isEmpty()) {
+          break;
+        }
+        move(largest.get(), largest.get().residency().lower());
+      }
+    }
+  }
+
+  private Optional<Resident> largest(Priority priority) {
+    return held.keySet().stream()
+        .filter(each -> canLeave(each, each.residency()))
+        .filter(each -> Priority.of(each, each.residency()) == priority)
+        .max(Comparator.comparingLong(each -> saving(each, each.residency())));
+  }
+
+  private boolean canLeave(Resident resident, Residency residency) {
+    return residency != resident.lowest() && !stuck.contains(resident);
+  }
+
+  private static long saving(Resident resident, Residency residency) {
+    return resident.bytes(residency) - resident.bytes(residency.lower());
+  }
+
+  private void move(Resident resident, Residency residency) {
+    try {
+      resident.moveTo(residency);
+    } catch (VicinalException e) {
+      // It serves on where it is, and whoever needs the room has nothing to do with its files.
+      logger.info("{} stays where it is in memory: {}", resident, e.getMessage());
+      stuck.add(resident);
+    }
+    Reservation reservation = held.get(resident);
+    if (reservation == null) {
+      stuck.remove(resident);
+    } else {
+      reservation.set(resident.bytes());
+    }
+  }
+}
