@@ -48,7 +48,7 @@ final class DatabaseLife {
   enum Workload {
     /** Segments are sealed when they are full, and now and then before. */
     WRITE,
-    /** Segments are merged all the time. */
+    /** Segments are merged all the time, and memory is too short for their indexes. */
     COMPACT,
     /** Snapshots are made, deleted and brought back. */
     SNAPSHOT
@@ -75,7 +75,7 @@ final class DatabaseLife {
    * @param attempt runs a step, after which the next one comes
    */
   void live(FaultyDirectory disk, Consumer<Runnable> attempt) {
-    EmbeddedDatabase database = open(disk, encryption);
+    EmbeddedDatabase database = open(disk);
     try {
       disk.whilePowered(() -> live(database, attempt));
     } catch (PowerFailure e) {
@@ -170,10 +170,19 @@ final class DatabaseLife {
   /** Starts again on what is left, several times: what an opening leaves must be good, too. */
   void checkAfterRestarts(FaultyDirectory disk, int restarts, String where) {
     for (int opening = 1; opening <= restarts; opening++) {
-      try (EmbeddedDatabase database = open(disk, encryption)) {
+      try (EmbeddedDatabase database = open(disk)) {
         check(database, where);
       }
     }
+  }
+
+  private EmbeddedDatabase open(FaultyDirectory disk) {
+    return workload == Workload.COMPACT
+        ? EmbeddedDatabase.open(
+            disk,
+            ScarceMemory.forSealed(OPTIONS).withEncryption(encryption),
+            DatabaseThreads.none())
+        : open(disk, encryption);
   }
 
   static EmbeddedDatabase open(FaultyDirectory disk, Encryption encryption) {

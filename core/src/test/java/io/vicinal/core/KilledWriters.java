@@ -61,7 +61,8 @@ final class KilledWriters {
     output.println("opening");
     long seed = Long.parseLong(arguments[1]);
     int life = Integer.parseInt(arguments[2]);
-    EmbeddedDatabase database = EmbeddedDatabase.open(Path.of(arguments[0]), OPTIONS);
+    DatabaseOptions options = life % 3 == 2 ? ScarceMemory.forAll(OPTIONS) : OPTIONS;
+    EmbeddedDatabase database = EmbeddedDatabase.open(Path.of(arguments[0]), options);
     EmbeddedCollection collection = database.collection(COLLECTION);
     List<Runnable> work = new ArrayList<>();
     for (int i = 0; i < WRITERS; i++) {

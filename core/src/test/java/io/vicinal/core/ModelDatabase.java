@@ -28,10 +28,13 @@ final class ModelDatabase implements ModelSubject {
   private final FaultyDirectory disk = FaultyDirectory.create();
   private final Queue<Runnable> builds = new ArrayDeque<>();
   private int runs;
+  private int openings;
   private EmbeddedDatabase database = open();
 
+  /** Now and then what a roomy process stored is opened by one that is short of memory. */
   private EmbeddedDatabase open() {
-    return EmbeddedDatabase.open(disk, OPTIONS, DatabaseThreads.none(this::build));
+    DatabaseOptions options = openings++ % 4 == 1 ? ScarceMemory.forAll(OPTIONS) : OPTIONS;
+    return EmbeddedDatabase.open(disk, options, DatabaseThreads.none(this::build));
   }
 
   private void build(Runnable run) {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -24,7 +25,9 @@ class ChaosIT {
     if (!Machine.isAvailable()) {
       Prerequisite.missing("cc on the PATH, for the faults of disk and clock");
     }
-    List<Fault.Kind> kinds = List.of(Fault.Kind.values());
+    // To fill the memory of three nodes would take all of the time.
+    List<Fault.Kind> kinds =
+        Stream.of(Fault.Kind.values()).filter(kind -> kind != Fault.Kind.MEMORY_FULL).toList();
     ChaosTrial trial =
         new ChaosTrial(TrialPlan.chaos(3, kinds, TIME), Seed.ofRun().value(), System.out);
     trial.run(folder);

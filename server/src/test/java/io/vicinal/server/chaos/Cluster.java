@@ -131,6 +131,7 @@ final class Cluster implements AutoCloseable {
         machines(fault).forEach(machine -> machine.fillDisk(random));
         unseatLeaders();
       }
+      case MEMORY_FULL -> Ballast.fill(members.get(0), random);
       case SLOW_FSYNC -> machines(fault).forEach(machine -> machine.delaySyncs(SYNC_DELAY));
       case CLOCK_JUMP -> machines(fault).forEach(machine -> machine.shiftClock(jump(random)));
     }
@@ -185,6 +186,7 @@ final class Cluster implements AutoCloseable {
           member.resume();
         }
       }
+      case MEMORY_FULL -> Ballast.drop(members.get(0));
       case ROLLING_RESTART -> {
         // It has ended.
       }

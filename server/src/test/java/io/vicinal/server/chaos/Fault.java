@@ -51,6 +51,8 @@ record Fault(Kind kind, List<Integer> nodes, Duration length, boolean patient) {
     DISK_FULL,
     /** All disks are full at once, as happens to replicas of the same records, during elections. */
     ALL_DISKS_FULL,
+    /** A collection with storage memory takes all the memory for records, on all its nodes. */
+    MEMORY_FULL,
     /** The disks of nodes take long to sync. */
     SLOW_FSYNC,
     /** The time of day jumps ahead or back on nodes, and returns in the end. */
@@ -63,7 +65,7 @@ record Fault(Kind kind, List<Integer> nodes, Duration length, boolean patient) {
 
     /** Whether it takes a {@link ProcessMember}. */
     boolean isOfProcess() {
-      return isOfMachine() || EnumSet.of(KILL, POWER_FAILURE, PAUSE).contains(this);
+      return isOfMachine() || EnumSet.of(KILL, POWER_FAILURE, PAUSE, MEMORY_FULL).contains(this);
     }
 
     /** Its name on the command line. */
@@ -120,7 +122,7 @@ record Fault(Kind kind, List<Integer> nodes, Duration length, boolean patient) {
             case SPLIT -> (nodes - 1) / 2;
             case DEAFNESS, SILENCE -> 1;
             case POWER_FAILURE, ROLLING_RESTART, ALL_DISKS_FULL -> nodes;
-            case LATENCY, RESETS, LOSS -> 0;
+            case LATENCY, RESETS, LOSS, MEMORY_FULL -> 0;
           };
       Duration length = Duration.ofMillis(random.nextInt(LONGEST_MILLIS));
       return new Fault(kind, List.copyOf(all.subList(0, hit)), length, random.nextBoolean());

@@ -1,0 +1,26 @@
+package io.vicinal.core;
+
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.memory.MemoryPart;
+
+/** Options under which a database of a few records is short of memory. */
+final class ScarceMemory {
+  private ScarceMemory() {}
+
+  /** Every index is mapped, and segments are sealed early. */
+  static DatabaseOptions forAll(DatabaseOptions options) {
+    return withoutRoomForIndexes(options, MemoryBudget.ofHeap(32 << 20));
+  }
+
+  /** Every index is mapped; a segment of a few records may go on growing. */
+  static DatabaseOptions forSealed(DatabaseOptions options) {
+    return withoutRoomForIndexes(options, MemoryBudget.ofHeap(128 << 20));
+  }
+
+  private static DatabaseOptions withoutRoomForIndexes(
+      DatabaseOptions options, MemoryBudget budget) {
+    // As if other collections had it, for as long as there is this budget.
+    budget.charge(MemoryPart.SEALED, budget.limit(MemoryPart.SEALED));
+    return options.withStorage(options.storage().withBudget(budget));
+  }
+}
