@@ -109,8 +109,8 @@ final class CacheEviction extends AwaitToRun {
   }
 
   /**
-   * Ends Ratis' own thread in a log that closes before that was replaced, and returns when it has
-   * ended. Ratis shows it to nobody, so that it is found by its name.
+   * Ends Ratis' own thread in a log that closes or fails before that was replaced, and waits for
+   * its end. Ratis shows it to nobody, so that it is found by its name.
    */
   static void end(RaftGroupMemberId member) {
     LogThreads.named(member + SUFFIX).forEach(CacheEviction::end);

@@ -30,11 +30,13 @@ import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
@@ -57,6 +59,11 @@ import org.slf4j.LoggerFactory;
 public final class RatisReplicatedLogs implements ReplicatedLogs {
 
   private static final Logger logger = LoggerFactory.getLogger(RatisReplicatedLogs.class);
+
+  static {
+    // Without any reporter, Ratis makes 80 MBeans of each log's metrics: a fifth of its idle heap.
+    MetricRegistries.global().addReporterRegistration(registry -> {}, registry -> {});
+  }
 
   private final Path directory;
   private final DirectoryLock lock;
@@ -315,6 +322,8 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
       adapter.opened(division.getRaftLog());
       makeCheapWhileIdle(division, adapter);
     } catch (IOException | IllegalStateException e) {
+      // Ratis does not close a log that it could not open.
+      CacheEviction.end(RaftGroupMemberId.valueOf(server.getId(), id));
       throw LogDamage.explain(group.name(), files, e);
     }
     return new RatisReplicatedLog(
