@@ -18,7 +18,7 @@ import java.util.UUID;
  */
 public final class BudgetedLogs extends ForwardingLogs {
   /** Heap and direct memory, as {@code bin/bench collections} shows them. */
-  static final long BYTES = 128 << 10;
+  static final long BYTES = 160 << 10;
 
   private final MemoryBudget budget;
   private final List<ProcessLimit> limits;
