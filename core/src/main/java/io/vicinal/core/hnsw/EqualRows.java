@@ -30,7 +30,7 @@ final class EqualRows {
           RowPlace place = new RowPlace();
           for (int i = share * SHARE; i < Math.min(rows.length, (share + 1) * SHARE); i++) {
             vectors.locate(rows[i], place);
-            hashed[i] = (long) hash(place, vectors.width()) << Integer.SIZE | i;
+            hashed[i] = ((long) hash(place, vectors.width()) << Integer.SIZE) | i;
           }
         });
     Arrays.sort(hashed);
@@ -40,7 +40,7 @@ final class EqualRows {
     VectorQuery query = vectors.newQuery();
     for (int i = 0; i < hashed.length; i++) {
       int index = (int) hashed[i];
-      if (i > 0 && hashed[i] >> Integer.SIZE != hashed[i - 1] >> Integer.SIZE) {
+      if (i > 0 && (hashed[i] >> Integer.SIZE) != (hashed[i - 1] >> Integer.SIZE)) {
         count = 0;
       }
       for (int j = 0; j < count && firsts[index] == rows[index]; j++) {
@@ -64,6 +64,6 @@ final class EqualRows {
               + Float.floatToRawIntBits(vector[i + 1] + 0f);
       hash = (Long.rotateLeft(hash, 23) ^ pair) * MIX;
     }
-    return (int) ((hash ^ hash >>> 29) * MIX >>> Integer.SIZE);
+    return (int) (((hash ^ (hash >>> 29)) * MIX) >>> Integer.SIZE);
   }
 }

@@ -176,7 +176,7 @@ final class RoundLinks {
     }
     for (int i = 0; i < count; i++) {
       if (chosen[i] != parent) {
-        edges[slot * graph.parameters().m() + i] = (long) chosen[i] << Integer.SIZE | row;
+        edges[slot * graph.parameters().m() + i] = ((long) chosen[i] << Integer.SIZE) | row;
       }
     }
     graph.countInserted();
@@ -191,7 +191,7 @@ final class RoundLinks {
       before.accept((int) edges[next]);
       int node = (int) (edges[next] >> Integer.SIZE);
       int count = 0;
-      while (next < end && edges[next] >> Integer.SIZE == node && count < added.length) {
+      while (next < end && (edges[next] >> Integer.SIZE) == node && count < added.length) {
         added[count++] = (int) edges[next++];
       }
       links.linkAll(node, added, count, scratch);
