@@ -86,14 +86,19 @@ final class KeyAgreement {
 
   /** The count goes first: names are looked up only in a topic that has one. */
   private void noteStray(RecordId key) {
-    if (!strays.contains(key) && evidence.count(stray(key)) == 0) {
-      long count = Math.min(evidence.count(topic), NAMED_STRAYS) + 1;
-      evidence.raise(topic, count);
-      if (count <= NAMED_STRAYS) {
-        evidence.raise(stray(key), 1);
-      }
+    if (!strays.contains(key) && evidence.count(stray(key)) == 0 && countStray() <= NAMED_STRAYS) {
+      evidence.raise(stray(key), 1);
     }
     strays.add(key);
+  }
+
+  /** The number of one more stray. Readers that start together never share one that has a name. */
+  private long countStray() {
+    long number = Math.min(evidence.count(topic), NAMED_STRAYS) + 1;
+    while (!evidence.raise(topic, number) && number <= NAMED_STRAYS) {
+      number++;
+    }
+    return number;
   }
 
   private void noteDiffering(RecordId id, String key) {

@@ -74,13 +74,15 @@ public final class KeyEvidence {
         : call(calls, collection -> collection.lastCommitted(writer(fact)));
   }
 
-  /** Makes the count of a fact at least so large. */
-  void raise(String fact, long count) {
-    if (calls != null) {
-      TransactionId transaction = new TransactionId(writer(fact), count);
-      var unused = call(calls, collection -> collection.commit(transaction, List.of()));
-    }
+  /** Makes the count of a fact at least so large; false if it was so already. */
+  boolean raise(String fact, long count) {
+    TransactionId transaction = new TransactionId(writer(fact), count);
+    boolean raised =
+        calls == null
+            ? count(fact) < count
+            : !call(calls, collection -> collection.commit(transaction, List.of())).replayed();
     counts.merge(fact, count, Math::max);
+    return raised;
   }
 
   /** False only if the collection, whose ids are strings, had no such id when first asked. */

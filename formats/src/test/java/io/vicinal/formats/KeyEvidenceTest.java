@@ -3,6 +3,7 @@ package io.vicinal.formats;
 import static io.vicinal.formats.Docs.assertRefused;
 import static io.vicinal.formats.Docs.json;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.vicinal.api.CollectionSchema;
@@ -15,6 +16,7 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.testkit.ExactDatabase;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -98,6 +100,38 @@ class KeyEvidenceTest {
     IntStream.range(0, 50).forEach(i -> second.decode(row("b" + i, "b" + i)));
 
     assertRefused(second, json("k19", null));
+  }
+
+  @Test
+  void readersThatStartTogetherNameEightStraysInAll() {
+    overtakenBeforeItsCommit(0, 20);
+
+    long named =
+        IntStream.range(0, 20)
+            .mapToObj(i -> json("k" + i, null))
+            .map(each -> catchThrowable(() -> reader(BY_SKU, "tombstones=delete").decode(each)))
+            .filter(Objects::nonNull)
+            .count();
+    assertThat(named).isEqualTo(8);
+  }
+
+  /** Each reader asks for the name and the count, and then the next one runs. */
+  private void overtakenBeforeItsCommit(int reader, int readers) {
+    KeyEvidence.Calls overtaken =
+        new KeyEvidence.Calls() {
+          private int made;
+
+          @Override
+          public <T> T call(Function<VectorCollection, T> step) {
+            if (++made == 3 && reader + 1 < readers) {
+              overtakenBeforeItsCommit(reader + 1, readers);
+            }
+            return step.apply(collection);
+          }
+        };
+    MessageFormat.of(Docs.options(BY_SKU))
+        .decoder(SCHEMA, KeyEvidence.in(overtaken))
+        .decode(row("k" + reader, "a" + reader));
   }
 
   @Test
