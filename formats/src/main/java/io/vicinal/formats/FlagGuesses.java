@@ -32,6 +32,10 @@ final class FlagGuesses {
   /** With a subject in the past tense, or DynamoDB's word: not a shopper's {@code remove}. */
   private static final Pattern REMOVAL_EVENT = Pattern.compile("REMOVE|(?i)\\S+removed");
 
+  /** One name, as {@code DELETE_ITEM}: not a sentence, and not {@code remove_background}. */
+  private static final Pattern DELETE_OPERATION =
+      Pattern.compile("(?i)(?!.*(un|not)[-_.]?delete)(?=.*delete)\\S+|\\S+removed");
+
   /** Objects that tell of their message, where others tell of an author or a parent. */
   private static final Pattern ENVELOPE =
       Pattern.compile("(?i)_*(meta(data)?|head(ers?)?|cdc|change|event|envelope)");
@@ -93,8 +97,14 @@ final class FlagGuesses {
     if (!namesDelete && !marksDelete(path, value)) {
       return Optional.empty();
     }
-    boolean strong = kind(path) != Kind.EVENT || isDeleteEvent(path, value.toString().strip());
-    return Optional.of(new Sign(path, value, ofMessage && strong));
+    return Optional.of(new Sign(path, value, ofMessage && isStrong(path, value)));
+  }
+
+  private boolean isStrong(String path, Object value) {
+    String name = value.toString().strip();
+    return kind(path) == Kind.EVENT
+        ? isDeleteEvent(path, name)
+        : marksDelete(path, value) || DELETE_OPERATION.matcher(name).matches();
   }
 
   private static boolean isDeleteEvent(String path, String name) {

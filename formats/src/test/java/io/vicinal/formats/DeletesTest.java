@@ -386,6 +386,7 @@ class DeletesTest {
           'type': 'ProductRemoved'              | type        | ProductRemoved
           'event': 'delete_button_shown'        | event       | delete_button_shown
           'event': 'cart.remove'                | event       | cart.remove
+          'op': 'remove_background'             | op          | remove_background
           'order': {'op': 'delete'}             | order.op    | delete
           'a': {'n': 1, 'b': {'deleted': true}} | a.b.deleted |
           """)
@@ -439,8 +440,10 @@ class DeletesTest {
   @ParameterizedTest
   @ValueSource(strings = {"product.undeleted", "How to delete", "not_deleted", "stain remover"})
   void writesARowWhoseIgnoredTypeOnlyMentionsADelete(String type) {
-    Message row = json("7", "{'v': [1, 2.5], 'event_type': '" + type + "'}");
-    assertThat(decoder("unknown-fields=ignore").decode(row)).isEqualTo(Docs.upsert(Map.of()));
+    assertThat(List.of("event_type", "operation"))
+        .map(field -> json("7", "{'v': [1, 2.5], '" + field + "': '" + type + "'}"))
+        .map(decoder("unknown-fields=ignore")::decode)
+        .containsOnly(Docs.upsert(Map.of()));
   }
 
   @Test
