@@ -3,7 +3,6 @@ package io.vicinal.client.deadletter;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.Json;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.LinkedHashMap;
@@ -32,7 +31,7 @@ public final class DeadLetterFile<S extends OutputStream> {
     default void sync(S file) throws IOException {}
   }
 
-  private record Open<S>(String name, S file, OutputStream buffer) {}
+  private record Open<S extends OutputStream>(String name, S file) {}
 
   private final Folder<S> folder;
   private @Nullable Open<S> open;
@@ -78,11 +77,11 @@ public final class DeadLetterFile<S extends OutputStream> {
     try {
       if (open == null) {
         String name = UUID.randomUUID().toString();
-        S file = folder.create(name);
-        open = new Open<>(name, file, new BufferedOutputStream(file));
+        open = new Open<>(name, folder.create(name));
       }
-      open.buffer().write(line);
-      open.buffer().write('\n');
+      // Not buffered here: a stream without checkpoints never finishes its file.
+      open.file().write(line);
+      open.file().write('\n');
     } catch (IOException e) {
       throw failure(folder.path(), e);
     }
@@ -96,7 +95,7 @@ public final class DeadLetterFile<S extends OutputStream> {
     }
     open = null;
     try (S file = last.file()) {
-      last.buffer().flush();
+      file.flush();
       folder.sync(file);
     } catch (IOException e) {
       throw failure(folder.path(), e);

@@ -40,6 +40,13 @@ class DeadLetterFileTest {
   }
 
   @Test
+  void aLetterReachesItsFileBeforeThatIsFinished() {
+    letters.addElement(7, reason);
+
+    assertThat(disk.created).singleElement().asString().endsWith("\"record\":7}\n");
+  }
+
+  @Test
   void aFailureNamesTheFolder() {
     letters.addElement(7, reason);
     disk.full = true;
@@ -48,6 +55,7 @@ class DeadLetterFileTest {
   }
 
   private static final class Disk implements DeadLetterFile.Folder<ByteArrayOutputStream> {
+    final List<ByteArrayOutputStream> created = new ArrayList<>();
     final List<String> durable = new ArrayList<>();
     boolean full;
 
@@ -58,7 +66,9 @@ class DeadLetterFileTest {
 
     @Override
     public ByteArrayOutputStream create(String name) {
-      return new ByteArrayOutputStream();
+      ByteArrayOutputStream file = new ByteArrayOutputStream();
+      created.add(file);
+      return file;
     }
 
     @Override
