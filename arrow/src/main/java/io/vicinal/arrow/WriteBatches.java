@@ -199,12 +199,14 @@ public final class WriteBatches {
    * Lends a batch that was made before the collection got more columns to a call, with nulls for
    * these. Nothing is copied, and the batch stays as it is.
    *
-   * @throws VicinalException as {@link #conform} does for the names of columns
+   * @throws VicinalException as {@link #conform} does for the names of columns, but each must be
+   *     there in its letter case: the alteration that added it may have been taken back
    */
   public <T> T completed(VectorSchemaRoot earlier, Function<VectorSchemaRoot, T> call) {
     Faults faults = new Faults();
     Schema target = new BatchColumns(collection, schemas(), earlier, faults).layout();
     faults.check();
+    requireAllColumns(earlier, target);
     BufferAllocator allocator = earlier.getVector(0).getAllocator();
     int rows = earlier.getRowCount();
     List<Field> fields = new ArrayList<>();
@@ -221,6 +223,18 @@ public final class WriteBatches {
       columns.stream()
           .filter(column -> earlier.getVector(column.getName()) == null)
           .forEach(FieldVector::close);
+    }
+  }
+
+  private void requireAllColumns(VectorSchemaRoot earlier, Schema target) {
+    Set<String> lost = new TreeSet<>();
+    earlier.getSchema().getFields().forEach(column -> lost.add(column.getName()));
+    target.getFields().forEach(column -> lost.remove(column.getName()));
+    if (!lost.isEmpty()) {
+      throw new VicinalException(
+          ErrorCode.UNKNOWN_FIELD,
+          "a batch with the columns %s, which were taken back; expected only %s"
+              .formatted(lost, collection.layout().order()));
     }
   }
 

@@ -62,6 +62,21 @@ class WriteBatchesTest {
   }
 
   @Test
+  void completingABatchDropsNoColumnThatCameBackInAnotherLetterCase() {
+    CollectionSchema plain =
+        new CollectionSchema(IdType.INT64, List.of(VectorField.of("v", 1, Metric.DOT)), List.of());
+    WriteBatches reverted =
+        WriteBatches.of(plain.withAttributes(List.of(new Attribute("Lang", ScalarType.STRING))));
+    WriteBatches present =
+        WriteBatches.of(plain.withAttributes(List.of(new Attribute("lang", ScalarType.STRING))));
+
+    try (VectorSchemaRoot batch = reverted.encode(List.of(), allocator)) {
+      assertThatThrownBy(() -> present.completed(batch, present::decode))
+          .hasMessageContaining("[Lang], which were taken back");
+    }
+  }
+
+  @Test
   void decodesWhatItEncodesForEveryType() {
     assertThat(VALUES.keySet()).containsExactlyInAnyOrder(ScalarType.values());
     for (IdType idType : IdType.values()) {
