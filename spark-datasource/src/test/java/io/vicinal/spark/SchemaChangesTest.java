@@ -187,6 +187,8 @@ final class SchemaChangesTest {
           if (!schema.get().equals(before)) {
             spark.session().sparkContext().cancelStage(TaskContext.get().stageId(), "by its user");
             await().until(TaskContext.get()::isInterrupted);
+            // A task that went on could stage its row, which would keep the column.
+            throw new IllegalStateException("interrupted");
           }
         });
     assertThatThrownBy(() -> spark.sql(merge)).hasStackTraceContaining("by its user");
