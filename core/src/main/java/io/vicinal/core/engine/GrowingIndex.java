@@ -25,12 +25,6 @@ final class GrowingIndex {
   /** Runs are not made shorter than this after failures. */
   private static final int SHORT_RUN = 1024;
 
-  /** The graph begins in chunks of so many rows, since most collections are small. */
-  private static final int SMALL_CHUNK = 32;
-
-  /** Beyond so many rows it is built anew, in chunks of the usual size. */
-  private static final int SMALL_GRAPH = 1024;
-
   private final VectorField field;
   private final ReentrantLock linking = new ReentrantLock();
   private volatile HnswIndex index;
@@ -39,11 +33,9 @@ final class GrowingIndex {
   /** Rows of a run at most; less after a failure, as a run's working memory grows with it. */
   private int longestRun = Integer.MAX_VALUE;
 
-  private boolean small = true;
-
   GrowingIndex(VectorField field, long seed) {
     this.field = field;
-    this.index = HnswIndex.create(field, seed, 0).unlinked(SMALL_CHUNK);
+    this.index = HnswIndex.create(field, seed, 0);
   }
 
   HnswIndex index() {
@@ -85,13 +77,10 @@ final class GrowingIndex {
    * @throws io.vicinal.api.VicinalException also when the lifetime ends
    */
   long link(Executor executor, int threads, Lifetime lifetime) {
-    if (tailRows() == 0) {
+    int rows = Math.min(tailRows(), longestRun);
+    if (rows == 0) {
       return 0;
     }
-    if (small && index.size() > SMALL_GRAPH) {
-      beginAnew();
-    }
-    int rows = Math.min(index.tail(), small ? SMALL_GRAPH : longestRun);
     int sharers = Math.max(1, Math.min(threads, rows / ROWS_PER_THREAD));
     try {
       index.link(
@@ -106,7 +95,7 @@ final class GrowingIndex {
       }
       if (!lifetime.hasEnded()) {
         longestRun = Math.max(SHORT_RUN, rows / 2);
-        beginAnew();
+        index = index.unlinked();
       }
       throw e;
     }
@@ -115,11 +104,6 @@ final class GrowingIndex {
   /** Cancels the run under way and all later ones. Searches go on. */
   void abandon() {
     abandoned = true;
-  }
-
-  private void beginAnew() {
-    index = index.unlinked(0);
-    small = false;
   }
 
   private void requireWanted(Lifetime lifetime) {

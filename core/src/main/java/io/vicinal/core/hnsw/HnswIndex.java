@@ -210,12 +210,9 @@ public final class HnswIndex {
   /**
    * An index of the same vectors, all of which are its tail: the way on after a run has failed.
    * Both have the rows that are appended to either, and may be searched.
-   *
-   * @param expectedRows for which its graph is laid out; see {@link #create(VectorField, long,
-   *     int)}
    */
-  public HnswIndex unlinked(int expectedRows) {
-    HnswGraph empty = new HnswGraph(parameters(), graph.seed(), expectedRows);
+  public HnswIndex unlinked() {
+    HnswGraph empty = new HnswGraph(parameters(), graph.seed(), 0);
     return new HnswIndex(requireInsertion().vectors(), empty, null);
   }
 

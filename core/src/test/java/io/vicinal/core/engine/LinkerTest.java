@@ -122,14 +122,13 @@ class LinkerTest {
   }
 
   @Test
-  void aSmallGraphTakesLittleMemoryAndIsReplacedWhenItGrows() {
+  void anIndexBeginsSmallAndCountsTheGraphThatIsToCome() {
     append(1);
     runTasks();
-    assertThat(index.bytes()).isLessThan(32 << 10);
-    append(1500);
-    runTasks();
-    assertThat(index.index().linked()).isEqualTo(1501);
-    assertThat(index.bytes()).isEqualTo(index.index().memory().total());
+    assertThat(index.bytes()).isLessThan(64 << 10);
+    append(20_000);
+    assertThat(index.bytes() - index.index().memory().vectors())
+        .isGreaterThan(20_000L * EngineFixture.HNSW.maxM0() * Integer.BYTES);
   }
 
   @Test

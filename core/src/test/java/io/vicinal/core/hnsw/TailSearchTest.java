@@ -178,7 +178,7 @@ class TailSearchTest {
         .hasMessageContaining("earlier run");
     assertThatThrownBy(index::trimmed).hasMessageContaining("500 rows");
 
-    HnswIndex again = index.unlinked(0);
+    HnswIndex again = index.unlinked();
     append(index, rows, rows.length);
     again.link(rows.length, ALONE, row -> {});
 
