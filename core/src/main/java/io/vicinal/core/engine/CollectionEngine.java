@@ -139,7 +139,8 @@ public final class CollectionEngine implements AutoCloseable {
       SavedState saved =
           Checkpoints.open(directory, manifests, schema, memory, builders, options.budget());
       Lifetime lifetime = new Lifetime();
-      Linker linker = new Linker(directory.location(), builders, lifetime, Linker.FULL_TAIL);
+      Linker linker =
+          new Linker(directory.location(), builders, lifetime, options.budget(), Linker.FULL_TAIL);
       EngineState state = EngineState.of(schema, memory, linker, saved, options.budget(), freed);
       SegmentWriter writer = new SegmentWriter(directory, schema, memory, lifetime::requireOpen);
       Checkpoints checkpoints =

@@ -1,5 +1,8 @@
 package io.vicinal.core.engine;
 
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.memory.MemoryPart;
+import io.vicinal.core.memory.Reservation;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -38,6 +41,7 @@ final class Linker {
   private final String location;
   private final IndexBuilders builders;
   private final Lifetime lifetime;
+  private final MemoryBudget budget;
   private final long full;
   private final BackPressure pressure;
 
@@ -55,9 +59,12 @@ final class Linker {
    *
    * @param location of the engine, for messages
    * @param lifetime whose end cancels the runs
+   * @param budget is charged the working memory of runs, which merges then have to leave
    * @param full the size of a full tail
    */
-  Linker(String location, IndexBuilders builders, Lifetime lifetime, long full) {
+  Linker(
+      String location, IndexBuilders builders, Lifetime lifetime, MemoryBudget budget, long full) {
+    this.budget = budget;
     this.location = location;
     this.builders = builders;
     this.lifetime = lifetime;
@@ -196,7 +203,11 @@ final class Linker {
   private void link(GrowingIndex index, int threads) {
     lifetime.requireOpen();
     long start = System.nanoTime();
-    long size = index.link(builders.executor(), threads, lifetime);
+    long size;
+    Reservation working = budget.charge(MemoryPart.MERGES, index.index().linkingBytes());
+    try (working) {
+      size = index.link(builders.executor(), threads, lifetime);
+    }
     if (size > 0) {
       pressure.linked(size, Duration.ofNanos(System.nanoTime() - start));
     }

@@ -353,6 +353,11 @@ public final class HnswIndex {
     updateTailCodes();
   }
 
+  /** The most heap that a run takes beside the graph, where it links all rows that there are. */
+  public long linkingBytes() {
+    return BulkLinker.memoryNeeded(parameters(), dimension(), size());
+  }
+
   /** Rows of the tail. */
   public int tail() {
     // In this order: neither shrinks, and no more are linked than there are.

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.vicinal.api.Metric;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.testkit.Seed;
 import java.time.Duration;
 import java.util.List;
@@ -30,11 +32,12 @@ class LinkerTest {
   /** Runs when the next task is handed over; in a run, that is when it asks for a helper. */
   private final AtomicReference<Runnable> atNextTask = new AtomicReference<>(() -> {});
 
+  private final MemoryBudget budget = MemoryBudget.ofHeap(1 << 30);
   private final Lifetime lifetime = new Lifetime();
   private final GrowingIndex index =
       new GrowingIndex(new VectorField("v", 4, Metric.EUCLIDEAN, EngineFixture.HNSW), 1);
   private final Linker linker =
-      new Linker("here", new IndexBuilders(this::hold, 2), lifetime, FULL_ROWS * ROW);
+      new Linker("here", new IndexBuilders(this::hold, 2), lifetime, budget, FULL_ROWS * ROW);
 
   @BeforeEach
   void follow() {
@@ -129,6 +132,20 @@ class LinkerTest {
     append(20_000);
     assertThat(index.bytes() - index.index().memory().vectors())
         .isGreaterThan(20_000L * EngineFixture.HNSW.maxM0() * Integer.BYTES);
+  }
+
+  @Test
+  void aLongRunIsChargedToTheBudgetUntilItEnds() {
+    append(20_000);
+    AtomicReference<Long> charged = new AtomicReference<>(0L);
+    atNextTask.set(
+        () -> {
+          charged.set(budget.used(MemoryPart.MERGES));
+          lifetime.end(Ending.CLOSED);
+        });
+    runTasks();
+    assertThat(charged.get()).isPositive();
+    assertThat(budget.used(MemoryPart.MERGES)).isZero();
   }
 
   @Test
