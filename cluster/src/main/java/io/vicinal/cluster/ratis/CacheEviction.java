@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Nor does Ratis forget the entries of its last two files, however long the log is idle. Here
  * they go once they are applied. Only a leader reads them again, for a follower that lags, from the
- * file; if that is being written or renamed just then, Ratis starts its appender anew.
+ * file; if that is being written or renamed just then, {@link PromptAppender} reads it again.
  *
  * <p>Thread safe; no call waits for the log.
  */
@@ -56,9 +56,10 @@ final class CacheEviction extends AwaitToRun {
     return eviction;
   }
 
-  /** Ratis asks to evict what is beyond its limits. */
+  /** Ratis asks to evict what is beyond its limits, also when it reads a file again. */
   @Override
   public void signal() {
+    forgotten = RaftLog.INVALID_LOG_INDEX;
     if (!isSignalled.getAndSet(true)) {
       later(
           () -> {

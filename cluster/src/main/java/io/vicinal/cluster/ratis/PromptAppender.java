@@ -2,6 +2,7 @@ package io.vicinal.cluster.ratis;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
@@ -13,8 +14,11 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.util.DataQueue;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends the entries of a leader to a follower, and tells it at once what has been committed.
@@ -37,12 +41,20 @@ final class PromptAppender extends GrpcLogAppender {
   /** By how much a heartbeat is put off for entries: far less than an election timeout. */
   private static final long ENTRIES_FIRST_MILLIS = 50;
 
+  /** Entries that cannot be read so often in a row are damaged. */
+  private static final int READ_ATTEMPTS = 100;
+
+  private static final long READ_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final Logger logger = LoggerFactory.getLogger(PromptAppender.class);
+
   private final Leadership leadership;
   private final OverdueEntries overdue = new OverdueEntries();
   private volatile long active = System.nanoTime();
   private volatile long questioned;
   private volatile boolean refused;
   private long sent;
+  private final DataQueue<?> entriesRead = RatisFields.read(this, "buffer", DataQueue.class);
+  private int failedReads;
 
   private PromptAppender(
       RaftServer.Division server,
@@ -129,10 +141,31 @@ final class PromptAppender extends GrpcLogAppender {
   public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
       throws RaftLogIOException {
     try {
-      return super.newAppendEntriesRequest(callId, heartbeat);
+      AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
+      if (request != null && request.getEntriesCount() > 0) {
+        failedReads = 0;
+      }
+      return request;
+    } catch (RaftLogIOException e) {
+      readAgainLater(e);
+      return null;
     } finally {
       refused = false;
     }
+  }
+
+  /**
+   * Entries that {@link CacheEviction} has forgotten come from a file that may be written or
+   * renamed just now. Ratis would answer that with a new appender, which takes the follower for a
+   * new member.
+   */
+  private void readAgainLater(RaftLogIOException failure) throws RaftLogIOException {
+    if (++failedReads >= READ_ATTEMPTS) {
+      throw failure;
+    }
+    logger.debug("{} reads its entries again", this, failure);
+    entriesRead.clear();
+    LockSupport.parkNanos(READ_PAUSE_NANOS);
   }
 
   @Override

@@ -52,14 +52,20 @@ final class RatisFields {
   }
 
   private static Field field(Object owner, String name) throws NoSuchFieldException {
-    Field field;
-    try {
-      field = owner.getClass().getDeclaredField(name);
-    } catch (NoSuchFieldException e) {
-      field = owner.getClass().getSuperclass().getDeclaredField(name);
-    }
+    Field field = declaredField(owner.getClass(), name);
     field.setAccessible(true);
     return field;
+  }
+
+  private static Field declaredField(Class<?> type, String name) throws NoSuchFieldException {
+    try {
+      return type.getDeclaredField(name);
+    } catch (NoSuchFieldException e) {
+      if (type.getSuperclass() == null) {
+        throw e;
+      }
+      return declaredField(type.getSuperclass(), name);
+    }
   }
 
   private static LinkageError missing(Object owner, String name, Exception cause) {

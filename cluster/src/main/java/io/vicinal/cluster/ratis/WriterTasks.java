@@ -28,7 +28,7 @@ final class WriterTasks extends AbstractQueue<Object> {
   private final WriteBuffer buffer;
   private final Runnable whileIdle;
   private Optional<Object> file = Optional.empty();
-  private long lastTask = System.nanoTime();
+  private long lastTask = System.nanoTime() - IDLE_NANOS;
 
   @SuppressWarnings("unchecked") // Both are of Ratis' tasks, whose class is not public.
   private WriterTasks(Object writer, Object queue, Runnable whileIdle) {
@@ -67,8 +67,8 @@ final class WriterTasks extends AbstractQueue<Object> {
       followFile();
       return buffer.fit(entryBytes.applyAsLong(next)) ? tasks.poll() : null;
     }
-    buffer.shrink();
     if (System.nanoTime() - lastTask >= IDLE_NANOS) {
+      buffer.shrink();
       whileIdle.run();
     }
     return null;
