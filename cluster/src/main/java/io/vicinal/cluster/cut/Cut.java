@@ -144,9 +144,9 @@ public final class Cut {
   private boolean holdAndKeep() {
     try {
       // The first shard decides between nodes that want the same name: their parts never mix.
-      return hold()
-          && keep(collections.stream().map(each -> each.get(0)).toList())
-          && keep(collections.stream().flatMap(each -> each.stream().skip(1)).toList());
+      List<Part> first = collections.stream().map(each -> each.get(0)).toList();
+      List<Part> others = collections.stream().flatMap(each -> each.stream().skip(1)).toList();
+      return hold() && keep(first, others) && keep(others, List.of());
     } finally {
       parts.stream().filter(part -> part.kept.isEmpty()).forEach(this::release);
     }
@@ -187,18 +187,42 @@ public final class Cut {
     return collection.stream().allMatch(part -> part.position.applied() == decided);
   }
 
-  private boolean keep(List<Part> some) {
+  /** To keep a part builds the graph of its tail, which can outlast the leases of the held ones. */
+  private boolean keep(List<Part> some, List<Part> held) {
     some.forEach(part -> part.mayExist = true);
-    ask(
-        some,
-        Action.KEEP,
-        (part, result) -> {
-          part.mayExist = SnapshotEntries.isDone(result) || SnapshotEntries.isNameTaken(result);
-          if (SnapshotEntries.isDone(result)) {
-            part.kept = Optional.of(SnapshotEntries.counted(part.wanted, result));
-          }
-        });
+    CompletableFuture<Void> keeping =
+        askLater(
+            some,
+            Action.KEEP,
+            (part, result) -> {
+              part.mayExist = SnapshotEntries.isDone(result) || SnapshotEntries.isNameTaken(result);
+              if (SnapshotEntries.isDone(result)) {
+                part.kept = Optional.of(SnapshotEntries.counted(part.wanted, result));
+              }
+            });
+    while (!held.isEmpty() && !endsInTime(keeping) && renew(held)) {
+      logger.debug("the holds of cut {} are renewed", id);
+    }
+    FutureValue.of(keeping);
     return some.stream().allMatch(part -> part.kept.isPresent());
+  }
+
+  /** Waits for a third of a lease at most. */
+  private boolean endsInTime(CompletableFuture<Void> step) {
+    return step.handle((done, failureThrownLater) -> true)
+        .completeOnTimeout(false, leaseMillis / 3, TimeUnit.MILLISECONDS)
+        .join();
+  }
+
+  /** Says whether all answered; one that has moved meanwhile keeps nothing. */
+  private boolean renew(List<Part> held) {
+    try {
+      ask(held, Action.HOLD, (part, laterPosition) -> {});
+      return true;
+    } catch (VicinalException e) {
+      logger.debug("a hold ends with its lease", e);
+      return false;
+    }
   }
 
   private void release(Part part) {
@@ -229,14 +253,18 @@ public final class Cut {
 
   /** Asks shards at once; throws a failure only when all have answered. */
   private void ask(List<Part> some, Action action, BiConsumer<Part, ByteBuffer> answered) {
-    FutureValue.of(
-        CompletableFuture.allOf(
-            some.stream()
-                .map(
-                    part ->
-                        send(part, action)
-                            .thenAccept(applied -> answered.accept(part, applied.result())))
-                .toArray(CompletableFuture[]::new)));
+    FutureValue.of(askLater(some, action, answered));
+  }
+
+  private CompletableFuture<Void> askLater(
+      List<Part> some, Action action, BiConsumer<Part, ByteBuffer> answered) {
+    return CompletableFuture.allOf(
+        some.stream()
+            .map(
+                part ->
+                    send(part, action)
+                        .thenAccept(applied -> answered.accept(part, applied.result())))
+            .toArray(CompletableFuture[]::new));
   }
 
   private CompletableFuture<Applied> send(Part part, Action action) {

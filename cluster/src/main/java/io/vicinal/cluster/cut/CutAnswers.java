@@ -87,7 +87,7 @@ public final class CutAnswers {
     if (!isAlone) {
       // The node that asked may die.
       CompletableFuture.delayedExecutor(step.leaseMillis(), TimeUnit.MILLISECONDS)
-          .execute(() -> writes.release(step.cut()));
+          .execute(() -> writes.endLease(step.cut()));
     }
     return quiet;
   }

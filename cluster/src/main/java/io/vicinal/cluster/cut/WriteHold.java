@@ -3,8 +3,9 @@ package io.vicinal.cluster.cut;
 import io.vicinal.cluster.log.Applied;
 import io.vicinal.core.engine.FutureValue;
 import java.util.ArrayDeque;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
@@ -19,7 +20,9 @@ import java.util.function.Supplier;
  * <p>Thread safe. The monitor guards the fields, and is never held while a write is started.
  */
 final class WriteHold {
-  private final Set<UUID> holds = new HashSet<>();
+  /** How often each cut has asked for its hold, less the leases that have ended. */
+  private final Map<UUID, Integer> holds = new HashMap<>();
+
   private final Queue<Write> waiting = new ArrayDeque<>();
   private final Set<Write> underway = ConcurrentHashMap.newKeySet();
 
@@ -44,7 +47,7 @@ final class WriteHold {
    * Holds writes until {@link #release}; completes when those under way have ended, well or not.
    */
   synchronized CompletableFuture<Void> hold(UUID cut) {
-    holds.add(cut);
+    holds.merge(cut, 1, Integer::sum);
     return CompletableFuture.allOf(
             underway.stream().map(Write::result).toArray(CompletableFuture[]::new))
         .exceptionally(toldToTheWriter -> null);
@@ -53,6 +56,16 @@ final class WriteHold {
   /** Ends a hold, if there still is one. */
   void release(UUID cut) {
     takeReleased(cut).forEach(this::start);
+  }
+
+  /** Ends the lease of one call of {@link #hold}; the hold ends with the last. */
+  void endLease(UUID cut) {
+    takeExpired(cut).forEach(this::start);
+  }
+
+  private synchronized List<Write> takeExpired(UUID cut) {
+    Integer left = holds.computeIfPresent(cut, (same, leases) -> leases - 1);
+    return left != null && left == 0 ? takeReleased(cut) : List.of();
   }
 
   private synchronized List<Write> takeReleased(UUID cut) {
