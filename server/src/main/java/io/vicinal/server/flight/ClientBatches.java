@@ -120,9 +120,9 @@ final class ClientBatches implements AutoCloseable {
     return messages + meter.taken() - lastingBytes;
   }
 
-  /** Whether {@link #next} has a batch without waiting for the client. */
-  boolean hasArrived() {
-    return InboundMessages.current().filter(messages -> messages.waitingBatches() > 0).isPresent();
+  /** Whether {@link #next} has a batch of at most so many bytes without waiting for the client. */
+  boolean hasArrived(long mostBytes) {
+    return InboundMessages.current().filter(messages -> messages.hasBatch(mostBytes)).isPresent();
   }
 
   /** Throws what {@link #descriptor} does, once the node stops or the client is gone. */

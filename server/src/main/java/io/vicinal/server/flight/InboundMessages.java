@@ -90,6 +90,12 @@ final class InboundMessages {
     return takenBytes;
   }
 
+  /** Whether the next batch has arrived, and has at most so many bytes. */
+  boolean hasBatch(long mostBytes) {
+    Batch next = batches.peek();
+    return next != null && next.bytes() <= mostBytes;
+  }
+
   /** How many batches have arrived that the reader has not taken. */
   int waitingBatches() {
     return batches.size();

@@ -96,7 +96,9 @@ final class PutStream implements Runnable {
   }
 
   private boolean mayReadAhead(WaitingBatches waiting) {
-    return waiting.hasRoom() && batches.hasArrived() && admission.hasSpare();
+    return waiting.hasRoom()
+        && batches.hasArrived(WaitingBatches.ENOUGH_BYTES)
+        && admission.hasSpare();
   }
 
   private Batch conformed() {
