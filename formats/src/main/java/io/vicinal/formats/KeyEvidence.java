@@ -38,26 +38,33 @@ public final class KeyEvidence {
   }
 
   private final @Nullable Calls calls;
+  private final boolean stores;
   private final Map<String, Long> counts = new HashMap<>();
   private final Map<String, Boolean> prefixes = new HashMap<>();
 
-  private KeyEvidence(@Nullable Calls calls) {
+  private KeyEvidence(@Nullable Calls calls, boolean stores) {
     this.calls = calls;
+    this.stores = stores;
   }
 
   /** That of a collection, which is first called when a message needs it. */
   public static KeyEvidence in(Calls calls) {
-    return new KeyEvidence(calls);
+    return new KeyEvidence(calls, true);
+  }
+
+  /** That of a collection, to which nothing is written: new facts stay in memory. */
+  public static KeyEvidence readFrom(Calls calls) {
+    return new KeyEvidence(calls, false);
   }
 
   /** Of one decoder that cannot reach its collection. */
-  static KeyEvidence inMemory() {
-    return new KeyEvidence(null);
+  public static KeyEvidence inMemory() {
+    return new KeyEvidence(null, false);
   }
 
   /** To be called when the reader takes over a partition: its former owner may have seen more. */
   public void refresh() {
-    if (calls != null) {
+    if (stores) {
       counts.clear();
     }
   }
@@ -69,9 +76,9 @@ public final class KeyEvidence {
 
   /** The same as of now. */
   long count(String fact) {
-    return calls == null
-        ? counts.getOrDefault(fact, 0L)
-        : call(calls, collection -> collection.lastCommitted(writer(fact)));
+    long stored =
+        calls == null ? 0 : call(calls, collection -> collection.lastCommitted(writer(fact)));
+    return stores ? stored : Math.max(stored, counts.getOrDefault(fact, 0L));
   }
 
   /** Makes the count of a fact at least so large; false if it was so already. */
