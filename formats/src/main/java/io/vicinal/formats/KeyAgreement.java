@@ -119,7 +119,8 @@ final class KeyAgreement {
     if (strays.contains(key) || evidence.count(stray(key)) > 0) {
       throw refusal(key, Remedy.NONE);
     }
-    if (!options.tombstonesGiven && (count > NAMED_STRAYS || agreeing < Math.max(differing, count))) {
+    if (!options.tombstonesGiven
+        && (count > NAMED_STRAYS || agreeing < Math.max(differing, count))) {
       throw refusal(
           key,
           Remedy.of(

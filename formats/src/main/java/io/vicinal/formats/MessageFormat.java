@@ -81,11 +81,17 @@ public final class MessageFormat implements Serializable {
 
   /** As {@link #decoder(CollectionSchema)}, for a caller that shows what is lost. */
   public MessageDecoder decoder(CollectionSchema schema, DecodingListener listener) {
-    return new MessageDecoder(new FormatOptions(options), schema, listener, KeyEvidence.inMemory());
+    return decoder(schema, listener, KeyEvidence.inMemory());
   }
 
   /** As {@link #decoder(CollectionSchema)}, for a reader that writes to the collection. */
   public MessageDecoder decoder(CollectionSchema schema, KeyEvidence evidence) {
-    return new MessageDecoder(new FormatOptions(options), schema, DecodingListener.NONE, evidence);
+    return decoder(schema, DecodingListener.NONE, evidence);
+  }
+
+  /** As {@link #decoder(CollectionSchema)}, with both. */
+  public MessageDecoder decoder(
+      CollectionSchema schema, DecodingListener listener, KeyEvidence evidence) {
+    return new MessageDecoder(new FormatOptions(options), schema, listener, evidence);
   }
 }

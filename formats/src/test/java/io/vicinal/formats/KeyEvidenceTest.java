@@ -93,6 +93,28 @@ class KeyEvidenceTest {
   }
 
   @Test
+  void theStraysOfEarlierReadersCountAgainstTheKeysThatAgree() {
+    List.of(row("70", "1"), row("77", "2")).forEach(reader(BY_SKU)::decode);
+    MessageDecoder second = reader(BY_SKU);
+    second.decode(row("5", "5"));
+
+    assertRefused(second, json("2", null));
+  }
+
+  @Test
+  void aRehearsalKnowsWhatIsStoredAndStoresNothing() {
+    MessageFormat format = MessageFormat.of(Docs.options(BY_SKU));
+    MessageDecoder first = format.decoder(SCHEMA, KeyEvidence.readFrom(this::call));
+    first.decode(row("70", "1"));
+    assertRefused(first, json("70", null));
+    assertThat(reader(BY_SKU).decode(json("70", null))).isEqualTo(delete("70"));
+
+    reader(BY_SKU).decode(row("70", "1"));
+
+    assertRefused(format.decoder(SCHEMA, KeyEvidence.readFrom(this::call)), json("1", null));
+  }
+
+  @Test
   void aStrayWithoutANameIsRefusedHoweverManyKeysAgree() {
     MessageDecoder first = reader(BY_SKU);
     IntStream.range(0, 20).forEach(i -> first.decode(row("k" + i, "a" + i)));

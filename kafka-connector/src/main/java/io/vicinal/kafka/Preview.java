@@ -5,6 +5,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Metric;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.formats.KeyEvidence;
 import io.vicinal.formats.Message;
 import io.vicinal.formats.MessageDecoder;
 import java.util.List;
@@ -38,6 +39,11 @@ public final class Preview implements AutoCloseable {
     return destination
         .collection()
         .lastCommitted(WriterIds.ofPartition(options.group(), partition));
+  }
+
+  /** What readers have stored of their topics' keys. */
+  public KeyEvidence keys() {
+    return KeyEvidence.readFrom(destination::call);
   }
 
   /** Why the group's reader would stop before it reads a partition, if it would. */

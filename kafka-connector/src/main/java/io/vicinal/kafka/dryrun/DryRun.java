@@ -3,6 +3,7 @@ package io.vicinal.kafka.dryrun;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.formats.KeyEvidence;
 import io.vicinal.formats.Message;
 import io.vicinal.kafka.Brokers;
 import io.vicinal.kafka.IngestOptions;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +60,7 @@ public final class DryRun implements AutoCloseable {
       int limit) {
     Optional<CollectionSchema> schema = collection.isEmpty() ? Optional.empty() : find();
     if (schema.isEmpty()) {
-      return show(Sample.read(consumer, partitions, any -> 0, limit), schema)
+      return show(Sample.read(consumer, partitions, any -> 0, limit), schema, KeyEvidence::inMemory)
           && collection.isEmpty();
     }
     List<TopicPartition> readable = new ArrayList<>();
@@ -69,7 +71,8 @@ public final class DryRun implements AutoCloseable {
               reason -> report.line("A reader would stop: " + reason),
               () -> readable.add(partition));
     }
-    return show(Sample.read(consumer, readable, preview::storedOffset, limit), schema)
+    return show(
+            Sample.read(consumer, readable, preview::storedOffset, limit), schema, preview::keys)
         && readable.equals(partitions);
   }
 
@@ -85,7 +88,8 @@ public final class DryRun implements AutoCloseable {
     }
   }
 
-  boolean show(List<Sample> samples, Optional<CollectionSchema> existing) {
+  boolean show(
+      List<Sample> samples, Optional<CollectionSchema> existing, Supplier<KeyEvidence> keys) {
     List<Message> messages = samples.stream().flatMap(each -> each.messages().stream()).toList();
     Optional<CollectionSchema> schema = existing.or(() -> propose(messages));
     if (schema.isEmpty()) {
@@ -94,7 +98,7 @@ public final class DryRun implements AutoCloseable {
       return messages.isEmpty();
     }
     Function<Map<String, String>, Rehearsal> rehearsals =
-        options -> new Rehearsal(options, schema.get(), preview);
+        options -> new Rehearsal(options, schema.get(), preview, keys.get());
     Reading given = rehearsals.apply(format).read(messages);
     var outcomes = given.outcomes().iterator();
     for (Sample sample : samples) {

@@ -3,6 +3,7 @@ package io.vicinal.kafka.dryrun;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.VicinalException;
 import io.vicinal.formats.DecodingListener;
+import io.vicinal.formats.KeyEvidence;
 import io.vicinal.formats.Message;
 import io.vicinal.formats.MessageDecoder;
 import io.vicinal.formats.MessageFormat;
@@ -29,9 +30,10 @@ final class Rehearsal {
    * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION} for options that a reader
    *     would not start with
    */
-  Rehearsal(Map<String, String> options, CollectionSchema schema, Preview preview) {
+  Rehearsal(
+      Map<String, String> options, CollectionSchema schema, Preview preview, KeyEvidence keys) {
     this.options = options;
-    this.decoder = MessageFormat.of(options).decoder(preview.messageSchema(schema), notes);
+    this.decoder = MessageFormat.of(options).decoder(preview.messageSchema(schema), notes, keys);
     this.reader = preview.reader(schema, decoder);
   }
 

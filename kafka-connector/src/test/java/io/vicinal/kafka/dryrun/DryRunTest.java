@@ -11,6 +11,7 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorField;
 import io.vicinal.client.ConnectionOptions;
+import io.vicinal.formats.KeyEvidence;
 import io.vicinal.formats.Message;
 import io.vicinal.formats.MessageFormat;
 import io.vicinal.kafka.BatchLimits;
@@ -68,7 +69,7 @@ class DryRunTest {
     var options = new IngestOptions(unused, "shop", "g", BatchLimits.DEFAULT, Duration.ZERO, embed);
     Sample sample = new Sample(new TopicPartition("shop", 0), 0, 0, messages.size(), messages);
     try (DryRun run = new DryRun(options, format, new PrintWriter(out))) {
-      boolean fit = run.show(List.of(sample), schema);
+      boolean fit = run.show(List.of(sample), schema, KeyEvidence::inMemory);
       lines = out.toString().lines().toList();
       return fit;
     }
