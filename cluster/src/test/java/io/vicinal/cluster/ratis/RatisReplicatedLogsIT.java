@@ -148,11 +148,14 @@ class RatisReplicatedLogsIT {
 
   @Test
   void aLogWithoutAThreadThatEvictsFromItsCacheGoesOnAndCloses(@TempDir Path path) {
+    // Threads are found by the name of their log, and those of other tests may not have ended.
+    UUID own = new UUID(5, 6);
     RaftGroupMemberId member =
-        RaftGroupMemberId.valueOf(RaftPeerId.valueOf("node"), RaftGroupId.valueOf(GROUP));
+        RaftGroupMemberId.valueOf(RaftPeerId.valueOf("node"), RaftGroupId.valueOf(own));
     RecordingMachine machine = RecordingMachine.create();
     try (RatisReplicatedLogs logs = start(path)) {
-      ReplicatedLog log = open(logs, machine);
+      ReplicatedLog log = logs.open(LogGroup.ofOne(own, "texts"), machine);
+      join(log.ready());
       assertThat(threadsOf(member)).noneMatch(name -> name.contains("cacheEviction")).isNotEmpty();
       for (int i = 0; i < 10; i++) {
         submit(log, i + "x".repeat(20_000));
