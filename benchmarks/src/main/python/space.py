@@ -9,6 +9,7 @@ from collections.abc import Callable
 import kernels
 from ann import commandline, machine, options, tables
 from ann.commandline import positive, say
+
 from cluster import processes
 
 PROG = "bin/bench space"

@@ -85,7 +85,7 @@ public final class KeyEvidence {
   boolean raise(String fact, long count) {
     TransactionId transaction = new TransactionId(writer(fact), count);
     boolean raised =
-        calls == null || !stores
+        (calls == null || !stores)
             ? count(fact) < count
             : !call(calls, collection -> collection.commit(transaction, List.of())).replayed();
     counts.merge(fact, count, Math::max);
