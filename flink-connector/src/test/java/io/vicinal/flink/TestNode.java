@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /** A node in this process, on a directory; it can stop and start again on the same port. */
@@ -157,7 +158,11 @@ public final class TestNode implements AutoCloseable {
                             Optional.empty()))
                 .orElse(NodeConfiguration.Tls.NONE),
             NodeConfiguration.Backups.NONE,
-            new NodeConfiguration.Engine(Long.MAX_VALUE, 1 << 20, 1 << 20, 0),
+            new NodeConfiguration.Engine(
+                Long.MAX_VALUE,
+                OptionalLong.of(1 << 20),
+                OptionalLong.of(1 << 20),
+                OptionalLong.of(0)),
             new NodeConfiguration.Rest("127.0.0.1", 0, 1 << 20, 1000),
             new NodeConfiguration.Flight("127.0.0.1", port),
             NodeConfiguration.Cluster.NONE,

@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -203,7 +204,11 @@ public final class Platform implements AutoCloseable {
             NodeConfiguration.Access.BY_KEYS,
             tls,
             NodeConfiguration.Backups.NONE,
-            new NodeConfiguration.Engine(Long.MAX_VALUE, 1 << 20, 1 << 20, 0),
+            new NodeConfiguration.Engine(
+                Long.MAX_VALUE,
+                OptionalLong.of(1 << 20),
+                OptionalLong.of(1 << 20),
+                OptionalLong.of(0)),
             new NodeConfiguration.Rest("127.0.0.1", 0, 1 << 20, 1000),
             new NodeConfiguration.Flight("127.0.0.1", port),
             NodeConfiguration.Cluster.NONE,

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -68,7 +69,8 @@ final class SparkFixture implements AutoCloseable {
         NodeConfiguration.Access.BY_KEYS,
         NodeConfiguration.Tls.NONE,
         NodeConfiguration.Backups.NONE,
-        new NodeConfiguration.Engine(Long.MAX_VALUE, 1 << 20, 1 << 20, 0),
+        new NodeConfiguration.Engine(
+            Long.MAX_VALUE, OptionalLong.of(1 << 20), OptionalLong.of(1 << 20), OptionalLong.of(0)),
         new NodeConfiguration.Rest("127.0.0.1", 0, 1 << 20, 1000),
         new NodeConfiguration.Flight("127.0.0.1", flightPort),
         NodeConfiguration.Cluster.NONE,
