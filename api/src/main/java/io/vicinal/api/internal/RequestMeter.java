@@ -50,6 +50,11 @@ public interface RequestMeter extends AutoCloseable {
   /** Another meter of the same request, for memory that is freed earlier than the rest. */
   RequestMeter part();
 
+  /** About how many bytes a batch of a scan may have, so that many scans fit the memory. */
+  default long batchBytes() {
+    return Long.MAX_VALUE;
+  }
+
   /** Gives back all that this meter took. It can be used again. */
   default void clear() {
     giveBack(taken());

@@ -1,6 +1,7 @@
 package io.vicinal.core.engine;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.internal.RequestMeter;
 import org.apache.arrow.vector.BaseFixedWidthVector;
 import org.apache.arrow.vector.BaseVariableWidthVector;
 import org.apache.arrow.vector.FieldVector;
@@ -45,6 +46,7 @@ record ChunkLimits(int rows, long bytes) {
   /**
    * The limits of batches that are made of a segment's rows for readers. A null vector grows to the
    * size of a vector in them, which {@link #bytes(VectorSchemaRoot, int, int)} does not foresee.
+   * They are lower for a request to a node with little memory.
    */
   static ChunkLimits ofBatches(Schema columns) {
     long bytesPerRow =
@@ -55,8 +57,9 @@ record ChunkLimits(int rows, long bytes) {
                         ? (long) vectors.getListSize() * Float.BYTES
                         : 0)
             .sum();
-    long rows = MOST_BATCH_BYTES / Math.max(1, bytesPerRow);
-    return new ChunkLimits((int) Math.max(1, Math.min(MOST_ROWS, rows)), MOST_BATCH_BYTES);
+    long bytes = Math.min(MOST_BATCH_BYTES, RequestMeter.current().batchBytes());
+    long rows = bytes / Math.max(1, bytesPerRow);
+    return new ChunkLimits((int) Math.max(1, Math.min(MOST_ROWS, rows)), bytes);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.vicinal.core.engine;
 
+import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.core.segment.ChunkBuilder;
 import io.vicinal.core.segment.RowChunk;
 import java.util.BitSet;
@@ -18,7 +19,6 @@ final class ViewScan implements BatchScan {
   private final RowSelection selection;
   private final BufferAllocator allocator;
   private final VectorSchemaRoot root;
-  private final int mostCopiedRows;
 
   /** The next row of the selection's chunk; -1 when all of it were returned. */
   private int row = -1;
@@ -32,7 +32,6 @@ final class ViewScan implements BatchScan {
     this.selection = selection;
     this.root = root;
     this.allocator = allocator;
-    this.mostCopiedRows = ChunkLimits.ofBatches(root.getSchema()).rows();
   }
 
   @Override
@@ -49,10 +48,13 @@ final class ViewScan implements BatchScan {
     }
     RowChunk chunk = selection.chunk();
     if (selection.rows().cardinality() == chunk.rowCount() && isStoredAsReturned(chunk)) {
-      share(chunk.columns());
+      int from = Math.max(row, 0);
+      int count = Math.min(chunk.rowCount() - from, mostRows(chunk));
+      share(chunk.columns(), from, count);
+      row = from + count < chunk.rowCount() ? from + count : -1;
     } else {
       RowChunk selected = copySelected(chunk);
-      share(selected.columns());
+      share(selected.columns(), 0, selected.rowCount());
       selected.release();
     }
     return true;
@@ -73,17 +75,29 @@ final class ViewScan implements BatchScan {
         .allMatch(target -> chunk.column(target.getName()).getMinorType() == target.getMinorType());
   }
 
-  private void share(VectorSchemaRoot source) {
+  /** How many of a chunk's rows make a batch for the present request, by their average size. */
+  private int mostRows(RowChunk chunk) {
+    long bytes = 0;
+    for (FieldVector target : root.getFieldVectors()) {
+      bytes += ChunkLimits.bytes(chunk.column(target.getName()), 0, chunk.rowCount());
+    }
+    long rowBytes = 1 + bytes / Math.max(1, chunk.rowCount());
+    return (int)
+        Math.max(1, Math.min(chunk.rowCount(), RequestMeter.current().batchBytes() / rowBytes));
+  }
+
+  private void share(VectorSchemaRoot source, int from, int count) {
     for (FieldVector target : root.getFieldVectors()) {
       FieldVector column = source.getVector(target.getName());
-      column.makeTransferPair(target).splitAndTransfer(0, source.getRowCount());
+      column.makeTransferPair(target).splitAndTransfer(from, count);
     }
-    root.setRowCount(source.getRowCount());
+    root.setRowCount(count);
   }
 
   /** The next of the selected rows. */
   private RowChunk copySelected(RowChunk chunk) {
     BitSet rows = selection.rows();
+    int mostCopiedRows = Math.min(ChunkLimits.ofBatches(root.getSchema()).rows(), mostRows(chunk));
     int expected = Math.min(rows.cardinality(), mostCopiedRows);
     try (ChunkBuilder builder = ChunkBuilder.create(root.getSchema(), expected, allocator)) {
       row = rows.nextSetBit(Math.max(row, 0));

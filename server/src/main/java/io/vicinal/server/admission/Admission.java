@@ -9,7 +9,7 @@ import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.Reservation;
 
 /**
- * Divides the memory that a node has for requests among them. Nobody waits for it. Thread safe.
+ * Divides the memory that a node has for requests among them. No call waits. Thread safe.
  *
  * <p>Large requests may fill seven eighths. The rest is for small ones, so that ordinary searches
  * go on beside them. A request whose answer has begun cannot be refused cleanly, and may overdraw
@@ -40,6 +40,19 @@ public final class Admission {
     return limit / 128;
   }
 
+  /**
+   * The bytes of a scan's batch. A scan holds it twice, and a backlog, so that sixteen scans leave
+   * a third of {@link #largeBytes} to others.
+   */
+  long batchBytes() {
+    return largeBytes() / 64;
+  }
+
+  /** The bytes for the next step of a request that can choose: fewer, the more others hold. */
+  public long stepBytes() {
+    return Math.max(smallBytes() / 4, (largeBytes() - budget.used(REQUESTS)) / 16);
+  }
+
   /** Whether there is memory to spare for what only makes a request faster. */
   public boolean hasSpare() {
     return budget.used(REQUESTS) < limit / 4;
@@ -50,9 +63,20 @@ public final class Admission {
    * the others find the room of the first that is refused.
    */
   synchronized boolean growOrRevoke(Reservation held, long bytes, boolean answering) {
+    boolean grown = grow(held, bytes, answering);
+    if (!grown) {
+      held.set(0);
+    }
+    return grown;
+  }
+
+  /** Lets a reservation grow to so many bytes, or leaves it as it is. */
+  synchronized boolean grow(Reservation held, long bytes, boolean answering) {
     long ceiling = answering ? limit + limit / 4 : bytes <= smallBytes() ? limit : largeBytes();
     boolean fits = budget.used(REQUESTS) - held.bytes() + bytes <= ceiling;
-    held.set(fits ? bytes : 0);
+    if (fits) {
+      held.set(bytes);
+    }
     return fits;
   }
 

@@ -32,7 +32,14 @@ public final class RequestAccount implements AutoCloseable {
 
   /** A new meter that charges this account. */
   public RequestMeter meter() {
-    return new Meter();
+    return new Meter(false);
+  }
+
+  /**
+   * As {@link #meter}, for a step that can be tried again: its refusal leaves the rest admitted.
+   */
+  public RequestMeter retryableMeter() {
+    return new Meter(true);
   }
 
   /** The bytes that its meters count together. */
@@ -77,18 +84,27 @@ public final class RequestAccount implements AutoCloseable {
     }
   }
 
-  private void charge(long bytes) {
+  private void charge(long bytes, boolean retryable) {
     requireAdmitted();
     if (bytes > admission.largeBytes() - used) {
       throw admission.tooLarge(remedy.text());
     }
     long total = used + bytes;
-    if (total > reservation.bytes()
-        && !admission.growOrRevoke(reservation, rounded(total), answering)) {
+    if (total > reservation.bytes()) {
+      grow(total, retryable);
+    }
+    used = total;
+  }
+
+  private void grow(long total, boolean retryable) {
+    if (retryable) {
+      if (!admission.grow(reservation, rounded(total), answering)) {
+        throw admission.overloaded(total);
+      }
+    } else if (!admission.growOrRevoke(reservation, rounded(total), answering)) {
       refusal = admission.overloaded(total);
       throw refusal;
     }
-    used = total;
   }
 
   private long rounded(long bytes) {
@@ -97,7 +113,12 @@ public final class RequestAccount implements AutoCloseable {
 
   /** Guarded by the account's monitor. */
   private final class Meter implements RequestMeter {
+    private final boolean retryable;
     private long taken;
+
+    Meter(boolean retryable) {
+      this.retryable = retryable;
+    }
 
     @Override
     public void take(long bytes) {
@@ -105,7 +126,7 @@ public final class RequestAccount implements AutoCloseable {
         return;
       }
       synchronized (RequestAccount.this) {
-        charge(bytes);
+        charge(bytes, retryable);
         taken += bytes;
       }
     }
@@ -138,7 +159,12 @@ public final class RequestAccount implements AutoCloseable {
 
     @Override
     public RequestMeter part() {
-      return new Meter();
+      return new Meter(retryable);
+    }
+
+    @Override
+    public long batchBytes() {
+      return admission.batchBytes();
     }
   }
 }

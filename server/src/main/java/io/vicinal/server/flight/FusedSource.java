@@ -51,7 +51,8 @@ final class FusedSource implements BatchSource {
     int most = Math.min(RecordSource.MAX_ROWS, neighbors.size() - sent);
     int rows = 0;
     long rowBytes = ColumnWidth.of(root.getSchema().getFields());
-    for (long bytes = 0; rows < most && bytes < RecordSize.MESSAGE_BYTES; rows++) {
+    long mostBytes = RecordSize.scanMessageBytes();
+    for (long bytes = 0; rows < most && bytes < mostBytes; rows++) {
       bytes += RecordSize.of(neighbors.get(sent + rows).record(), rowBytes);
     }
     return rows;

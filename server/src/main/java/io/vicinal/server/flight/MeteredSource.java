@@ -47,6 +47,7 @@ final class MeteredSource implements BatchSource {
     batch.take(backlog + bytes);
     backlog = Math.min(mostBacklog, backlog + bytes);
     account.beginAnswer();
+    account.trim();
     return true;
   }
 

@@ -4,6 +4,7 @@ import io.vicinal.api.DenseVector;
 import io.vicinal.api.SparseVector;
 import io.vicinal.api.Variant;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.internal.RequestMeter;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Map;
@@ -17,6 +18,11 @@ public final class RecordSize {
   private static final long SCALAR_BYTES = 8;
 
   private RecordSize() {}
+
+  /** {@link #MESSAGE_BYTES} for a scan of the present request: less where memory is short. */
+  static long scanMessageBytes() {
+    return Math.min(MESSAGE_BYTES, RequestMeter.current().batchBytes());
+  }
 
   /** The bytes of a record, where a character counts as a byte and a number as eight. */
   public static long of(VectorRecord record) {

@@ -76,8 +76,9 @@ final class RecordSource implements BatchSource {
   private List<VectorRecord> gather() {
     List<VectorRecord> batch = new ArrayList<>();
     long rowBytes = ColumnWidth.of(batches.schema().getFields());
+    long mostBytes = RecordSize.scanMessageBytes();
     long bytes = 0;
-    while (batch.size() < maxRows && bytes < RecordSize.MESSAGE_BYTES && records.hasNext()) {
+    while (batch.size() < maxRows && bytes < mostBytes && records.hasNext()) {
       VectorRecord record = records.next();
       bytes += RecordSize.of(record, rowBytes);
       batch.add(record);

@@ -18,6 +18,7 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.filter.FilterParser;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.Reservation;
@@ -32,6 +33,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -148,6 +150,47 @@ class AdmissionTest {
     try (RecordCursor records = wide.scan(ScanRequest.ALL)) {
       assertThat(records).toIterable().hasSize(RECORDS);
     }
+  }
+
+  /** Each scan has a quarter of the memory to send: shared rows, or copies of those that pass. */
+  @Test
+  void servesSixteenScansAndAWriteAtOnce() {
+    node.post(
+        "/v1/collections",
+        """
+        {'name': 'long', 'attributes': {'title': 'string', 'tags': 'list<string>'},
+         'vectors': {'v': {'dimension': 768, 'metric': 'manhattan'}}}
+        """);
+    VectorCollection collection = database.collection("long");
+    List<VectorRecord> stored = IntStream.range(0, 600).mapToObj(id -> longRecord(id)).toList();
+    for (int from = 0; from < stored.size(); from += 100) {
+      collection.upsert(stored.subList(from, from + 100));
+    }
+    collection.flush();
+
+    List<RecordCursor> scans = new ArrayList<>();
+    for (int i = 0; i < 16; i++) {
+      scans.add(
+          collection.scan(
+              i % 2 == 0 ? ScanRequest.ALL : ScanRequest.ALL.where(FilterParser.parse("id > 0"))));
+    }
+    collection.upsert(stored.subList(0, 50));
+
+    for (int i = 0; i < scans.size(); i++) {
+      try (RecordCursor scan = scans.get(i)) {
+        assertThat(scan).toIterable().containsExactlyElementsOf(stored.subList(i % 2, 600));
+      }
+    }
+    database.dropCollection("long");
+  }
+
+  private static VectorRecord longRecord(int id) {
+    float[] components = new float[768];
+    components[id] = 1;
+    VectorRecord record = VectorRecord.of(RecordId.of(id), "v", DenseVector.of(components));
+    return id % 5 == 0
+        ? record
+        : record.withAttributes(Map.of("title", "t" + id, "tags", nCopies(id % 3, "tag " + id)));
   }
 
   @Test
