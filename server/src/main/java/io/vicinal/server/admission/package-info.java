@@ -1,6 +1,6 @@
 /**
  * Admits requests by the memory that they take. A request is charged before it takes memory, to the
- * part {@code requests} of the budget, which data cannot take. No request waits for memory.
+ * part {@code requests} of the budget, which data cannot take. No new request waits for memory.
  *
  * <h2>Who is admitted</h2>
  *
@@ -37,7 +37,7 @@
  *   <li>{@code BatchLoads}: what Arrow allocates while it loads compressed batches, or row counts
  *       without bytes, and while a scan copies rows.
  *   <li>{@code ForeignValues}: the values that dictionaries, runs and lists of nulls stand for.
- *   <li>{@code MeteredSource}, {@code NearestStream}, {@code AnswerStream}: what waits to be sent
+ *   <li>{@code MeteredSource}, {@code ResponseWindow}, {@code AnswerStream}: what waits to be sent
  *       to a slow reader.
  * </ul>
  *
@@ -51,9 +51,13 @@
  * failures still become problem documents.
  *
  * <p>A Flight stream receives one message at a time, and reads ahead only while three quarters of
- * the part are free or little is waiting. A batch of queries whose neighbors do not fit together is
- * searched in smaller groups. A scan is admitted with its first batch, before its schema is sent,
- * so that clients can retry.
+ * the part are free or little is waiting. A scan is admitted with its first batch, before its
+ * schema is sent, so that clients can retry. Its batches have about 1/64 of a request's limit.
+ *
+ * <p>A stream of searches answers its queries in groups, which take 1/16 of what is free and shrink
+ * when they are refused. Once it has sent neighbors, it waits up to ten seconds for the memory of
+ * one query. While its client does not read, it reads ahead whatever is free: {@code
+ * ResponseWindow} says why.
  *
  * <h2>Abandoned requests</h2>
  *

@@ -79,6 +79,13 @@ final class CallMemory extends ServerStreamTracer {
     return refusal.isDone();
   }
 
+  /** Throws the reason, once the call is refused. */
+  void requireAdmitted() {
+    if (refusal.isDone()) {
+      throw refusal.join();
+    }
+  }
+
   /** The listener runs on the thread that refuses, which may be the transport's. */
   void onRefusal(Consumer<VicinalException> listener) {
     var unused = refusal.thenAccept(listener);

@@ -19,6 +19,7 @@ import org.apache.arrow.flatbuf.DictionaryBatch;
 import org.apache.arrow.flatbuf.Message;
 import org.apache.arrow.flatbuf.MessageHeader;
 import org.apache.arrow.flatbuf.Schema;
+import org.apache.arrow.util.AutoCloseables;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +80,10 @@ final class InboundMessages {
     return maxBytes;
   }
 
+  ReadAhead<?, ?> readAhead() {
+    return readAhead;
+  }
+
   /** Says that the reader has finished with the batch that it took last. */
   void finishBatch() {
     readAhead.finished(takenBytes);
@@ -112,6 +117,10 @@ final class InboundMessages {
     return new SimpleForwardingServerCallListener<>(listener) {
       @Override
       public void onMessage(Q request) {
+        if (readAhead.isDiscarding()) {
+          discard(request);
+          return;
+        }
         pendingBytes += memory.endMessage();
         long before = pendingBytes;
         FlightMessage.of(request)
@@ -124,6 +133,14 @@ final class InboundMessages {
         super.onMessage((Q) request);
       }
     };
+  }
+
+  private void discard(Object request) {
+    if (request instanceof AutoCloseable message) {
+      AutoCloseables.closeNoChecked(message);
+    }
+    memory.free(memory.endMessage());
+    readAhead.received(0);
   }
 
   private void forward(FlightMessage message, Consumer<Object> reader) {

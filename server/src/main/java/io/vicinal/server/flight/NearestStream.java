@@ -20,6 +20,7 @@ import io.vicinal.protocol.NearestQuery;
 import io.vicinal.protocol.NeighborBatch;
 import io.vicinal.protocol.ReportDocument;
 import io.vicinal.protocol.SearchOptions;
+import io.vicinal.server.admission.Admission;
 import io.vicinal.server.admission.RequestAccount;
 import java.util.List;
 import java.util.Optional;
@@ -56,12 +57,12 @@ final class NearestStream {
   private final ParallelSearch search;
   private final BufferAllocator allocator;
   private final int maxBatchRows;
-  private final long requestBytes;
+  private final Admission admission;
   private final RequestAccount account = CallMemory.current().account();
-  private final RequestMeter message = account.meter();
+  private final ReadAhead<?, ?> readAhead = InboundMessages.current().orElseThrow().readAhead();
+  private final ResponseWindow window;
   private final Thread worker = Thread.currentThread();
   private final ReentrantLock streamLock = new ReentrantLock();
-  private final Object readiness = new Object();
   private volatile boolean cancelled;
   private long received;
   private long answered;
@@ -89,7 +90,8 @@ final class NearestStream {
             : new ParallelSearch(collection, options, searches, limits.searchThreads());
     this.allocator = limits.allocator();
     this.maxBatchRows = limits.maxBatchRows();
-    this.requestBytes = limits.admission().largeBytes();
+    this.admission = limits.admission();
+    this.window = new ResponseWindow(client, readAhead, this::noticeCancel, admission);
   }
 
   /** Answers a stream of queries on the calling thread; returns when the call is over. */
@@ -105,7 +107,7 @@ final class NearestStream {
   }
 
   private void run() {
-    client.setOnReadyHandler(this::wakeWorker);
+    client.setOnReadyHandler(window::wake);
     client.setOnCancelHandler(this::cancel);
     noticeCancel();
     try {
@@ -125,15 +127,17 @@ final class NearestStream {
       return;
     }
     FlightRuntimeException told = FlightErrors.of(failure);
+    readAhead.discardRest();
     end(() -> client.error(told));
     call.end(cancelled ? FlightErrors.CANCELLED : FlightErrors.statusName(told));
   }
 
   /** Only ever to true: the cancel handler may say so at any time on another thread. */
-  private void noticeCancel() {
+  private boolean noticeCancel() {
     if (client.isCancelled()) {
       cancelled = true;
     }
+    return cancelled;
   }
 
   private void answerAll() {
@@ -148,7 +152,11 @@ final class NearestStream {
       }
       VectorField field = options.vectorField(schema);
       QueryGroups groups =
-          new QueryGroups(options.selection().size(), options.projection(), requestBytes);
+          new QueryGroups(
+              options.selection().size(),
+              options.projection(),
+              rowBytes(neighbors),
+              admission::stepBytes);
       for (List<NearestQuery> batch = readBatch(field); batch != null; batch = readBatch(field)) {
         answerBatch(batch, groups, neighbors);
       }
@@ -178,37 +186,43 @@ final class NearestStream {
     int from = 0;
     while (from < batch.size() && !cancelled) {
       int to = Math.min(batch.size(), from + groups.next());
-      try (RequestMeter group = account.meter()) {
-        Optional<List<SearchResult>> results = searchIfItFits(batch.subList(from, to), group);
-        if (results.isEmpty()) {
-          groups.tooLarge(to - from);
-          continue;
+      try (RequestMeter meter = account.retryableMeter()) {
+        Optional<List<SearchResult>> results =
+            searchIfItFits(batch.subList(from, to), meter, groups);
+        if (results.isPresent()) {
+          groups.found(results.get());
+          sendAll(results.get(), neighbors);
+          from = to;
         }
-        groups.found(results.get());
-        sendAll(results.get(), neighbors);
       }
-      from = to;
+      account.trim();
     }
   }
 
-  /** Empty if the queries take too much memory together, and are several. */
-  private Optional<List<SearchResult>> searchIfItFits(List<NearestQuery> some, RequestMeter meter) {
+  /** Empty if the queries are to be tried again: fewer of them, or one after a pause. */
+  private Optional<List<SearchResult>> searchIfItFits(
+      List<NearestQuery> some, RequestMeter meter, QueryGroups groups) {
     try {
       return Optional.of(meter.call(() -> search.run(some, () -> cancelled)));
     } catch (VicinalException e) {
-      if (e.code() == ErrorCode.TOO_LARGE && some.size() > 1) {
-        return Optional.empty();
+      meter.clear();
+      if (some.size() > 1 && e.code() == ErrorCode.TOO_LARGE) {
+        groups.tooLarge(some.size());
+      } else if (some.size() > 1 && e.code() == ErrorCode.OVERLOADED) {
+        groups.overloaded(some.size());
+      } else {
+        window.awaitMemory(e);
       }
-      throw e;
+      return Optional.empty();
     }
   }
 
   /** A message has one result at least: all neighbours of a query are in one message. */
   private void sendAll(List<SearchResult> results, NeighborBatch neighbors) {
-    long rowBytes = ColumnWidth.of(neighbors.root().getSchema().getFields());
-    long messageBytes = Math.min(RecordSize.MESSAGE_BYTES, requestBytes / 16);
+    long rowBytes = rowBytes(neighbors);
+    long messageBytes = Math.min(RecordSize.MESSAGE_BYTES, admission.stepBytes());
     int from = 0;
-    while (from < results.size() && awaitReady()) {
+    while (from < results.size()) {
       int to = from;
       long bytes = 0;
       for (; to < results.size() && bytes < messageBytes; to++) {
@@ -216,13 +230,16 @@ final class NearestStream {
           bytes += RecordSize.of(neighbor.record(), rowBytes);
         }
       }
-      // The batch, and gRPC's copy of it.
-      message.clear();
-      message.take(2 * bytes);
-      account.beginAnswer();
+      if (!window.awaitRoom(bytes)) {
+        return;
+      }
       send(results.subList(from, to), neighbors);
       from = to;
     }
+  }
+
+  private static long rowBytes(NeighborBatch neighbors) {
+    return ColumnWidth.of(neighbors.root().getSchema().getFields());
   }
 
   private void send(List<SearchResult> results, NeighborBatch neighbors) {
@@ -272,29 +289,9 @@ final class NearestStream {
     }
   }
 
-  private boolean awaitReady() {
-    synchronized (readiness) {
-      while (!client.isReady() && !cancelled) {
-        try {
-          readiness.wait();
-        } catch (InterruptedException e) {
-          // Only a cancel interrupts the worker; the loop's condition says so then.
-          noticeCancel();
-        }
-      }
-    }
-    return !cancelled;
-  }
-
-  private void wakeWorker() {
-    synchronized (readiness) {
-      readiness.notifyAll();
-    }
-  }
-
   private void cancel() {
     cancelled = true;
-    wakeWorker();
+    window.wake();
     if (!streamLock.tryLock()) {
       worker.interrupt();
       streamLock.lock();

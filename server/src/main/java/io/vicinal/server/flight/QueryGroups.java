@@ -3,10 +3,12 @@ package io.vicinal.server.flight;
 import io.vicinal.api.Projection;
 import io.vicinal.api.SearchResult;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * How many queries of a stream are answered together: their neighbours are all on the heap before
- * any is sent. It goes by the size of those that were found last. For one thread.
+ * any is sent. It goes by the size of those that were found last, and by the free memory. For one
+ * thread.
  */
 final class QueryGroups {
   private static final int MOST_ROWS = 1 << 15;
@@ -16,26 +18,47 @@ final class QueryGroups {
   private static final int FIRST_ROWS = 256;
 
   private final int rowsOfAQuery;
-  private final long mostBytes;
+  private final LongSupplier stepBytes;
+
+  /** What a request can hold at all. */
   private long mostRows = MOST_ROWS;
+
+  /** What is tried next, if their bytes allow it. */
   private long rows;
 
-  /** The groups of a request that may hold so many bytes; they take a small part of these. */
-  QueryGroups(int rowsOfAQuery, Projection fields, long requestBytes) {
-    this.mostBytes = Math.min(MOST_BYTES, requestBytes / 16);
+  /** Of the largest record that was found last. */
+  private long recordBytes;
+
+  private boolean measured;
+
+  /**
+   * The groups of a stream.
+   *
+   * @param rowBytes what a record is taken to have until some are found
+   * @param stepBytes how many bytes the next group may have
+   */
+  QueryGroups(int rowsOfAQuery, Projection fields, long rowBytes, LongSupplier stepBytes) {
+    this.stepBytes = stepBytes;
     this.rowsOfAQuery = rowsOfAQuery;
     this.rows = fields.equals(Projection.ID_ONLY) ? MOST_ROWS : FIRST_ROWS;
+    this.recordBytes = Math.max(1, rowBytes);
   }
 
   /** Queries of the next group, one at least. */
   int next() {
-    return (int) Math.max(1, rows / rowsOfAQuery);
+    long bytes = Math.min(MOST_BYTES, stepBytes.getAsLong());
+    return (int) Math.max(1, Math.min(rows, bytes / recordBytes) / rowsOfAQuery);
   }
 
   /** Learns that a group of so many queries takes too much: later ones have an eighth at most. */
   void tooLarge(int queries) {
-    mostRows = (long) queries * rowsOfAQuery / 8;
-    rows = Math.min(rows, mostRows);
+    overloaded(queries);
+    mostRows = rows;
+  }
+
+  /** Learns that such a group does not fit beside other requests: the next has an eighth. */
+  void overloaded(int queries) {
+    rows = Math.max(1, (long) queries * rowsOfAQuery / 8);
   }
 
   /** Learns from the results of a group. */
@@ -44,6 +67,12 @@ final class QueryGroups {
         .flatMap(result -> result.neighbors().stream())
         .mapToLong(neighbor -> RecordSize.of(neighbor.record()))
         .max()
-        .ifPresent(largest -> rows = Math.min(mostRows, mostBytes / largest));
+        .ifPresent(this::grow);
+  }
+
+  private void grow(long largest) {
+    rows = measured ? Math.min(mostRows, 2 * rows) : mostRows;
+    measured = true;
+    recordBytes = largest;
   }
 }

@@ -13,6 +13,8 @@ final class ReadAhead<Q, A> extends SimpleForwardingServerCall<Q, A> {
   private final CallMemory memory;
   private long wanted;
   private boolean receiving;
+  private boolean forced;
+  private boolean discarding;
 
   /** Of whole batches that the reader has not finished with. */
   private long waitingBytes;
@@ -43,12 +45,41 @@ final class ReadAhead<Q, A> extends SimpleForwardingServerCall<Q, A> {
     update(0, batchBytes);
   }
 
+  /** Says whether to receive all that Flight asks for, and be refused if it does not fit. */
+  void force(boolean on) {
+    synchronized (this) {
+      forced = on;
+    }
+    update(0, 0);
+  }
+
+  /** Whether all has arrived that Flight asks for, so that the client can send no more. */
+  synchronized boolean isFull() {
+    return wanted == 0 && !receiving;
+  }
+
+  /**
+   * Receives the rest of a failed call, to be dropped. The error waits behind the responses, which
+   * a client that is held up in sending would never read.
+   */
+  void discardRest() {
+    synchronized (this) {
+      discarding = true;
+    }
+    update(0, 0);
+  }
+
+  synchronized boolean isDiscarding() {
+    return discarding;
+  }
+
   private void update(int moreMessages, long finishedBytes) {
     synchronized (this) {
       wanted += moreMessages;
       waitingBytes -= finishedBytes;
-      boolean hasRoom = waitingBytes <= admission.smallBytes() || admission.hasSpare();
-      if (receiving || wanted == 0 || !hasRoom || memory.isRefused()) {
+      boolean hasRoom = forced || waitingBytes <= admission.smallBytes() || admission.hasSpare();
+      boolean goesOn = discarding || (wanted > 0 && hasRoom && !memory.isRefused());
+      if (receiving || !goesOn) {
         return;
       }
       wanted--;
