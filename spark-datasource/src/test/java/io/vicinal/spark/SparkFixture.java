@@ -1,6 +1,7 @@
 package io.vicinal.spark;
 
 import io.vicinal.client.RemoteDatabase;
+import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.server.Node;
 import io.vicinal.server.config.LogFormat;
 import io.vicinal.server.config.LogLevel;
@@ -95,6 +96,10 @@ final class SparkFixture implements AutoCloseable {
 
   String uri() {
     return node.flightUri();
+  }
+
+  MemoryBudget budget() {
+    return node.budget();
   }
 
   /** The node's metrics, a line each. */

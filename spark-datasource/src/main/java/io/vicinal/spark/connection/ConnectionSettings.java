@@ -38,14 +38,18 @@ public record ConnectionSettings(
     return new ConnectionSettings(otherUri, apiKey, requestTimeoutSeconds, requestAttempts);
   }
 
-  ConnectionOptions toOptions() {
+  /** How requests are made again. */
+  public RetryPolicy retry() {
     RetryPolicy usual = RetryPolicy.DEFAULT;
+    return new RetryPolicy(
+        requestAttempts, usual.firstPause(), LONGEST_PAUSE, usual.unknownOutcome());
+  }
+
+  ConnectionOptions toOptions() {
     ConnectionOptions options =
         ConnectionOptions.of(uri)
             .withRequestTimeout(Duration.ofSeconds(requestTimeoutSeconds))
-            .withRetry(
-                new RetryPolicy(
-                    requestAttempts, usual.firstPause(), LONGEST_PAUSE, usual.unknownOutcome()));
+            .withRetry(retry());
     return apiKey == null ? options : options.withApiKey(apiKey);
   }
 

@@ -16,6 +16,7 @@ import org.apache.spark.sql.vectorized.ColumnarBatch;
 
 /** The batch of neighbours that came last, as rows of Spark's, and how far it has been read. */
 final class AnswerRows {
+  private final VectorSchemaRoot root;
   private final ColumnarBatch batch;
   private final IntVector queries;
   private final Float4Vector distances;
@@ -24,6 +25,7 @@ final class AnswerRows {
 
   /** Shows a root that is loaded again and again, with the columns of a join's neighbours. */
   AnswerRows(VectorSchemaRoot root, ArrowColumns brought) {
+    this.root = root;
     this.batch =
         new ColumnarBatch(
             Stream.concat(
@@ -33,6 +35,11 @@ final class AnswerRows {
     this.queries = NearestColumns.queryNumbers(root);
     this.distances = NearestColumns.distances(root);
     this.ids = root.getVector(brought.idColumn());
+  }
+
+  @SuppressWarnings("ReferenceEquality") // The columns are those of one object.
+  boolean shows(VectorSchemaRoot other) {
+    return root == other;
   }
 
   /** Begins at the first row of what the root holds now. */

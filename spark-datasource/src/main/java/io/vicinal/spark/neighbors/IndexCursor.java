@@ -89,7 +89,7 @@ final class IndexCursor implements NeighborCursor {
       metrics.waitingNanos().add(System.nanoTime() - begun);
       metrics.distances().add(next.distances());
       answered = next.queries();
-      if (answer == null) {
+      if (answer == null || !answer.shows(next.neighbors())) {
         answer = new AnswerRows(next.neighbors(), settings.columns());
       }
       answer.rewind(next.neighbors().getRowCount());

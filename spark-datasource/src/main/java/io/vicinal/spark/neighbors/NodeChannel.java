@@ -7,25 +7,47 @@ import io.vicinal.api.SearchResult;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.NeighborStream;
 import io.vicinal.client.RemoteCollection;
+import io.vicinal.client.RetryPolicy;
 import io.vicinal.protocol.NearestColumns;
 import io.vicinal.protocol.NearestQuery;
 import io.vicinal.protocol.SearchOptions;
 import io.vicinal.spark.columns.VectorWriter;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
+import org.apache.arrow.vector.IntVector;
 import org.apache.arrow.vector.VarCharVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.complex.FixedSizeListVector;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Searches at a node, over one stream of Flight. */
+/**
+ * Searches at a node, over one stream of Flight. If the node ends it for lack of memory, the
+ * unanswered queries go on another stream after a pause.
+ */
 final class NodeChannel implements SearchChannel {
-  private final RemoteCollection collection;
-  private @Nullable NeighborStream stream;
+  private static final Logger LOG = LoggerFactory.getLogger(NodeChannel.class);
 
-  NodeChannel(RemoteCollection collection) {
+  private final RemoteCollection collection;
+  private final RetryPolicy retry;
+  private final ArrayDeque<List<NearestQuery>> unanswered = new ArrayDeque<>();
+  private @Nullable Supplier<NeighborStream> opening;
+  private @Nullable NeighborStream stream;
+  private boolean finished;
+  private long answered;
+
+  /** The number of the query that the present stream counts as its first. */
+  private long first;
+
+  NodeChannel(RemoteCollection collection, RetryPolicy retry) {
     this.collection = collection;
+    this.retry = retry;
   }
 
   @Override
@@ -35,12 +57,20 @@ final class NodeChannel implements SearchChannel {
 
   @Override
   public void begin(SearchOptions options, QueryConditions conditions) {
-    stream =
-        conditions.hasFilters() ? collection.nearestFiltered(options) : collection.nearest(options);
+    opening =
+        conditions.hasFilters()
+            ? () -> collection.nearestFiltered(options)
+            : () -> collection.nearest(options);
+    stream = opening.get();
   }
 
   @Override
   public void send(List<NearestQuery> queries) {
+    unanswered.add(queries);
+    write(queries);
+  }
+
+  private void write(List<NearestQuery> queries) {
     try (VectorSchemaRoot batch =
         VectorSchemaRoot.create(stream().querySchema(), collection.allocator())) {
       batch.getFieldVectors().forEach(column -> column.setInitialCapacity(queries.size()));
@@ -61,11 +91,49 @@ final class NodeChannel implements SearchChannel {
 
   @Override
   public void finishSending() {
+    finished = true;
     stream().finishSending();
   }
 
+  /** A node's error comes behind its answers, so sending never meets it. */
   @Override
   public Answer receive() {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return load();
+      } catch (VicinalException e) {
+        // A node that has gone fails the task, whose next attempt goes to another.
+        if (e.code() != ErrorCode.OVERLOADED || attempt >= retry.attempts()) {
+          throw e;
+        }
+        close();
+        pause(attempt, e);
+        reopen();
+      }
+    }
+  }
+
+  private void pause(int attempt, VicinalException refusal) {
+    Duration pause = retry.pauseAfter(attempt, ThreadLocalRandom.current().nextDouble());
+    LOG.warn("attempt {} of a join failed, next in {}: {}", attempt, pause, refusal.getMessage());
+    try {
+      Thread.sleep(pause.toMillis());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw refusal;
+    }
+  }
+
+  private void reopen() {
+    stream = Objects.requireNonNull(opening).get();
+    first = answered;
+    unanswered.forEach(this::write);
+    if (finished) {
+      stream().finishSending();
+    }
+  }
+
+  private Answer load() {
     NeighborStream open = stream();
     if (!open.loadNext()) {
       throw new VicinalException(
@@ -75,7 +143,26 @@ final class NodeChannel implements SearchChannel {
               + " answers; expected "
               + open.sent());
     }
-    return new Answer(open.root(), open.answered(), open.progress().distanceComputations());
+    VectorSchemaRoot neighbors = open.root();
+    if (first > 0) {
+      IntVector numbers = NearestColumns.queryNumbers(neighbors);
+      for (int row = 0; row < neighbors.getRowCount(); row++) {
+        numbers.set(row, Math.toIntExact(first + numbers.get(row)));
+      }
+    }
+    forgetUpTo(first + open.answered());
+    return new Answer(neighbors, answered, open.progress().distanceComputations());
+  }
+
+  private void forgetUpTo(long end) {
+    while (answered < end) {
+      List<NearestQuery> oldest = unanswered.remove();
+      int done = (int) Math.min(oldest.size(), end - answered);
+      if (done < oldest.size()) {
+        unanswered.addFirst(oldest.subList(done, oldest.size()));
+      }
+      answered += done;
+    }
   }
 
   @Override

@@ -30,7 +30,8 @@ public record NodeIndex(String collection, List<ConnectionSettings> nodes)
   public SearchChannel open(Cell cell) {
     // Another attempt goes to another node: that of the last may be down.
     int turn = cell.queryPart() + TaskContext.get().attemptNumber();
-    return new NodeChannel(Connections.to(nodes.get(turn % nodes.size())).collection(collection));
+    ConnectionSettings node = nodes.get(turn % nodes.size());
+    return new NodeChannel(Connections.to(node).collection(collection), node.retry());
   }
 
   @Override

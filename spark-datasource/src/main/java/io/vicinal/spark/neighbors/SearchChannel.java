@@ -16,7 +16,7 @@ public interface SearchChannel extends AutoCloseable {
   /**
    * A batch of neighbours, valid until the next.
    *
-   * @param neighbors in the {@link io.vicinal.protocol.NearestColumns}, always the same root
+   * @param neighbors in the {@link io.vicinal.protocol.NearestColumns}, mostly the same root
    * @param queries how many have been answered, from the first on
    * @param distances computed for this batch
    */
