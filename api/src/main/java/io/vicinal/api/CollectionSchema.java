@@ -144,6 +144,16 @@ public record CollectionSchema(
   }
 
   /**
+   * Whether it would change nothing to alter a collection from the other schema to this one: they
+   * are equal, and no field has another storage, as {@linkplain VectorField#equals equal ones} may.
+   */
+  public boolean isIdenticalTo(CollectionSchema other) {
+    return equals(other)
+        && vectorFields.stream()
+            .allMatch(field -> field.storage() == other.vectorField(field.name()).storage());
+  }
+
+  /**
    * Whether this is an earlier schema, or what has become of it by {@link #withColumns} and {@link
    * #withLayout}.
    */

@@ -20,6 +20,10 @@ public enum Storage {
   /**
    * As {@link #MEMORY} while there is room, and as {@link #MAPPED} in the segments for which there
    * is none. If that is not enough, graphs and codes are read from mapped files, too. The default.
+   *
+   * <p>Descriptions and the catalog have it as the absence of a storage, so clients and nodes of
+   * release 0.1.0 read it as their own default. That release wrote nothing for {@link #MEMORY}
+   * either: its fields are read as this one, and are {@linkplain VectorField#equals equal} to it.
    */
   AUTO
 }

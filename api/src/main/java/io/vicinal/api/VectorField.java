@@ -1,5 +1,6 @@
 package io.vicinal.api;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -150,6 +151,28 @@ public record VectorField(
         target,
         elementType,
         nullable);
+  }
+
+  /**
+   * Compares all components, but takes {@link Storage#MEMORY} and {@link Storage#AUTO} for the
+   * same. Release 0.1.0 stores and sends the former as the absence of a storage, which is read as
+   * the latter: a program finds its schema equal to the stored one whichever it declares. {@link
+   * CollectionSchema#isIdenticalTo} tells them apart.
+   */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof VectorField field && compared().equals(field.compared());
+  }
+
+  @Override
+  public int hashCode() {
+    return compared().hashCode();
+  }
+
+  private List<Object> compared() {
+    boolean mapped = storage == Storage.MAPPED;
+    return List.of(
+        name, dimension, metric, hnsw, quantization, mapped, recallTarget, elementType, nullable);
   }
 
   /** How hard a search tries that does not say it itself. */

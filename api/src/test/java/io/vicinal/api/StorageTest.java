@@ -4,17 +4,44 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.Quantization.Scheme;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class StorageTest {
   @Test
-  void isMemoryUnlessTheFieldSaysOtherwise() {
+  void isAutoUnlessTheFieldSaysOtherwise() {
     VectorField field = VectorField.of("v", 3, Metric.COSINE);
     assertThat(field.storage()).isEqualTo(Storage.AUTO);
     assertThat(field.with(Storage.MAPPED).storage()).isEqualTo(Storage.MAPPED);
     assertThat(field.with(Storage.MAPPED)).isNotEqualTo(field);
     assertThat(field.with(Storage.MAPPED).with(Storage.AUTO)).isEqualTo(field);
+  }
+
+  @Test
+  void memoryAndAutoAreEqualButNotIdentical() {
+    VectorField auto = VectorField.of("v", 3, Metric.COSINE);
+    VectorField memory = auto.with(Storage.MEMORY);
+    assertThat(schema(memory)).isEqualTo(schema(auto)).hasSameHashCodeAs(schema(auto));
+    assertThat(schema(memory).isIdenticalTo(schema(auto))).isFalse();
+    assertThat(schema(memory).isIdenticalTo(schema(memory))).isTrue();
+    assertThat(memory)
+        .isNotIn(
+            VectorField.of("w", 3, Metric.COSINE),
+            VectorField.of("v", 4, Metric.COSINE),
+            VectorField.of("v", 3, Metric.DOT),
+            auto.withSearchDefaults(7, Optional.empty()),
+            auto.with(Quantization.of(Scheme.SQ8)),
+            auto.with(Storage.MAPPED),
+            auto.withRecallTarget(0.9),
+            auto.with(ElementType.FLOAT64),
+            auto.asNullable());
+    assertThat(VectorField.class.getRecordComponents()).as("that equals compares").hasSize(9);
+  }
+
+  private static CollectionSchema schema(VectorField field) {
+    return new CollectionSchema(IdType.INT64, List.of(field), List.of());
   }
 
   @Test

@@ -330,7 +330,7 @@ public final class EmbeddedDatabase implements VectorDatabase {
     CollectionSchema schema = change.apply(open.entry().spec().schema());
     schema.checkContinues(open.entry().spec().schema());
     CatalogEntry wider = open.entry().with(schema);
-    if (!wider.equals(open.entry())) {
+    if (!schema.isIdenticalTo(open.entry().spec().schema())) {
       try {
         long durable = open.collection().closeSealed(Ending.WIDENED);
         opening.requireNothingToReplay(wider, home(wider), durable);

@@ -60,7 +60,7 @@ public record AlterationDocument(@Nullable CollectionDocument from, CollectionDo
     return database.alterCollection(
         to.name(),
         present -> {
-          if (!present.equals(expected) && !present.equals(next)) {
+          if (!present.isIdenticalTo(expected) && !present.isIdenticalTo(next)) {
             throw new VicinalException(
                 ErrorCode.CONDITION_FAILED,
                 "collection '%s' has another definition than 'from'; read it again, and alter that"

@@ -175,6 +175,30 @@ final class CreatingWritesTest {
     assertThat(table.census("vec.snapped VERSION AS OF 'before'")).isEqualTo("[[1,2]]");
   }
 
+  /** A table that the first release created with storage memory has auto. */
+  @Test
+  void writesThatDeclareStorageMemoryKeepATableWithAuto() {
+    NumberedRows table = NumberedRows.create(spark, "resident");
+    String storage = "vector.v.storage";
+    table
+        .rows(0, 2, "1")
+        .write()
+        .mode("append")
+        .option(storage, "memory")
+        .saveAsTable("vec.resident");
+    spark.sql("CALL vec.system.create_snapshot('resident', 'before')");
+
+    table
+        .rows(5, 6, "2")
+        .write()
+        .mode("overwrite")
+        .option(storage, "memory")
+        .saveAsTable("vec.resident");
+
+    assertThat(table.content()).isEqualTo("[[5,2]]");
+    assertThat(table.census("vec.resident VERSION AS OF 'before'")).isEqualTo("[[1,2]]");
+  }
+
   @ParameterizedTest
   @CsvSource({"shards,2", "team,search"})
   void aReplacementThatKeepsItsTableRefusesOtherProperties(String key, String value) {

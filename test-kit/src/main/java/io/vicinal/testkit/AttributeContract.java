@@ -22,6 +22,7 @@ import io.vicinal.api.ScalarType;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.Storage;
 import io.vicinal.api.TableLayout;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
@@ -42,6 +43,21 @@ import org.junit.jupiter.api.Test;
 /** Collections that get more attributes. */
 interface AttributeContract extends DatabaseUnderTest {
   Attribute YEAR = new Attribute("year", ScalarType.INT32);
+
+  @Test
+  default void altersTheStorageBetweenAutoAndMemory() {
+    points();
+    for (Storage storage : List.of(Storage.MEMORY, Storage.AUTO)) {
+      CollectionSchema next =
+          new CollectionSchema(
+              POINTS.idType(), List.of(POINTS.vectorField("v").with(storage)), POINTS.attributes());
+
+      database().alterCollection("points", present -> next);
+
+      assertThat(database().collection("points").schema().vectorField("v").storage())
+          .isEqualTo(storage);
+    }
+  }
 
   @Test
   default void recordsFromBeforeHaveNoValueInAddedAttributesOfAnyType() {

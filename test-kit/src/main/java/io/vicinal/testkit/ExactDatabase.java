@@ -79,7 +79,7 @@ public final class ExactDatabase implements VectorDatabase {
     CollectionSchema schema = change.apply(present.schema());
     schema.checkContinues(present.schema());
     CollectionSpec wider = present.spec().withSchema(schema);
-    if (!wider.equals(present.spec())) {
+    if (!schema.isIdenticalTo(present.schema())) {
       collections.put(name, present.successor(wider));
     }
     return collection(name);

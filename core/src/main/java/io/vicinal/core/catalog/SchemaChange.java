@@ -38,7 +38,7 @@ public record SchemaChange(List<Attribute> added, Optional<CollectionSpec> whole
     List<Attribute> all = next.attributes();
     List<Attribute> added = all.subList(present.schema().attributes().size(), all.size());
     return added.stream().allMatch(SpecJson::isPlain)
-            && present.schema().withAttributes(added).equals(next)
+            && present.schema().withAttributes(added).isIdenticalTo(next)
         ? new SchemaChange(added, Optional.empty())
         : new SchemaChange(List.of(), Optional.of(present.withSchema(next)));
   }
@@ -53,10 +53,10 @@ public record SchemaChange(List<Attribute> added, Optional<CollectionSpec> whole
   public static SchemaChange reverting(
       CollectionSpec present, CollectionSchema altered, CollectionSchema before) {
     altered.checkContinues(before);
-    if (present.schema().equals(before)) {
+    if (present.schema().isIdenticalTo(before)) {
       return NONE;
     }
-    if (!present.schema().equals(altered)) {
+    if (!present.schema().isIdenticalTo(altered)) {
       throw new VicinalException(
           ErrorCode.CONDITION_FAILED,
           "collection '"

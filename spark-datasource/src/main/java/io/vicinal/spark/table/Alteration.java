@@ -128,7 +128,8 @@ public final class Alteration {
           .alterCollection(
               collection.name(),
               present -> {
-                last.set(present.equals(before()) ? this : again.apply(spec.withSchema(present)));
+                last.set(
+                    present.isIdenticalTo(before()) ? this : again.apply(spec.withSchema(present)));
                 return Objects.requireNonNull(last.get()).schema;
               });
     }
@@ -315,16 +316,18 @@ public final class Alteration {
               .filter(name -> names.stream().anyMatch(name::equalsIgnoreCase));
       if (present.containsKey(key) || column.isPresent()) {
         String value = settings.unread().remove(key);
-        if (!isSame(String.valueOf(value), present.getOrDefault(key, ""))) {
+        if (!isSame(key, String.valueOf(value), present.getOrDefault(key, ""))) {
           settings.fault(fixed("property '%s' = '%s'".formatted(key, value)));
         }
       }
     }
   }
 
-  private static boolean isSame(String given, String present) {
+  private static boolean isSame(String key, String given, String present) {
     String text = Metric.named(given.strip()).map(TableProperties::name).orElse(given.strip());
-    return present.equalsIgnoreCase(text) || present.equals(text + ".0");
+    return present.equalsIgnoreCase(text)
+        || present.equals(text + ".0")
+        || VectorProperties.standsFor(key, present, text);
   }
 
   /** Pending properties are whole, or else a misspelt name of a column would pass for a new one. */

@@ -50,7 +50,7 @@ record Inheritance(CollectionSpec earlier, Declaration declared) {
    */
   boolean isAlike(CollectionSpec spec) {
     CollectionSchema before = earlier.schema();
-    return TableProperties.of(spec).equals(TableProperties.of(earlier))
+    return hasPropertiesOf(spec)
         && DataTypeUtils.equalsIgnoreNullability(
             SparkTypes.table(spec.schema()), SparkTypes.table(before))
         && before
@@ -58,6 +58,22 @@ record Inheritance(CollectionSpec earlier, Declaration declared) {
             .comments()
             .entrySet()
             .containsAll(spec.schema().layout().comments().entrySet());
+  }
+
+  /** Whether the earlier collection is the new one. */
+  boolean isSame(CollectionSpec spec) {
+    return spec.equals(earlier) && hasPropertiesOf(spec);
+  }
+
+  private boolean hasPropertiesOf(CollectionSpec spec) {
+    Map<String, String> present = TableProperties.of(earlier);
+    Map<String, String> wanted = TableProperties.of(spec);
+    present.forEach(
+        (key, value) ->
+            wanted.computeIfPresent(
+                key,
+                (same, other) -> VectorProperties.standsFor(key, value, other) ? value : other));
+    return wanted.equals(present);
   }
 
   private Map<String, String> settings() {

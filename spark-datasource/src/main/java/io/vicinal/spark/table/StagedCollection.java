@@ -124,7 +124,7 @@ public final class StagedCollection implements StagedTable, SupportsWrite {
       Inheritance inheritance = new Inheritance(earlier.get(), whole.ofQuery(inherited));
       spec = inheritance.toSpec(Dimensions.in(rows));
       boolean isExact = TableOption.OVERWRITE_SCHEMA.isTrue(options);
-      if (isExact ? spec.equals(earlier.get()) : inheritance.isAlike(spec)) {
+      if (isExact ? inheritance.isSame(spec) : inheritance.isAlike(spec)) {
         overwriteInPlace(rows, passed);
         return;
       }

@@ -109,6 +109,18 @@ record VectorProperties(String column) {
         .toList();
   }
 
+  /**
+   * Whether the value that a table has of a property does for another that is declared: a field
+   * that release 0.1.0 created with storage memory is read as auto.
+   */
+  static boolean standsFor(String key, String present, String declared) {
+    return columnOf(key)
+            .filter(name -> new VectorProperties(name).key(STORAGE).equalsIgnoreCase(key))
+            .isPresent()
+        && Storage.AUTO.name().equalsIgnoreCase(present)
+        && Storage.MEMORY.name().equalsIgnoreCase(declared);
+  }
+
   /** Takes the properties that an existing field can change: the defaults of its searches. */
   static VectorField withSearchDefaults(VectorField field, Settings settings) {
     VectorProperties own = new VectorProperties(field.name());
