@@ -149,7 +149,8 @@ public final class CollectionEngine implements AutoCloseable {
       // Writers wait for a segment that is sealed, and nobody for one that is merged.
       StorageDirectory paced = options.mergePace().limit(directory, lifetime::requireOpen);
       SegmentWriter merger = new SegmentWriter(paced, schema, memory, lifetime::requireOpen);
-      Compactor compactor = new Compactor(schema, state, checkpoints, merger, memory, lifetime);
+      Compactor compactor =
+          new Compactor(schema, state, checkpoints, merger, memory, lifetime, directory.location());
       StepApplication steps = new StepApplication(directory, schema, state, checkpoints, memory);
       CollectionEngine engine =
           new CollectionEngine(steps, options, state, checkpoints, snapshots, compactor, lifetime);

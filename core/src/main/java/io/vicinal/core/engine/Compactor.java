@@ -42,14 +42,15 @@ final class Compactor {
       Checkpoints checkpoints,
       SegmentWriter writer,
       BufferAllocator allocator,
-      Lifetime lifetime) {
+      Lifetime lifetime,
+      String location) {
     this.schema = schema;
     this.state = state;
     this.checkpoints = checkpoints;
     this.writer = writer;
     this.allocator = allocator;
     this.lifetime = lifetime;
-    this.memory = new MergeMemory(schema, state.budget());
+    this.memory = new MergeMemory(location, schema, state.budget());
   }
 
   /**
@@ -114,12 +115,14 @@ final class Compactor {
   private SealedSegment write(Compaction compaction, Reservation reservation) {
     ChunkLimits limits = memory.limits();
     try (LiveRows rows = new LiveRows(compaction, SegmentSchema.of(schema), limits, allocator)) {
-      return writer.write(
-          state.takeSegmentId(),
-          () -> rows,
-          row -> true,
-          (field, written) ->
-              mergeIndexes(compaction, memory.placed(field, written.size(), reservation), written));
+      return (memory.quantizes() ? writer : writer.unquantized())
+          .write(
+              state.takeSegmentId(),
+              () -> rows,
+              row -> true,
+              (field, written) ->
+                  mergeIndexes(
+                      compaction, memory.placed(field, written.size(), reservation), written));
     }
   }
 

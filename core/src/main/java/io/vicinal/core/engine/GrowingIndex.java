@@ -4,6 +4,7 @@ import io.vicinal.api.IndexMemory;
 import io.vicinal.api.VectorField;
 import io.vicinal.core.hnsw.HnswIndex;
 import io.vicinal.core.hnsw.SharedWork;
+import io.vicinal.core.memory.Reservation;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -22,8 +23,8 @@ final class GrowingIndex {
   /** A narrower vector takes about as long to link, and to pass in a scan, as one of these. */
   private static final int LEAST_COMPONENTS = 128;
 
-  /** Runs are not made shorter than this after failures. */
-  private static final int SHORT_RUN = 1024;
+  /** Failures make runs no shorter than this, which are linked without working memory. */
+  private static final int SHORT_RUN = 512;
 
   private final VectorField field;
   private final ReentrantLock linking = new ReentrantLock();
@@ -71,13 +72,24 @@ final class GrowingIndex {
   }
 
   /**
-   * Links the rows that wait, as one run.
+   * Reserves the working memory of the next run, and says how many rows that has: all that wait if
+   * there is room, otherwise fewer. It never waits, as a short run needs none.
+   */
+  int reserveRun(Reservation working, int threads) {
+    int rows = Math.min(tailRows(), longestRun);
+    while (!working.tryResize(index.linkingBytes(rows, threads))) {
+      rows /= 2;
+    }
+    return rows;
+  }
+
+  /**
+   * Links the first rows that wait, as one run.
    *
    * @return the size of the run, in components; 0 if the index was abandoned before its end
    * @throws io.vicinal.api.VicinalException also when the lifetime ends
    */
-  long link(Executor executor, int threads, Lifetime lifetime) {
-    int rows = Math.min(tailRows(), longestRun);
+  long link(int rows, Executor executor, int threads, Lifetime lifetime) {
     if (rows == 0) {
       return 0;
     }

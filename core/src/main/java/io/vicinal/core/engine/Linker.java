@@ -59,7 +59,7 @@ final class Linker {
    *
    * @param location of the engine, for messages
    * @param lifetime whose end cancels the runs
-   * @param budget is charged the working memory of runs, which merges then have to leave
+   * @param budget gives runs their working memory, from the share of merges
    * @param full the size of a full tail
    */
   Linker(
@@ -138,7 +138,7 @@ final class Linker {
   private void makeRoom() {
     try {
       for (GrowingIndex index : indexes) {
-        if (tail() >= 2 * full) {
+        while (tail() >= 2 * full && index.tailRows() > 0) {
           awaitAndLink(index, 2 * full);
         }
       }
@@ -204,9 +204,12 @@ final class Linker {
     lifetime.requireOpen();
     long start = System.nanoTime();
     long size;
-    Reservation working = budget.charge(MemoryPart.MERGES, index.index().linkingBytes());
-    try (working) {
-      size = index.link(builders.executor(), threads, lifetime);
+    try (Reservation working = budget.charge(MemoryPart.MERGES, 0)) {
+      int rows = index.reserveRun(working, threads);
+      if (working.bytes() > 0) {
+        budget.residents().shrink();
+      }
+      size = index.link(rows, builders.executor(), threads, lifetime);
     }
     if (size > 0) {
       pressure.linked(size, Duration.ofNanos(System.nanoTime() - start));

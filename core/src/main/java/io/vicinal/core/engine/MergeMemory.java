@@ -1,6 +1,7 @@
 package io.vicinal.core.engine;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.Quantization;
 import io.vicinal.api.Storage;
 import io.vicinal.api.VectorField;
 import io.vicinal.core.hnsw.IndexMerge;
@@ -9,25 +10,42 @@ import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.memory.Reservation;
 import io.vicinal.core.segment.SealedSegment;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Fits compactions into the memory budget: one that does not fit loses sources, and is put off if
- * that does not help. For the thread that compacts, but for {@link #isPutOff}.
+ * Fits compactions into the memory budget. One that does not fit runs on mapped vectors; then it
+ * loses sources; then it is put off. A segment with many dead rows is rewritten without codes if
+ * these could never fit, since nothing else frees its space.
+ *
+ * <p>For the thread that compacts, but for {@link #isPutOff}.
  */
 final class MergeMemory {
+  private static final Logger logger = LoggerFactory.getLogger(MergeMemory.class);
+
+  private static final Quantization NO_CODES = Quantization.of(Quantization.Scheme.NONE);
+
   /** Of a row while the keys are sorted. */
   private static final int KEY_BYTES = 64;
 
   /** So many chunks of rows fit into the share of merges. */
   private static final int CHUNKS = 8;
 
+  private final String location;
   private final CollectionSchema schema;
   private final MemoryBudget budget;
   private final ChunkLimits limits;
   private volatile boolean isPutOff;
+  private boolean quantizes = true;
 
-  MergeMemory(CollectionSchema schema, MemoryBudget budget) {
+  /** The numbers of the segments whose rewrite was reported not to fit. */
+  private final Set<Long> reported = new HashSet<>();
+
+  MergeMemory(String location, CollectionSchema schema, MemoryBudget budget) {
+    this.location = location;
     this.schema = schema;
     this.budget = budget;
     this.limits =
@@ -45,6 +63,11 @@ final class MergeMemory {
     return isPutOff;
   }
 
+  /** Whether the compaction that was chosen last makes the codes that its fields ask for. */
+  boolean quantizes() {
+    return quantizes;
+  }
+
   /**
    * The next compaction that pays and fits, or one without sources.
    *
@@ -57,17 +80,59 @@ final class MergeMemory {
         !wanted.isEmpty();
         wanted = Compaction.choose(candidates)) {
       List<SegmentView> sources = wanted.sources();
-      // To rewrite one of several alone would gain nothing.
-      int fewest = Math.min(2, sources.size());
-      for (int count = sources.size(); count >= fewest; count--) {
-        if (reservation.tryResize(bytes(sources.subList(0, count)))) {
-          return new Compaction(sources.subList(0, count));
-        }
+      List<SegmentView> fitting =
+          sources.size() == 1 ? fitRewrite(sources, reservation) : fitMerge(sources, reservation);
+      if (!fitting.isEmpty()) {
+        return new Compaction(fitting);
       }
-      isPutOff |= bytes(sources.subList(0, fewest)) <= budget.limit(MemoryPart.MERGES);
       candidates.removeIf(each -> each.segment() == sources.get(0).segment());
     }
     return new Compaction(List.of());
+  }
+
+  /** As many of the first segments as fit; none rather than one, which would gain nothing. */
+  private List<SegmentView> fitMerge(List<SegmentView> sources, Reservation reservation) {
+    quantizes = true;
+    for (int count = sources.size(); count >= 2; count--) {
+      if (reservation.tryResize(bytes(sources.subList(0, count), true))) {
+        return sources.subList(0, count);
+      }
+    }
+    isPutOff |= bytes(sources.subList(0, 2), true) <= budget.limit(MemoryPart.MERGES);
+    return List.of();
+  }
+
+  /** The one segment if its rewrite fits, otherwise none. */
+  private List<SegmentView> fitRewrite(List<SegmentView> source, Reservation reservation) {
+    long limit = budget.limit(MemoryPart.MERGES);
+    long id = ((SealedSegment) source.get(0).segment()).id();
+    long whole = bytes(source, true);
+    quantizes = whole <= limit;
+    long needed = bytes(source, quantizes);
+    if (reservation.tryResize(needed)) {
+      reported.remove(id);
+      if (!quantizes) {
+        warn(id, "is rewritten without quantized vectors, which slows its searches", whole);
+      }
+      return source;
+    }
+    isPutOff |= needed <= limit;
+    if (reported.add(id)) {
+      warn(id, "keeps the space of its deleted rows", needed);
+    }
+    return List.of();
+  }
+
+  private void warn(long segment, String consequence, long needed) {
+    logger.warn(
+        "segment {} of {} {}: not enough memory. The rewrite needs {}, and merges may take {} less"
+            + " what other work holds; {}",
+        segment,
+        location,
+        consequence,
+        MemoryBudget.describe(needed),
+        MemoryBudget.describe(budget.limit(MemoryPart.MERGES)),
+        budget.moreMemory());
   }
 
   /**
@@ -78,17 +143,22 @@ final class MergeMemory {
    */
   VectorField placed(VectorField field, int rows, Reservation reservation) {
     VectorField copied = field.with(Storage.MEMORY);
-    VectorField mapped = field.with(Storage.MAPPED);
+    VectorField mapped = mapped(field, quantizes);
     long copies = IndexMerge.memoryNeeded(copied, rows) - IndexMerge.memoryNeeded(mapped, rows);
     boolean copy =
-        field.storage() != Storage.MAPPED
+        quantizes
+            && field.storage() != Storage.MAPPED
             && budget.residents().hasRoom(copies)
             && reservation.tryResize(reservation.bytes() + copies);
     return copy ? copied : mapped;
   }
 
+  private static VectorField mapped(VectorField field, boolean quantized) {
+    return (quantized ? field : field.with(NO_CODES)).with(Storage.MAPPED);
+  }
+
   /** About the most that merging segments takes at one time, beside the segments themselves. */
-  private long bytes(List<SegmentView> sources) {
+  private long bytes(List<SegmentView> sources, boolean quantized) {
     int rows = sources.stream().mapToInt(SegmentView::liveRows).sum();
     long rowBytes = 0;
     long bytes = (long) KEY_BYTES * rows;
@@ -99,7 +169,7 @@ final class MergeMemory {
       bytes += (long) (live * (segment.memory().postings() + segment.demand(0).decrypted()));
     }
     for (VectorField field : schema.vectorFields()) {
-      bytes += IndexMerge.memoryNeeded(field.with(Storage.MAPPED), rows);
+      bytes += IndexMerge.memoryNeeded(mapped(field, quantized), rows);
     }
     return bytes + Math.min(rowBytes, limits.bytes());
   }

@@ -58,6 +58,9 @@ final class BulkLinker {
   /** Where cells miss so many times that, walks find more for the same work. */
   private static final double TOLERANCE = 2.5;
 
+  /** Vectors of a panel, with the widest kernels. */
+  private static final int MOST_LANES = 32;
+
   private final HnswGraph graph;
   private final HnswParameters parameters;
   private final IndexVectors vectors;
@@ -90,20 +93,26 @@ final class BulkLinker {
     this.scratches = scratches;
   }
 
-  /** The most heap that linking takes beside the graph, where that ends with so many nodes. */
-  static long memoryNeeded(HnswParameters parameters, int dimension, int nodes) {
-    if (!pays(parameters, nodes, nodes)) {
+  /** The most heap that linking rows takes beside the graph, which ends with so many nodes. */
+  static long memoryNeeded(
+      HnswParameters parameters, int dimension, int rows, int nodes, int threads) {
+    if (!pays(parameters, rows, nodes)) {
       return 0;
     }
     long slot =
-        Reservoirs.bytes(candidates(parameters), 32)
+        Reservoirs.bytes(candidates(parameters), MOST_LANES)
             + (long) parameters.m() * Long.BYTES
             + (2L * Partition.MOST_PROBES + 8) * Integer.BYTES;
-    // The centroids, packed and not, of two iterations; a slab, a block and their sums.
-    long floats = 4L * Partition.cells(nodes) * IndexVectors.width(dimension);
-    floats += 2L * Partition.SLAB_FLOATS;
+    long width = IndexVectors.width(dimension + 1);
+    long panel = MOST_LANES * width;
+    // The centroids of two iterations: as they are, in whole panels, and the stage of a panel.
+    long floats = 2 * (2L * Partition.cells(nodes) * width + 2 * panel);
+    // A thread's slab, which is a panel at least, its stage, a block of rows, and their sums.
+    long slab = Math.max(Partition.SLAB_FLOATS, panel);
+    floats += threads * (slab + panel + PairScan.ROWS * width + Partition.SLAB_FLOATS);
+    long slots = Math.min(rows, Math.min(nodes / 2, round(nodes)));
     // A node's hash, cell, first equal row, and places in the lists of rows.
-    return Math.min(nodes / 2, round(nodes)) * slot + floats * Float.BYTES + 40L * nodes;
+    return slots * slot + floats * Float.BYTES + 40L * nodes;
   }
 
   /** Whether so many rows are linked faster in bulk, into a graph that ends with so many nodes. */

@@ -1,5 +1,6 @@
 package io.vicinal.core.hnsw;
 
+import io.vicinal.api.Metric;
 import io.vicinal.api.Quantization;
 import io.vicinal.api.Quantization.Scheme;
 import io.vicinal.api.Storage;
@@ -100,12 +101,15 @@ final class CodeChoice {
         || rows >= leastRowsInMemory(field.dimension());
   }
 
+  /** Whether there are codes for so many such vectors. */
+  static boolean isPossible(Metric metric, int dimension, int rows) {
+    return rows >= LEAST_ROWS && dimension <= MOST_DIMENSION && VectorCoder.supports(metric);
+  }
+
   /** The codes of all rows; null if there are none that pay. */
   @Nullable CodeStorage choose() {
     if (wanted.scheme() == Scheme.NONE
-        || vectors.size() < LEAST_ROWS
-        || vectors.dimension() > MOST_DIMENSION
-        || !VectorCoder.supports(vectors.metric().metric())) {
+        || !isPossible(vectors.metric().metric(), vectors.dimension(), vectors.size())) {
       return null;
     }
     return wanted.scheme() == Scheme.AUTO ? tried() : asked();
@@ -192,7 +196,7 @@ final class CodeChoice {
   }
 
   private CodeStorage encoded(VectorCoder coder) {
-    CodeStorage codes = new CodeStorage(coder, vectors.size(), wanted.oversampling());
+    CodeStorage codes = CodeStorage.of(coder, vectors, vectors.size(), wanted.oversampling());
     codes.setAll(vectors, vectors.size(), scratches, beforeRow);
     return codes;
   }

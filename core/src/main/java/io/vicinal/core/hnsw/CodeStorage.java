@@ -25,6 +25,14 @@ final class CodeStorage {
     this.rows = rows;
   }
 
+  /** Room for the codes of vectors; of mapped ones, which get no more rows, not a byte more. */
+  static CodeStorage of(
+      VectorCoder coder, IndexVectors vectors, int expectedRows, double oversampling) {
+    return vectors instanceof MappedVectors
+        ? new CodeStorage(coder, IntTable.ofAtMost(coder.codeInts(), vectors.size()), oversampling)
+        : new CodeStorage(coder, expectedRows, oversampling);
+  }
+
   /** Reads the codes of so many rows, without room for others. */
   static CodeStorage read(
       ChecksummedInput input, VectorCoder coder, int count, double oversampling, TablePlace place) {

@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 final class CoderTraining {
   private static final int FINE = 8;
   private static final int COARSE = 4;
+  private static final int LINE_BYTES = 64;
 
   /** Rows from which codes are trained. */
   private static final int SAMPLE = 4096;
@@ -39,10 +40,12 @@ final class CoderTraining {
 
   /** The heap that training takes at most: the sample, and a few square matrices. */
   static long memoryNeeded(int dimension, int rows) {
-    if (rows < CodeChoice.LEAST_ROWS || dimension > Scheme.MAX_DIMENSION) {
-      return 0;
-    }
     return (long) dimension * (Math.min(rows, SAMPLE) + 4L * dimension) * Float.BYTES;
+  }
+
+  /** The bytes of the longest code of a vector. */
+  static int mostCodeBytes(int dimension) {
+    return LinearCoder.linesFor(FINE, dimension) * LINE_BYTES;
   }
 
   /** A coder of 8 bits of all components, which suits any vector. */

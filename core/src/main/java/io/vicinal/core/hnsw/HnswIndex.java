@@ -269,7 +269,8 @@ public final class HnswIndex {
       codeBytes += built.memoryBytes();
     }
     codeBytes += tailCodes == null ? 0 : tailCodes.memoryBytes();
-    return new IndexMemory(vectors.memoryBytes(), codeBytes, graph.memoryBytes());
+    long vectorBytes = vectors.memoryBytes() + (insertion == null ? 0 : insertion.memoryBytes());
+    return new IndexMemory(vectorBytes, codeBytes, graph.memoryBytes());
   }
 
   /**
@@ -353,9 +354,9 @@ public final class HnswIndex {
     updateTailCodes();
   }
 
-  /** The most heap that a run takes beside the graph, where it links all rows that there are. */
-  public long linkingBytes() {
-    return BulkLinker.memoryNeeded(parameters(), dimension(), size());
+  /** The most heap that the next run takes beside the graph; 0 for one that is short enough. */
+  public long linkingBytes(int rows, int threads) {
+    return BulkLinker.memoryNeeded(parameters(), dimension(), rows, linked() + rows, threads);
   }
 
   /** Rows of the tail. */

@@ -55,6 +55,11 @@ final class IndexInsertion {
     return vectors;
   }
 
+  /** Memory that linking keeps of the vectors, beside themselves. */
+  long memoryBytes() {
+    return linkedOn == vectors ? 0 : linkedOn.memoryBytes();
+  }
+
   /** What inserts walk on, if not on vectors. */
   @Nullable CodeStorage codes() {
     return codes;

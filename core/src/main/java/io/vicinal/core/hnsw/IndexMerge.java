@@ -1,6 +1,7 @@
 package io.vicinal.core.hnsw;
 
 import io.vicinal.api.HnswParameters;
+import io.vicinal.api.Quantization.Scheme;
 import io.vicinal.api.Storage;
 import io.vicinal.api.VectorField;
 import io.vicinal.core.distance.MetricDistance;
@@ -42,7 +43,7 @@ public final class IndexMerge {
   private final HnswGraph graph;
   private final GraphLinks links;
   private final HnswInserter inserter;
-  private final InsertionCodes codeChoice;
+  private final @Nullable InsertionCodes codeChoice;
   private final Scratch.Pool scratches;
   private final Scratch scratch;
 
@@ -63,7 +64,7 @@ public final class IndexMerge {
     this.links = new GraphLinks(graph);
     this.inserter = new HnswInserter(graph, linkedOn, links);
     int degree = Math.max(field.hnsw().maxM(), field.hnsw().maxM0());
-    this.codeChoice = InsertionCodes.of(field, rows, rows);
+    this.codeChoice = usesCodes(field) ? InsertionCodes.of(field, rows, rows) : null;
     this.scratches = new Scratch.Pool(1, degree, linkedOn);
     this.scratch = scratches.borrow();
   }
@@ -81,7 +82,9 @@ public final class IndexMerge {
       VectorField field, List<IndexPart> parts, VectorSource rows, Runnable beforeRow) {
     IndexMerge merge = new IndexMerge(field, parts, rows, beforeRow);
     merge.run();
-    return HnswIndex.of(merge.vectors, merge.graph, merge.codes);
+    // Codes that are handed on save coding again, but stay on the heap while others are tried.
+    boolean isFrugal = field.storage() == Storage.MAPPED;
+    return HnswIndex.of(merge.vectors, merge.graph, isFrugal ? null : merge.codes);
   }
 
   /**
@@ -94,13 +97,28 @@ public final class IndexMerge {
     double upperRows = 1 / Math.expm1(1 / hnsw.levelMultiplier());
     double ints = HnswGraph.NODE_COLUMNS + hnsw.maxM0() + upperRows * hnsw.maxM();
     long graph = ChunkLayout.mostBytes((long) (rows * ints * Integer.BYTES));
-    // A byte a component at most, twice: the codes of the merge, and others that are tried.
-    long codes = 2 * ChunkLayout.mostBytes(vectors / Float.BYTES);
     long copies = field.storage() == Storage.MEMORY ? ChunkLayout.mostBytes(vectors) : 0;
-    long training = CoderTraining.memoryNeeded(field.dimension(), rows);
-    long linking = BulkLinker.memoryNeeded(hnsw, field.dimension(), rows);
+    long linking = BulkLinker.memoryNeeded(hnsw, field.dimension(), rows, rows, 1);
     // Linking in bulk is over before anything is coded.
-    return graph + copies + Math.max(linking, codes + training) + (long) rows * SCRATCH_BYTES;
+    return graph
+        + copies
+        + Math.max(linking, codingBytes(field, rows))
+        + (long) rows * SCRATCH_BYTES;
+  }
+
+  /** The longest codes and their training; twice where the merge hands its own codes on. */
+  private static long codingBytes(VectorField field, int rows) {
+    if (!usesCodes(field) || !CodeChoice.isPossible(field.metric(), field.dimension(), rows)) {
+      return 0;
+    }
+    long codes = (long) rows * CoderTraining.mostCodeBytes(field.dimension());
+    return CoderTraining.memoryNeeded(field.dimension(), rows)
+        + (field.storage() == Storage.MAPPED ? codes : 2 * ChunkLayout.mostBytes(codes));
+  }
+
+  /** Inserts walk on codes also where searches do not, unless the field is to stay off the heap. */
+  private static boolean usesCodes(VectorField field) {
+    return field.storage() != Storage.MAPPED || field.quantization().scheme() != Scheme.NONE;
   }
 
   private static IndexVectors vectors(
@@ -138,7 +156,10 @@ public final class IndexMerge {
 
   private void insertOneByOne(@Nullable GraphPart kept) {
     int count = vectors.size();
-    codes = codeChoice.isDue(count) ? codeChoice.choose(vectors, scratches) : null;
+    codes =
+        codeChoice != null && codeChoice.isDue(count)
+            ? codeChoice.choose(vectors, scratches)
+            : null;
     if (codes != null) {
       codes.setAll(vectors, count, scratches, beforeRow);
     }

@@ -57,7 +57,7 @@ record InsertionCodes(int expectedRows, int leastRows, Quantization searched, lo
     int most = linesThatPay(vectors);
     for (AxisCodes tried : training.axisCodes()) {
       if (tried.lines() <= most) {
-        CodeStorage codes = storage(training.of(tried));
+        CodeStorage codes = storage(training.of(tried), vectors);
         if (found(codes, vectors, scratches) >= LEAST_FOUND) {
           return codes;
         }
@@ -66,12 +66,12 @@ record InsertionCodes(int expectedRows, int leastRows, Quantization searched, lo
     if (training.mostLines() > most) {
       return null;
     }
-    CodeStorage finest = storage(training.ofAllComponents());
+    CodeStorage finest = storage(training.ofAllComponents(), vectors);
     return found(finest, vectors, scratches) >= LEAST_FOUND ? finest : null;
   }
 
-  private CodeStorage storage(VectorCoder coder) {
-    return new CodeStorage(coder, expectedRows, searched.oversampling());
+  private CodeStorage storage(VectorCoder coder, IndexVectors vectors) {
+    return CodeStorage.of(coder, vectors, expectedRows, searched.oversampling());
   }
 
   /** Codes of more cache lines are hardly faster to compare than vectors. */

@@ -32,19 +32,27 @@ final class IntTable {
   private static final VarHandle ELEMENT = MethodHandles.arrayElementVarHandle(int[].class);
 
   private final ChunkLayout layout;
+  private final int mostRows;
   private volatile int[][] chunks;
 
   /** In place of the chunks, by the same layout but without its origin; null on the heap. */
   private final IntBuffer @Nullable [] mapped;
 
   IntTable(int width, int expectedRows) {
-    this(ChunkLayout.of(width, expectedRows), new int[0][], null);
+    this(ChunkLayout.of(width, expectedRows), new int[0][], null, Integer.MAX_VALUE);
   }
 
-  private IntTable(ChunkLayout layout, int[][] chunks, IntBuffer @Nullable [] mapped) {
+  private IntTable(
+      ChunkLayout layout, int[][] chunks, IntBuffer @Nullable [] mapped, int mostRows) {
+    this.mostRows = mostRows;
     this.layout = layout;
     this.chunks = chunks;
     this.mapped = mapped;
+  }
+
+  /** A table that grows to so many rows, and has no room for others. */
+  static IntTable ofAtMost(int width, int rows) {
+    return new IntTable(ChunkLayout.of(width, rows), new int[0][], null, rows);
   }
 
   /** Reads rows that lie one after the other to the heap, without room for others. */
@@ -55,7 +63,7 @@ final class IntTable {
       chunks[i] = new int[layout.chunkLength(i, rows)];
       input.getInts(chunks[i], ChunkLayout.ORIGIN, chunks[i].length - ChunkLayout.ORIGIN);
     }
-    return new IntTable(layout, chunks, null);
+    return new IntTable(layout, chunks, null, rows);
   }
 
   /**
@@ -73,7 +81,7 @@ final class IntTable {
       owner.accept(region);
       mapped[i] = region.buffer().asIntBuffer();
     }
-    return new IntTable(layout, new int[0][], mapped);
+    return new IntTable(layout, new int[0][], mapped, rows);
   }
 
   /**
@@ -89,7 +97,7 @@ final class IntTable {
     if (rows > 0 && kept[last].length > layout.chunkLength(last, rows)) {
       kept[last] = Arrays.copyOf(kept[last], layout.chunkLength(last, rows));
     }
-    return new IntTable(layout, kept, null);
+    return new IntTable(layout, kept, null, rows);
   }
 
   int width() {
@@ -115,7 +123,7 @@ final class IntTable {
     }
     int[][] grown = Arrays.copyOf(old, wanted);
     for (int i = old.length; i < wanted; i++) {
-      grown[i] = new int[layout.chunkLength()];
+      grown[i] = new int[layout.chunkLength(i, mostRows)];
       Arrays.fill(grown[i], NONE);
     }
     chunks = grown;

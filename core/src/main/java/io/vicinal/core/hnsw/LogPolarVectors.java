@@ -9,9 +9,9 @@ import io.vicinal.core.distance.MetricDistance;
  *
  * <p>Inner products are no metric. Chosen by them, all lists hold the same few longest vectors, and
  * most rows have no way in but from their parent. Here a row's neighbours point its way and are
- * about as long, at whatever scale. A search climbs to the long rows that point the query's way,
- * and finds them linked to each other. Where lengths are equal, the graph is that of cosine. See
- * docs/decisions/0015 for the spaces that did worse.
+ * about as long, wherever float32 holds their products. A search climbs to the long rows that point
+ * the query's way, and finds them linked to each other. Where lengths are equal, the graph is that
+ * of cosine. See docs/decisions/0015 for the spaces that did worse.
  *
  * <p>Any thread.
  */
@@ -25,11 +25,13 @@ final class LogPolarVectors extends IndexVectors {
   private final IndexVectors originals;
 
   /** For the rows that were asked for, the bits of 1 / length and of the last component. */
-  private final IntTable lengths = new IntTable(2, 0);
+  private final IntTable lengths;
 
   private LogPolarVectors(IndexVectors originals) {
     super(MetricDistance.of(Metric.EUCLIDEAN), originals.dimension() + 1);
     this.originals = originals;
+    // Small chunks for an index that is empty yet: a node may have hundreds that stay tiny.
+    this.lengths = new IntTable(2, Math.max(1, originals.size()));
   }
 
   /** What the graph over some vectors is built on: themselves, but under inner products. */

@@ -12,7 +12,7 @@ import java.util.function.IntUnaryOperator;
  */
 final class PairScan {
   /** Rows of a block. */
-  private static final int ROWS = 64;
+  static final int ROWS = 64;
 
   /** Panels whose sums are looked through together, while a reservoir is in the cache. */
   private static final int GROUP = 16;

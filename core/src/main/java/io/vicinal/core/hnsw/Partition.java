@@ -47,7 +47,11 @@ final class Partition {
   static Partition train(
       IndexVectors vectors, int[] rows, int[] added, SharedWork work, IntConsumer before) {
     Centroids centroids = Centroids.train(vectors, rows, cells(rows.length), work, before);
-    int[] sample = Arrays.copyOf(added, Math.min(SAMPLE, added.length));
+    // Few rows say nothing of later runs. The last of all rows are those that no centroid is of.
+    int[] sample =
+        added.length >= SAMPLE
+            ? Arrays.copyOf(added, SAMPLE)
+            : Arrays.copyOfRange(rows, Math.max(0, rows.length - SAMPLE), rows.length);
     // On average a row finds half of the others in the graph.
     int[] half = Arrays.copyOf(rows, rows.length / 2);
     Arrays.sort(half);

@@ -35,6 +35,7 @@ public final class SegmentWriter {
   private final CollectionSchema schema;
   private final BufferAllocator allocator;
   private final Runnable beforeRow;
+  private final boolean quantizes;
 
   /**
    * A writer of segments below a directory.
@@ -47,10 +48,25 @@ public final class SegmentWriter {
       CollectionSchema schema,
       BufferAllocator allocator,
       Runnable beforeRow) {
+    this(parent, schema, allocator, beforeRow, true);
+  }
+
+  private SegmentWriter(
+      StorageDirectory parent,
+      CollectionSchema schema,
+      BufferAllocator allocator,
+      Runnable beforeRow,
+      boolean quantizes) {
+    this.quantizes = quantizes;
     this.parent = parent;
     this.schema = schema;
     this.allocator = allocator;
     this.beforeRow = beforeRow;
+  }
+
+  /** A writer of segments without codes, whatever their fields ask for. */
+  public SegmentWriter unquantized() {
+    return new SegmentWriter(parent, schema, allocator, beforeRow, false);
   }
 
   /** The name of the file with the graph of a vector field. */
@@ -148,7 +164,9 @@ public final class SegmentWriter {
       }
       IndexFiles.writeGraph(index, directory, graphFile(field), uuid);
       files.put(graphFile(field), FileChecksum.ofFramed(directory, graphFile(field)));
-      index.encode(field, beforeRow);
+      if (quantizes) {
+        index.encode(field, beforeRow);
+      }
       index.trySearches(vectors.size(), beforeRow);
       if (!index.trials().recall().isEmpty()) {
         trials.put(field.name(), index.trials());

@@ -9,6 +9,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
+import io.vicinal.core.memory.Reservation;
 import io.vicinal.testkit.Seed;
 import java.time.Duration;
 import java.util.List;
@@ -146,6 +147,20 @@ class LinkerTest {
     runTasks();
     assertThat(charged.get()).isPositive();
     assertThat(budget.used(MemoryPart.MERGES)).isZero();
+  }
+
+  @Test
+  void aRunForWhichThereIsNoMemoryIsShortAndNeedsNone() {
+    append(10_000);
+    Reservation merge = budget.charge(MemoryPart.MERGES, budget.limit(MemoryPart.MERGES));
+    try (merge) {
+      tasks.remove().run();
+      assertThat(index.index().linked()).isBetween(1, 9999);
+      append(1);
+      assertThat(linker.tailRows()).isLessThanOrEqualTo(2 * FULL_ROWS);
+      runTasks();
+      assertThat(index.index().linked()).isEqualTo(10_001);
+    }
   }
 
   @Test

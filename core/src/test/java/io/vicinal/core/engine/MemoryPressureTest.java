@@ -9,6 +9,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
@@ -47,6 +50,7 @@ import org.apache.arrow.vector.VectorSchemaRoot;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Engines in a small budget, on a file system that maps and unmaps. */
 class MemoryPressureTest {
@@ -94,7 +98,7 @@ class MemoryPressureTest {
 
     CollectionEngine again = open("a", WIDE, NOW, NOW);
 
-    assertThat(budget.used(SEALED)).isBetween(1L << 20, budget.limit(SEALED));
+    assertThat(budget.used(SEALED)).isBetween(1L << 19, budget.limit(SEALED));
     assertThat(again.reader().statistics().records()).isEqualTo(1200);
     assertThat(found(again, searches)).isEqualTo(found);
   }
@@ -209,13 +213,56 @@ class MemoryPressureTest {
       }
       assertThat(sealedSegments(engine)).isEqualTo(4);
 
-      // Room for the rows, codes and graph of three.
-      other.set(other.bytes() - 290_000);
+      // Room for the rows and graph of three.
+      other.set(other.bytes() - 150_000);
       engine.balanceMemory();
     }
 
     assertThat(sealedSegments(engine)).isBetween(2, 3);
     assertThat(engine.reader().statistics().records()).isEqualTo(40);
+  }
+
+  @Test
+  void aRewriteWhoseCodesCannotFitDoesWithoutAndAWaitIsReportedOnce() {
+    VectorField field =
+        new VectorField("v", 128, Metric.EUCLIDEAN, HNSW).with(Quantization.of(Scheme.SQ8));
+    MemoryBudget small = budget;
+    budget = MemoryBudget.ofHeap(1 << 30);
+    CollectionEngine loaded = open("a", field, NOW, NEVER);
+    upsert(loaded, 0, 6000);
+    loaded.checkpoint();
+    assertThat(memory(loaded).codes()).isPositive();
+    loaded.close();
+    budget = small;
+    CollectionEngine engine = open("a", field, NOW, NOW);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    Logger logger = (Logger) LoggerFactory.getLogger(MergeMemory.class);
+    log.start();
+    logger.addAppender(log);
+
+    try (Reservation other = budget.charge(MERGES, budget.limit(MERGES))) {
+      write(
+          engine,
+          LongStream.range(0, 2000).mapToObj(RecordId::of).map(EngineFixture::delete).toList());
+      engine.checkpoint();
+      engine.balanceMemory();
+      other.set(0);
+      engine.balanceMemory();
+    } finally {
+      logger.detachAppender(log);
+    }
+
+    assertThat(log.list)
+        .map(ILoggingEvent::getFormattedMessage)
+        .allMatch(line -> line.contains("not enough memory") && line.contains("-Xmx"))
+        .satisfiesExactly(
+            line -> assertThat(line).contains("keeps the space of its deleted rows"),
+            line -> assertThat(line).contains("without quantized vectors"));
+    engine.close();
+    CollectionEngine again = open("a", field, NOW, NOW);
+    assertThat(memory(again).codes()).isZero();
+    assertThat(again.reader().statistics().records()).isEqualTo(4000);
+    assertThat(found(again, searches(field)).get(0)).hasSize(10);
   }
 
   private CollectionEngine open(String name, VectorField field, Executor seals, Executor merges) {

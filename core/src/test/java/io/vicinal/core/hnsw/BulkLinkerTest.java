@@ -205,6 +205,29 @@ class BulkLinkerTest {
     assertThat(link(Metric.EUCLIDEAN, HnswParameters.of(8, 2000, EF), noise)).isNull();
   }
 
+  /** As when a run is all copies of one vector. */
+  @Test
+  void oneAddedRowDoesNotDecideHowManyCellsLaterRowsProbe() {
+    float[][] noise = rows(ROWS, row -> around(new float[8], 1));
+    VectorStorage vectors =
+        VectorStorage.of(MetricDistance.of(Metric.EUCLIDEAN), 8, ROWS, VectorSource.of(noise));
+    int[] all = IntStream.range(0, ROWS).toArray();
+    int[] many = Arrays.copyOfRange(all, ROWS - 128, ROWS);
+    Partition expected = Partition.train(vectors, all, many, ALONE, row -> {});
+
+    Partition trained = Partition.train(vectors, all, new int[] {ROWS - 1}, ALONE, row -> {});
+
+    assertThat(IntStream.rangeClosed(1, 20)).allMatch(k -> trained.recall(k) == expected.recall(k));
+  }
+
+  @Test
+  void needsMemoryForEachThreadsPanelsOfWideVectors() {
+    long one = BulkLinker.memoryNeeded(PARAMETERS, 32_768, ROWS, ROWS, 1);
+    // A slab and its stage of 4 MiB each, and a block of 8 MiB.
+    assertThat(BulkLinker.memoryNeeded(PARAMETERS, 32_768, ROWS, ROWS, 2) - one)
+        .isGreaterThan(16L << 20);
+  }
+
   private float[] around(float[] centre, float deviation) {
     float[] row = centre.clone();
     for (int i = 0; i < row.length; i++) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.HnswParameters;
 import io.vicinal.api.Metric;
+import io.vicinal.api.Quantization;
 import io.vicinal.api.Storage;
 import io.vicinal.api.VectorField;
 import io.vicinal.core.distance.MetricDistance;
@@ -238,7 +239,7 @@ class IndexMergeTest {
       assertThatThrownBy(
               () ->
                   IndexMerge.merge(
-                      FIELD,
+                      FIELD.with(Storage.MEMORY),
                       List.of(new IndexPart(part.index, part::isLive), whole(part(part.rows))),
                       VectorSource.of(source.next(599)),
                       () -> {
@@ -308,6 +309,23 @@ class IndexMergeTest {
     assertThat(mapped.memory().total())
         .isLessThan(IndexMerge.memoryNeeded(mappedField, mapped.size()));
     assertThat(copied.memory().total()).isLessThan(IndexMerge.memoryNeeded(field, copied.size()));
+  }
+
+  @Test
+  void needsMemoryForCodesOnceAndOnlyWhereThereCanBeSome() {
+    VectorField field = VectorField.of("v", 768, Metric.EUCLIDEAN).with(Storage.MAPPED);
+    assertThat(bytesOfARow(field)).isBetween(768L, 1200L);
+    assertThat(
+            List.of(
+                field.with(Quantization.of(Quantization.Scheme.NONE)),
+                VectorField.of("v", 768, Metric.MANHATTAN).with(Storage.MAPPED),
+                VectorField.of("v", 4097, Metric.EUCLIDEAN).with(Storage.MAPPED)))
+        .allMatch(uncoded -> bytesOfARow(uncoded) < 600);
+  }
+
+  private static long bytesOfARow(VectorField field) {
+    return (IndexMerge.memoryNeeded(field, 200_000) - IndexMerge.memoryNeeded(field, 100_000))
+        / 100_000;
   }
 
   /** There are codes only where the vectors do not lie in the processor's cache. */

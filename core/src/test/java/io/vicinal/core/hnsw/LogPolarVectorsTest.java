@@ -42,6 +42,14 @@ class LogPolarVectorsTest {
         .containsExactly(300, 700);
   }
 
+  @Test
+  void countTheirLengthsWhichBeginSmall() {
+    float[][] rows = vectors(10, 8, true);
+    HnswIndex plain = HnswIndex.create(Metric.EUCLIDEAN, 8, HnswParameters.DEFAULT, SEED, 0);
+    plain.addAll(VectorSource.of(rows), rows.length, Runnable::run, 1);
+    assertThat(index(rows).memory().vectors() - plain.memory().vectors()).isBetween(80L, 8192L);
+  }
+
   private static HnswIndex index(float[][] rows) {
     HnswIndex index = HnswIndex.create(Metric.DOT, rows[0].length, HnswParameters.DEFAULT, SEED, 0);
     index.addAll(VectorSource.of(rows), rows.length, Runnable::run, 1);

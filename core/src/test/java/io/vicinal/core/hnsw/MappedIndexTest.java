@@ -83,7 +83,11 @@ class MappedIndexTest {
     assertThat(IndexFaults.ofGraph(read)).isEmpty();
     assertThat(IndexFaults.ofCodes(read, ROWS)).isEmpty();
     assertAlike(read, written);
-    assertThat(read.memory()).isEqualTo(written.mapped(VectorSource.of(base)).memory());
+    IndexMemory built = written.mapped(VectorSource.of(base)).memory();
+    assertThat(read.memory().vectors()).isEqualTo(built.vectors());
+    assertThat(read.memory().codes()).isEqualTo(built.codes());
+    // A graph that has grown lies in more chunks, each with a few bytes before its rows.
+    assertThat(read.memory().graph()).isBetween(built.graph() * 99 / 100, built.graph());
   }
 
   @Test
