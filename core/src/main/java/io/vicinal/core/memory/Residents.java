@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>What is on the heap has a {@link Priority}. The lowest gives way first, and of that the
  * largest. Something comes to the heap only in place of lower priorities, so no two take turns.
+ * When there is room again, indexes are read back in the reverse order, up to 7/8 of it.
  *
  * <p>Thread safe. Indexes leave the heap under this object's monitor, by whichever thread needs the
  * room; they are read to the heap outside of it. Lock order: this, a resident, the budget.
