@@ -58,7 +58,7 @@ class CodesFormatTest {
     CodeStorage read = CodesFile.read(directory, FILE, OWNER, vectors, 1);
     assertThat(read.coder().shape().number()).isEqualTo(CodeShape.AXES);
     CodeStorage written = codes(coder());
-    assertThat(read.chunk(0)).isEqualTo(written.chunk(0));
+    assertThat(firstCode(read)).isEqualTo(firstCode(written));
   }
 
   @Test
@@ -92,7 +92,7 @@ class CodesFormatTest {
       CodesFile.write(codes, vectors, directory, file, OWNER);
       CodeStorage read = CodesFile.read(directory, file, OWNER, vectors, 3);
       assertThat(read.coder().shape()).isEqualTo(coder.shape());
-      assertThat(read.chunk(0)).isEqualTo(codes.chunk(0));
+      assertThat(firstCode(read)).isEqualTo(firstCode(codes));
       assertThat(read.compared(5)).isEqualTo(15);
       CodeStorage again = new CodeStorage(read.coder(), 1, 3);
       again.set(vectors, 0, scratch());
@@ -156,6 +156,12 @@ class CodesFormatTest {
     CodeStorage codes = new CodeStorage(coder, 1, 3);
     codes.set(vectors, 0, scratch());
     return codes;
+  }
+
+  private static int[] firstCode(CodeStorage codes) {
+    int[] code = new int[codes.coder().codeInts()];
+    codes.copy(0, code, 0);
+    return code;
   }
 
   private Scratch scratch() {
