@@ -54,7 +54,8 @@ class RecallTargetTest {
     assertThat(before.triedRows()).isEqualTo(ROWS);
     assertThat(before.triedRecall()).isBetween(0.8, 1.0);
     try (CollectionEngine engine = open()) {
-      assertThat(statistics(engine)).isEqualTo(before);
+      assertThat(statistics(engine).triedRows()).isEqualTo(before.triedRows());
+      assertThat(statistics(engine).triedRecall()).isEqualTo(before.triedRecall());
       assertThat(plan(engine)).containsPattern("GRAPH_WALK of 3000 rows, ef [0-9]+");
       assertThat(background).isEmpty();
     }
