@@ -5,21 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.MethodDescriptor;
+import io.grpc.netty.NettyChannelBuilder;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
-import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.ColumnValues;
-import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.NeighborStream;
-import io.vicinal.client.RemoteDatabase;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.Reservation;
 import io.vicinal.protocol.FlightCommand;
@@ -32,14 +34,16 @@ import io.vicinal.testkit.ExactDatabase;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.arrow.flight.CallOptions;
 import org.apache.arrow.flight.FlightClient;
 import org.apache.arrow.flight.FlightClient.ExchangeReaderWriter;
 import org.apache.arrow.flight.FlightDescriptor;
-import org.apache.arrow.flight.Location;
+import org.apache.arrow.flight.FlightGrpcUtils;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -47,6 +51,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Streams of searches on a node with 59 MiB for requests; 64 queries or neighbours are 1 MiB. */
+@SuppressWarnings("try") // Closing a call of Flight may be interrupted.
 class ResponseWindowTest {
   private static final int DIMENSION = 4096;
   private static final DenseVector ORIGIN = DenseVector.of(new float[DIMENSION]);
@@ -62,8 +67,16 @@ class ResponseWindowTest {
           memory,
           CallObserver.NONE,
           new Admission(budget));
-  private final RemoteDatabase database =
-      RemoteDatabase.connect(ConnectionOptions.of(service.uri()), memory);
+  private final HeldReads reads = new HeldReads();
+  private final FlightClient client =
+      FlightGrpcUtils.createFlightClient(
+          memory,
+          NettyChannelBuilder.forAddress("127.0.0.1", service.port())
+              .usePlaintext()
+              .flowControlWindow(64 << 10)
+              .maxInboundMessageSize(Integer.MAX_VALUE)
+              .intercept(reads)
+              .build());
 
   ResponseWindowTest() {
     CollectionSchema schema =
@@ -78,135 +91,163 @@ class ResponseWindowTest {
   }
 
   @AfterEach
-  void everythingWasGivenBack() {
+  void everythingWasGivenBack() throws InterruptedException {
     others.close();
     await()
         .pollInterval(Duration.ofMillis(5))
         .atMost(Duration.ofMinutes(1))
         .until(() -> budget.used(REQUESTS) == 0);
-    database.close();
+    client.close();
     service.close();
     memory.close();
   }
 
   @Test
-  void takesFourBatchesFromAClientThatDoesNotReadThoughNoMemoryIsSpare() {
+  void takesFourBatchesFromAClientThatDoesNotReadThoughNoMemoryIsSpare() throws Exception {
     others.set(budget.limit(REQUESTS) / 2);
-    try (NeighborStream stream = open(4)) {
-      for (int i = 0; i < NeighborStream.MAX_UNANSWERED; i++) {
-        send(stream, 256);
-      }
+    try (Searches stream = new Searches(2)) {
+      stream.send(NeighborStream.MAX_UNANSWERED, 256);
 
-      assertThat(readRest(stream)).isEqualTo(4 * stream.sent());
+      // The network's buffers may hold them too, but need not.
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> budget.used(REQUESTS) - others.bytes() >= 20 << 20);
+      assertThat(stream.readRest()).isEqualTo(2 * 4 * 256);
     }
   }
 
   @Test
-  void tellsAClientThatIsStillSendingThatItsQueriesDoNotFit() {
-    try (NeighborStream stream = open(10)) {
-      send(stream, 320);
-      assertThat(stream.loadNext()).isTrue();
-      // Room for the answers, and not for another batch.
+  void tellsAClientThatIsStillSendingThatItsQueriesDoNotFit() throws Exception {
+    try (Searches stream = new Searches(10)) {
+      stream.send(1, 128);
+      stream.read();
+      // Room for the answers, and not for two more batches.
       others.set(budget.limit(REQUESTS) * 5 / 4 - (24 << 20));
-      for (int i = 1; i < NeighborStream.MAX_UNANSWERED; i++) {
-        send(stream, 1024);
-      }
+      stream.send(5, 768);
 
-      assertThatThrownBy(() -> readRest(stream))
-          .hasMessageContaining("not enough memory")
-          .isInstanceOfSatisfying(
-              VicinalException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OVERLOADED));
+      assertThatThrownBy(stream::readRest).hasMessageContaining("not enough memory");
     }
   }
 
   @Test
-  @SuppressWarnings("try") // Closing a client of Flight may be interrupted.
   void letsResponsesPileUpForAClientThatSendsEverythingFirst() throws Exception {
-    byte[] command = Json.write(FlightCommand.of(NearestDocument.of("points", search(1), null)));
-    try (FlightClient client = FlightClient.builder(memory, new Location(service.uri())).build();
-        ExchangeReaderWriter call =
-            client.doExchange(
-                FlightDescriptor.command(command), CallOptions.timeout(1, TimeUnit.MINUTES));
-        VectorSchemaRoot batch = queries(64)) {
+    try (Searches stream = new Searches(1)) {
+      stream.send(20, 64);
+
+      assertThat(stream.readRest()).isEqualTo(20 * 64);
+    }
+  }
+
+  @Test
+  void aStreamThatIsUnderWayWaitsForMemory() throws Exception {
+    try (Searches stream = new Searches(10)) {
+      stream.send(1, 128);
+      stream.read();
+
+      others.set(2 * budget.limit(REQUESTS));
+      CompletableFuture<Long> rows = CompletableFuture.supplyAsync(stream::readRest);
+      await().during(Duration.ofMillis(300)).until(() -> !rows.isDone());
+      others.set(0);
+
+      assertThat(rows.join()).isEqualTo(1280);
+    }
+  }
+
+  @Test
+  void sevenStreamsOfWideRowsShareTheMemory() throws Exception {
+    List<Searches> streams = new ArrayList<>();
+    for (int i = 0; i < 7; i++) {
+      Searches stream = new Searches(10);
+      streams.add(stream);
+      stream.send(1, 48);
+      stream.read();
+    }
+
+    for (Searches stream : streams) {
+      try (stream) {
+        assertThat(stream.readRest()).isEqualTo(480);
+      }
+    }
+  }
+
+  /** A stream of searches for whole records. */
+  private final class Searches implements AutoCloseable {
+    private final VectorSchemaRoot batch =
+        VectorSchemaRoot.create(NearestColumns.queries(DIMENSION), memory);
+    private final ExchangeReaderWriter call;
+    private long rows;
+
+    Searches(int k) {
+      SearchOptions search = SearchOptions.nearest(k).returning(Projection.ALL);
+      byte[] command = Json.write(FlightCommand.of(NearestDocument.of("points", search, null)));
+      call =
+          client.doExchange(
+              FlightDescriptor.command(command), CallOptions.timeout(2, TimeUnit.MINUTES));
       call.getWriter().start(batch);
-      for (int i = 0; i < 22; i++) {
+    }
+
+    void send(int batches, int queries) {
+      batch.clear();
+      for (int i = 0; i < queries; i++) {
+        ColumnValues.writeVector(batch.getVector(NearestColumns.VECTOR), i, ORIGIN);
+      }
+      batch.setRowCount(queries);
+      for (int i = 0; i < batches; i++) {
         call.getWriter().putNext();
       }
-      call.getWriter().completed();
+    }
 
-      int rows = 0;
+    void read() {
+      assertThat(call.getReader().next()).isTrue();
+      rows += call.getReader().getRoot().getRowCount();
+    }
+
+    /** Returns how many rows came in all. */
+    long readRest() {
+      call.getWriter().completed();
+      reads.release();
       while (call.getReader().next()) {
         rows += call.getReader().getRoot().getRowCount();
       }
-      assertThat(rows).isEqualTo(22 * 64);
+      return rows;
     }
-  }
 
-  @Test
-  void aStreamThatIsUnderWayWaitsForMemory() {
-    try (NeighborStream stream = open(10)) {
-      send(stream, 320);
-      assertThat(stream.loadNext()).isTrue();
-      long first = stream.root().getRowCount();
-
-      others.set(2 * budget.limit(REQUESTS));
-      CompletableFuture<Long> rest = CompletableFuture.supplyAsync(() -> readRest(stream));
-      await().during(Duration.ofMillis(300)).until(() -> !rest.isDone());
-      others.set(0);
-
-      assertThat(first + rest.join()).isEqualTo(3200);
-    }
-  }
-
-  @Test
-  void twelveStreamsOfWideRowsShareTheMemory() {
-    List<NeighborStream> streams = new ArrayList<>();
-    long rows = 0;
-    for (int i = 0; i < 12; i++) {
-      NeighborStream stream = open(10);
-      streams.add(stream);
-      send(stream, 32);
-      assertThat(stream.loadNext()).isTrue();
-      rows += stream.root().getRowCount();
-    }
-    for (NeighborStream stream : streams) {
-      try (stream) {
-        rows += readRest(stream);
+    @Override
+    public void close() throws Exception {
+      reads.release();
+      try (batch) {
+        call.getReader().close();
       }
     }
-
-    assertThat(rows).isEqualTo(12 * 320);
   }
 
-  private NeighborStream open(int k) {
-    return database.collection("points").nearest(search(k));
-  }
+  /**
+   * Lets calls receive a schema and one batch until they are released. Flight for Java receives an
+   * exchange whether or not it is read; that for Python does not.
+   */
+  private static final class HeldReads implements ClientInterceptor {
+    private final Queue<ClientCall<?, ?>> held = new ConcurrentLinkedQueue<>();
 
-  private static SearchOptions search(int k) {
-    return SearchOptions.nearest(k).returning(Projection.ALL);
-  }
+    @Override
+    public <Q, A> ClientCall<Q, A> interceptCall(
+        MethodDescriptor<Q, A> method, io.grpc.CallOptions options, Channel next) {
+      return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+        @Override
+        public void start(Listener<A> listener, io.grpc.Metadata headers) {
+          super.start(listener, headers);
+          super.request(2);
+          held.add(delegate());
+        }
 
-  private void send(NeighborStream stream, int count) {
-    try (VectorSchemaRoot batch = queries(count)) {
-      stream.send(batch);
+        @Override
+        public void request(int ignored) {}
+      };
     }
-  }
 
-  private VectorSchemaRoot queries(int count) {
-    VectorSchemaRoot batch = VectorSchemaRoot.create(NearestColumns.queries(DIMENSION), memory);
-    for (int i = 0; i < count; i++) {
-      ColumnValues.writeVector(batch.getVector(NearestColumns.VECTOR), i, ORIGIN);
+    void release() {
+      for (ClientCall<?, ?> call = held.poll(); call != null; call = held.poll()) {
+        call.request(Integer.MAX_VALUE);
+      }
     }
-    batch.setRowCount(count);
-    return batch;
-  }
-
-  private static long readRest(NeighborStream stream) {
-    stream.finishSending();
-    long rows = 0;
-    while (stream.loadNext()) {
-      rows += stream.root().getRowCount();
-    }
-    return rows;
   }
 }
