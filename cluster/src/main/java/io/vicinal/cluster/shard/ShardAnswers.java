@@ -6,6 +6,7 @@ import io.vicinal.api.PartOwner;
 import io.vicinal.api.SearchExplanation;
 import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SearchRequest;
+import io.vicinal.api.Snapshot;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.cluster.shard.ShardCall.Nearest;
@@ -70,7 +71,7 @@ public final class ShardAnswers implements AutoCloseable {
 
   private ShardMessage answer(ShardCall call, ByteBuffer rest, ShardAccess shard) {
     if (call.snapshot() != null) {
-      return answer(call, rest, shard, shard.reader(call.snapshot().toSnapshot()));
+      return answer(call, rest, shard, shard.reader(awaitPart(shard, call.snapshot())));
     }
     long commit = call.commit() == null ? shard.commits().newest() : call.commit();
     return answer(call, rest, shard, shard.reader(new ReadPoint(commit, false))).at(commit);
@@ -85,7 +86,7 @@ public final class ShardAnswers implements AutoCloseable {
           scans.begin(
               reader.scanBatches(
                   call.arguments(ScanDocument.class).toRequest(), memory.allocator()));
-      case CHANGES -> scans.begin(changes(call.arguments(ShardCall.Changes.class), reader));
+      case CHANGES -> scans.begin(changes(call.arguments(ShardCall.Changes.class), shard, reader));
       case COMMITS -> ShardMessage.of(shard.commits(), ShardMessage.NOTHING);
       case STATISTICS -> ShardMessage.of(reader.statistics(), ShardMessage.NOTHING);
       case CONTENTS -> ShardMessage.of(reader.contents(), ShardMessage.NOTHING);
@@ -167,10 +168,23 @@ public final class ShardAnswers implements AutoCloseable {
         new RowMessages(schema, call.fields(), memory).encode(records));
   }
 
-  private BatchScan changes(ShardCall.Changes call, ShardReader reader) {
+  /** The asker may have heard of a snapshot from a replica that is ahead of this one. */
+  private static Snapshot awaitPart(ShardAccess shard, SnapshotDocument document) {
+    Snapshot wanted = document.toSnapshot();
+    if (shard.snapshots().stream().noneMatch(part -> isPartOf(wanted, part))) {
+      ShardAccess.awaitLatest(List.of(shard));
+    }
+    return wanted;
+  }
+
+  private static boolean isPartOf(Snapshot whole, Snapshot part) {
+    return part.name().equals(whole.name()) && part.createdAt().equals(whole.createdAt());
+  }
+
+  private BatchScan changes(ShardCall.Changes call, ShardAccess shard, ShardReader reader) {
     return reader.scanChanges(
         Optional.ofNullable(call.since()).map(SnapshotDocument::toSnapshot),
-        call.end().toSnapshot(),
+        awaitPart(shard, call.end()),
         call.selection(),
         memory.allocator());
   }
