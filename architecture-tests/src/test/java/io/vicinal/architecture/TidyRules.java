@@ -32,6 +32,7 @@ final class TidyRules {
               "EngineOptions", "options of an engine, each with a method that changes it alone"),
           Map.entry("FusedDocument", "the body of a request, whose keys are its parameters"),
           Map.entry("ScanDocument", "the body of a request, whose keys are its parameters"),
+          Map.entry("StorageOptions", "options of storage, each with a method that changes it"),
           Map.entry("SearchDocument", "the body of a request, whose keys are its parameters"),
           Map.entry("SearchOptions", "the same without its query vectors"),
           Map.entry(

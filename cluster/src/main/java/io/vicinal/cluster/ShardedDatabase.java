@@ -186,11 +186,8 @@ public final class ShardedDatabase implements VectorDatabase {
     OpenCollections collections = new OpenCollections(directory, context, options);
     teardown.add(collections::close);
     MembersFile known = MembersFile.open(directory, EntryHeader.NEWEST);
-    ReplicatedLogs started =
-        new BudgetedLogs(
-            EncryptedLogs.over(starting.apply(first), keys),
-            options.budget(),
-            ProcessLimit.ofProcess());
+    ReplicatedLogs encrypted = EncryptedLogs.over(starting.apply(first), keys);
+    var started = new BudgetedLogs(encrypted, options.budget(), ProcessLimit.ofProcess());
     teardown.add(started::close);
     VersionAgreement versions =
         new VersionAgreement(known, membership.node(), context.nodes()::names, started.peers());

@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import org.apache.arrow.vector.IntVector;
 import org.apache.arrow.vector.VarCharVector;
@@ -36,6 +36,7 @@ final class NodeChannel implements SearchChannel {
 
   private final RemoteCollection collection;
   private final RetryPolicy retry;
+  private final SplittableRandom jitter = new SplittableRandom(System.nanoTime());
   private final ArrayDeque<List<NearestQuery>> unanswered = new ArrayDeque<>();
   private @Nullable Supplier<NeighborStream> opening;
   private @Nullable NeighborStream stream;
@@ -114,7 +115,7 @@ final class NodeChannel implements SearchChannel {
   }
 
   private void pause(int attempt, VicinalException refusal) {
-    Duration pause = retry.pauseAfter(attempt, ThreadLocalRandom.current().nextDouble());
+    Duration pause = retry.pauseAfter(attempt, jitter.nextDouble());
     LOG.warn("attempt {} of a join failed, next in {}: {}", attempt, pause, refusal.getMessage());
     try {
       Thread.sleep(pause.toMillis());
