@@ -28,11 +28,12 @@
     <module>protocol</module>
     <module>client</module>
     <module>server</module>
-    <module>tools</module>
+    <!-- The two whose tests take longest begin first. -->
+    <module>spark-datasource</module>
     <module>flink-connector</module>
+    <module>tools</module>
     <module>kafka-connector</module>
     <module>embedding</module>
-    <module>spark-datasource</module>
     <module>benchmarks</module>
     <module>examples</module>
     <module>architecture-tests</module>

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ class ShardedKillIT {
           .withThreads(1, 1);
 
   @Test
+  @Tag("slow") // NodeProcessIT and ChaosIT kill nodes that write, too.
   void losesNoAcknowledgedWriteOfProcessesThatAreKilled(@TempDir Path path) {
     Map<Long, Long> acknowledged = new TreeMap<>();
     int lines = 0;

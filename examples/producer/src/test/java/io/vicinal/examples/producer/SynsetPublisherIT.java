@@ -41,6 +41,7 @@ class SynsetPublisherIT {
   private static final Clock CLOCK = Clock.fixed(Instant.ofEpochMilli(1_234_567), ZoneOffset.UTC);
 
   @Test
+  @Tag("slow") // QuickstartIT publishes to a real broker, too.
   void publishesToARealBrokerWhatTheReportSays(@TempDir Path data) throws Exception {
     List<Synset> synsets = WordNet.sample(PartOfSpeech.VERB, 100);
     PublishPlan plan = PublishPlan.of(synsets, 0.1, 0.2, 4, 1);
