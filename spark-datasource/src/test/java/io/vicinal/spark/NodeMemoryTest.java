@@ -39,9 +39,9 @@ final class NodeMemoryTest {
 
   @Test
   void aJoinGoesOnWhereTheNodeBrokeItOff() throws ClassNotFoundException {
-    spark.catalog("crowded", spark.uri(), Map.of("nearest-batch-rows", "4"));
+    spark.catalog("starved", spark.uri(), Map.of("nearest-batch-rows", "4"));
     spark.sql(
-        "CREATE TABLE crowded.crowded TBLPROPERTIES ('vector.v.dimension' = '4096',"
+        "CREATE TABLE starved.starved TBLPROPERTIES ('vector.v.dimension' = '4096',"
             + " 'vector.v.metric' = 'euclidean')"
             + " AS SELECT id, array_repeat(float(id), 4096) AS v FROM range(7)");
     UDF1<Long, Long> filling =
@@ -67,7 +67,7 @@ final class NodeMemoryTest {
           spark.rows(
               "SELECT n, id FROM (SELECT id AS n, array_repeat(float(filling(id) % 7), 4096) AS q"
                   + " FROM range(0, 60, 1, 1))"
-                  + " JOIN crowded.crowded APPROX NEAREST 1 BY DISTANCE vector_l2_distance(q, v)");
+                  + " JOIN starved.starved APPROX NEAREST 1 BY DISTANCE vector_l2_distance(q, v)");
 
       freed.join();
       assertThat(log.messages().get(0)).contains("not enough memory");
