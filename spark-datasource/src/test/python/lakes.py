@@ -8,7 +8,7 @@ import sys
 import time
 from pathlib import Path
 
-from object_store import maven_jars
+from maven import maven_jars
 from processes import ROOT, start_spark
 from pyspark.sql import SparkSession
 from releases import RELEASE, jar_under_test

@@ -9,6 +9,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
+import conda_forge
+from maven import maven_jars
 from processes import ROOT
 from pyarrow.fs import AwsStandardS3RetryStrategy, S3FileSystem
 
@@ -49,24 +51,13 @@ def s3a_jars() -> list[Path]:
     return maven_jars(list(S3A), INSTALLED)
 
 
-def maven_jars(artifacts: list[str], folder: Path) -> list[Path]:
-    jars = [folder / "{1}-{2}.jar".format(*artifact.split(":")) for artifact in artifacts]
-    for artifact, jar in zip(artifacts, jars, strict=True):
-        if not jar.exists():
-            subprocess.run(
-                ["./mvnw", "--quiet", "--non-recursive", "dependency:copy",
-                 f"-Dartifact={artifact}", f"-DoutputDirectory={folder}"], cwd=ROOT, check=True)
-    return jars
+def minio() -> Path:
+    return conda_forge.program("minio", "minio-server=2025.01.20.14.49.07")
 
 
 @contextmanager
 def running_store(folder: Path) -> Iterator[ObjectStore]:
     os.environ["AWS_EC2_METADATA_DISABLED"] = "true"
-    program = INSTALLED / "minio/bin/minio"
-    if not program.exists():
-        subprocess.run(
-            ["micromamba", "create", "--yes", "--quiet", "--prefix", INSTALLED / "minio",
-             "--channel", "conda-forge", "minio-server"], check=True)
     with socket.create_server(("127.0.0.1", 0)) as probe:
         address = f"127.0.0.1:{probe.getsockname()[1]}"
     environment = {
@@ -76,7 +67,7 @@ def running_store(folder: Path) -> Iterator[ObjectStore]:
     log = folder / "log"
     deadline = time.monotonic() + 300
     with log.open("w") as out, subprocess.Popen(
-        [program, "server", "--address", address, folder / "data"],
+        [minio(), "server", "--address", address, folder / "data"],
         env=environment, stdout=out, stderr=out,
     ) as server:
         try:

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from lakes import ICEBERG
-from object_store import maven_jars
+from maven import maven_jars
 from processes import HERE, ROOT, START_SECONDS
 from releases import packaged
 
