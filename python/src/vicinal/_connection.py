@@ -91,6 +91,7 @@ class Connection:
                 ("grpc.http2.max_pings_without_data", 0),
                 ("grpc.min_reconnect_backoff_ms", 2 * half_timeout),  # The connect timeout.
                 ("grpc.max_reconnect_backoff_ms", 1000),
+                ("grpc.dns_min_time_between_resolutions_ms", 1000),  # A node may have moved.
                 ("grpc.max_metadata_size", 1 << 20),  # Error messages can list every column.
                 ("grpc.enable_http_proxy", int(not address.is_loopback())),
             ],

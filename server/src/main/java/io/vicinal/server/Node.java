@@ -227,7 +227,7 @@ public final class Node implements AutoCloseable {
             AccessLog.CLIENTS);
     LOG.info("REST listens on {}", restUri());
     configuration.engine().models().ifPresent(models::loadAll);
-    NodeMembership link = NodeMembership.open(configuration);
+    NodeMembership link = NodeMembership.open(configuration, this::requireNotStopping);
     cluster = link;
     Encryption encryption = openBackups(configuration.keys().resolve(System.getenv()));
     ShardedDatabase opened = recoverDatabase(encryption, link.membership());

@@ -13,18 +13,19 @@ import java.util.Optional;
  */
 record NodeMembership(Membership membership) implements AutoCloseable {
   /**
-   * Reads the credentials, if there are any.
+   * Waits for its {@link BindAddress}, and reads the credentials, if there are any.
    *
+   * @param requireNotStopping throws to end the wait
    * @throws io.vicinal.api.VicinalException {@link io.vicinal.api.ErrorCode#INVALID_CONFIGURATION}
    *     when they cannot be used, or the node is none of the members
    */
-  static NodeMembership open(NodeConfiguration configuration) {
+  static NodeMembership open(NodeConfiguration configuration, Runnable requireNotStopping) {
     NodeConfiguration.Cluster cluster = configuration.cluster();
     if (cluster.members().isEmpty()) {
       return new NodeMembership(Membership.ALONE);
     }
     // Members are checked before anything is opened for them.
-    Membership plain =
+    Membership configured =
         new Membership(
             cluster.name(),
             cluster.node(),
@@ -32,6 +33,8 @@ record NodeMembership(Membership membership) implements AutoCloseable {
             cluster.replicas(),
             cluster.zone(),
             Optional.empty());
+    String host = cluster.host().orElse(configured.self().host());
+    Membership plain = configured.listeningOn(BindAddress.await(host, requireNotStopping));
     return new NodeMembership(
         cluster
             .authorities()

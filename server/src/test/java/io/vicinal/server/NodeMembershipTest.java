@@ -42,7 +42,24 @@ class NodeMembershipTest {
         "node 'c' is none of the members [a, b]");
   }
 
+  @Test
+  void listensAtItsBindAddressAndIsCalledAtItsOwn() {
+    try (NodeMembership link =
+        open("cluster.members=a=127.0.0.9:1", "cluster.node=a", "cluster.host=127.0.0.1")) {
+      assertThat(link.membership().listener().address()).isEqualTo("127.0.0.1:1");
+      assertThat(link.membership().self().address()).isEqualTo("127.0.0.9:1");
+    }
+  }
+
+  @Test
+  void refusesToListenEverywhereWithoutMutualTls() {
+    assertRefused(
+        ErrorCode.INVALID_CONFIGURATION,
+        () -> open(MEMBERS, "cluster.node=a", "cluster.host=0.0.0.0"),
+        "cluster.host has '0.0.0.0', which other machines may reach; expected cluster.authorities");
+  }
+
   private NodeMembership open(String... settings) {
-    return NodeMembership.open(TestNode.configuration(data, settings));
+    return NodeMembership.open(TestNode.configuration(data, settings), () -> {});
   }
 }

@@ -47,7 +47,7 @@ record ClusterDeployment(Membership membership) implements Deployment {
   @Override
   public ReplicatedLogs startLogs(Path directory, NodeFile node, RatisOptions options) {
     return RatisReplicatedLogs.start(
-        directory, membership.self(), membership.members(), options, membership.credentials());
+        directory, membership.listener(), membership.members(), options, membership.credentials());
   }
 
   @Override

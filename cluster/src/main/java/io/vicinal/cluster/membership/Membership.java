@@ -20,6 +20,7 @@ import java.util.UUID;
  * @param zone the failure domain of this node, such as a rack; empty if none
  * @param credentials with which they know each other over TLS, if they do; the caller closes them
  *     after the database
+ * @param bindHost where this node listens for the others; empty for its host among the members
  */
 public record Membership(
     String cluster,
@@ -27,7 +28,8 @@ public record Membership(
     List<LogMember> members,
     int replicas,
     String zone,
-    Optional<ReloadingCredentials> credentials) {
+    Optional<ReloadingCredentials> credentials,
+    Optional<String> bindHost) {
   /** A node without others. */
   public static final Membership ALONE = new Membership("", "", List.of(), 0, "", Optional.empty());
 
@@ -50,6 +52,17 @@ public record Membership(
     this(cluster, node, members, replicas, "", credentials);
   }
 
+  /** A node that listens where the others call it. */
+  public Membership(
+      String cluster,
+      String node,
+      List<LogMember> members,
+      int replicas,
+      String zone,
+      Optional<ReloadingCredentials> credentials) {
+    this(cluster, node, members, replicas, zone, credentials, Optional.empty());
+  }
+
   /** Copies the list. */
   public Membership {
     members = List.copyOf(members);
@@ -64,7 +77,12 @@ public record Membership(
 
   /** The same over TLS. */
   public Membership with(ReloadingCredentials tls) {
-    return new Membership(cluster, node, members, replicas, zone, Optional.of(tls));
+    return new Membership(cluster, node, members, replicas, zone, Optional.of(tls), bindHost);
+  }
+
+  /** The same with a bind address. */
+  public Membership listeningOn(String host) {
+    return new Membership(cluster, node, members, replicas, zone, credentials, Optional.of(host));
   }
 
   /** Whether there are no others, and the node keeps its logs by itself. */
@@ -99,6 +117,11 @@ public record Membership(
   /** This node among the members. */
   public LogMember self() {
     return members.stream().filter(each -> each.node().equals(node)).findAny().orElseThrow();
+  }
+
+  /** This node at its bind address. */
+  public LogMember listener() {
+    return new LogMember(node, bindHost.orElse(self().host()), self().port());
   }
 
   private static List<String> names(List<LogMember> members) {

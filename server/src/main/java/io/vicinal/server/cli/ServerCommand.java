@@ -1,5 +1,6 @@
 package io.vicinal.server.cli;
 
+import io.vicinal.server.NameCaches;
 import io.vicinal.server.Node;
 import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.NodeVersion;
@@ -38,6 +39,7 @@ final class ServerCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    NameCaches.shorten();
     NodeConfiguration configuration = NodeConfiguration.of(options.settings(System.getenv()));
     NodeLogging.configure(configuration.log());
     Node node = Node.of(configuration);

@@ -241,6 +241,7 @@ public record NodeConfiguration(
    * @param members all of them; none for a node alone
    * @param replicas how many of them have each shard of a new collection; 0 for all
    * @param zone the failure domain of this one; empty if none
+   * @param host where this one listens for them; empty for its host among the members
    * @param authorities who signed the certificates that they show each other; without them they
    *     talk in clear text
    */
@@ -250,9 +251,11 @@ public record NodeConfiguration(
       List<LogMember> members,
       int replicas,
       String zone,
+      Optional<String> host,
       Optional<Path> authorities) {
     /** A node without others. */
-    public static final Cluster NONE = new Cluster("", "", List.of(), 0, "", Optional.empty());
+    public static final Cluster NONE =
+        new Cluster("", "", List.of(), 0, "", Optional.empty(), Optional.empty());
 
     private void requireProtected(Tls tls) {
       if (authorities.isPresent() && tls.certificate().isEmpty()) {
@@ -263,22 +266,26 @@ public record NodeConfiguration(
                 + Options.TLS_CERTIFICATE.key()
                 + "; expected both");
       }
-      members.stream()
-          .filter(member -> authorities.isEmpty() && !isLoopback(member.host()))
-          .findFirst()
-          .ifPresent(
-              member -> {
-                throw new VicinalException(
-                    ErrorCode.INVALID_CONFIGURATION,
-                    Options.CLUSTER_MEMBERS.key()
-                        + " has '"
-                        + member.host()
-                        + "' on another machine; expected "
-                        + Options.CLUSTER_AUTHORITIES.key()
-                        + " and "
-                        + Options.TLS_CERTIFICATE.key()
-                        + " besides");
-              });
+      if (authorities.isEmpty() && !members.isEmpty()) {
+        members.forEach(
+            member -> requireLocal(Options.CLUSTER_MEMBERS, member.host(), " on another machine"));
+        host.ifPresent(
+            own -> requireLocal(Options.CLUSTER_HOST, own, ", which other machines may reach"));
+      }
+    }
+
+    private static void requireLocal(Option<?> option, String host, String problem) {
+      if (!isLoopback(host)) {
+        throw new VicinalException(
+            ErrorCode.INVALID_CONFIGURATION,
+            "%s has '%s'%s; expected %s and %s besides"
+                .formatted(
+                    option.key(),
+                    host,
+                    problem,
+                    Options.CLUSTER_AUTHORITIES.key(),
+                    Options.TLS_CERTIFICATE.key()));
+      }
     }
   }
 
@@ -347,6 +354,7 @@ public record NodeConfiguration(
                 settings.value(Options.CLUSTER_MEMBERS),
                 settings.value(Options.CLUSTER_REPLICAS),
                 settings.value(Options.CLUSTER_ZONE),
+                settings.value(Options.CLUSTER_HOST),
                 settings.value(Options.CLUSTER_AUTHORITIES)),
             new Federation(settings.value(Options.FEDERATION_CLUSTERS_FILE)),
             new Log(settings.value(Options.LOG_FORMAT), settings.value(Options.LOG_LEVEL)),

@@ -182,6 +182,14 @@ public final class Options {
       new Option<>(
           "cluster.zone", ValueType.word(), "", "This node's failure domain, such as a rack.");
 
+  /** Where a node listens for the others. */
+  public static final Option<Optional<String>> CLUSTER_HOST =
+      new Option<>(
+          "cluster.host",
+          ValueType.optionalHost(),
+          "",
+          "Bind address of the Raft port, if not this node's host in cluster.members.");
+
   /** Whose certificates nodes show each other. */
   public static final Option<Optional<Path>> CLUSTER_AUTHORITIES =
       new Option<>(
@@ -266,6 +274,7 @@ public final class Options {
           CLUSTER_MEMBERS,
           CLUSTER_REPLICAS,
           CLUSTER_ZONE,
+          CLUSTER_HOST,
           CLUSTER_AUTHORITIES,
           FEDERATION_CLUSTERS_FILE,
           EMBEDDING_MODELS,

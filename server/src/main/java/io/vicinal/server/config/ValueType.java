@@ -186,6 +186,15 @@ public record ValueType<T>(
         });
   }
 
+  /** A {@link #host}, or nothing. */
+  static ValueType<Optional<String>> optionalHost() {
+    return new ValueType<>(
+        host().expected(),
+        text ->
+            Optional.of(host().parse().apply(text))
+                .filter(host -> text.isEmpty() || host.isPresent()));
+  }
+
   /** The name or number of an address of this machine. */
   static ValueType<String> host() {
     return new ValueType<>(

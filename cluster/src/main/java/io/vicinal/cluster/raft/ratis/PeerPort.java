@@ -6,6 +6,8 @@ import io.vicinal.cluster.peer.PeerHandler;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.raft.LogMember;
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -14,11 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import javax.net.ssl.SSLHandshakeException;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
@@ -33,9 +36,6 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 final class PeerPort implements Peers, AutoCloseable {
   /** Sealing a segment and copying a large file take their time. */
   private static final long TIMEOUT_SECONDS = 600;
-
-  /** How long a node may be silent that is asked something, and then not even answer a ping. */
-  private static final long SILENCE_SECONDS = 10;
 
   private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
   private final Optional<SslContext> tls;
@@ -56,17 +56,18 @@ final class PeerPort implements Peers, AutoCloseable {
 
   /** Adds the way to a member, in the place of a former one. */
   void connect(LogMember member) {
-    NettyChannelBuilder builder =
-        NettyChannelBuilder.forAddress(member.host(), member.port())
-            .maxInboundMessageSize(Integer.MAX_VALUE)
-            .keepAliveTime(SILENCE_SECONDS, TimeUnit.SECONDS)
-            .keepAliveTimeout(SILENCE_SECONDS, TimeUnit.SECONDS);
-    tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
-    ManagedChannel former = channels.put(member.node(), builder.build());
+    ManagedChannel channel =
+        PeerChannel.open(member.node(), member.address(), tls, UnaryOperator.identity());
+    ManagedChannel former = channels.put(member.node(), channel);
     if (former != null) {
       // What is under way on it is answered.
       former.shutdown();
     }
+  }
+
+  /** With which it calls the others, if they use TLS. */
+  Optional<SslContext> tls() {
+    return tls;
   }
 
   /** Answers the others from now on. */
@@ -76,7 +77,9 @@ final class PeerPort implements Peers, AutoCloseable {
 
   /** Adds the service to the server of the logs. */
   NettyServerBuilder addTo(NettyServerBuilder server) {
-    return server.addService(service()).permitKeepAliveTime(SILENCE_SECONDS / 2, TimeUnit.SECONDS);
+    return server
+        .addService(service())
+        .permitKeepAliveTime(PeerChannel.SILENCE_SECONDS / 2, TimeUnit.SECONDS);
   }
 
   private ServerServiceDefinition service() {
@@ -107,16 +110,7 @@ final class PeerPort implements Peers, AutoCloseable {
     CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
     ClientCalls.asyncUnaryCall(
         channel.newCall(PeerMessages.ASK, options), request, new Answer(node, answer));
-    return answer
-        .whenComplete(
-            (message, failure) -> {
-              if (failure != null) {
-                // By itself gRPC would try to connect again after up to two minutes, and until
-                // then refuse.
-                channel.resetConnectBackoff();
-              }
-            })
-        .thenApply(PeerMessages::decode);
+    return answer.thenApply(PeerMessages::decode);
   }
 
   private record Answer(String node, CompletableFuture<ByteBuffer> result)
@@ -129,9 +123,11 @@ final class PeerPort implements Peers, AutoCloseable {
     @Override
     public void onError(Throwable failure) {
       Status status = Status.fromThrowable(failure);
+      boolean hadNoEffect =
+          isRefused(status) || RecipientCheck.hasRejected(Status.trailersFromThrowable(failure));
       result.completeExceptionally(
           new VicinalException(
-              isRefused(status) ? ErrorCode.UNAVAILABLE : ErrorCode.UNKNOWN_OUTCOME,
+              hadNoEffect ? ErrorCode.UNAVAILABLE : ErrorCode.UNKNOWN_OUTCOME,
               "node " + node + " did not respond: " + status.getCode() + " " + reason(status),
               failure));
     }
@@ -144,7 +140,10 @@ final class PeerPort implements Peers, AutoCloseable {
     /** Whether no connection was made, and nothing sent. */
     private static boolean isRefused(Status status) {
       for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
-        if (cause instanceof ConnectException) {
+        if (cause instanceof ConnectException
+            || cause instanceof UnknownHostException
+            || cause instanceof NoRouteToHostException
+            || cause instanceof SSLHandshakeException) {
           return true;
         }
       }

@@ -112,7 +112,7 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
   /**
    * Starts a server for logs that this node keeps with others, which reach it at its address.
    *
-   * @param self which of the members this is
+   * @param self which of the members this is, with the address to listen at
    * @param members all nodes that it talks to
    * @param tls with authorities, for members that show each other certificates; that of a member
    *     has to be for the host of its {@link LogMember}, and whoever has one is believed to be the
@@ -209,7 +209,12 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
         new DurableAcknowledgements(group -> synced(machines.get(group)), Duration.ofSeconds(1));
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters,
-        (builder, types) -> port.addTo(builder.intercept(gate).intercept(acknowledgements)));
+        (builder, types) ->
+            port.addTo(
+                builder
+                    .intercept(gate)
+                    .intercept(acknowledgements)
+                    .intercept(new RecipientCheck(node))));
     RaftServer server =
         RaftServer.newBuilder()
             .setServerId(RaftPeerId.valueOf(node))
@@ -220,6 +225,7 @@ public final class RatisReplicatedLogs implements ReplicatedLogs {
             .build();
     RatisSettings.storage(properties, directory);
     try {
+      RaftChannels.install(server, port.tls());
       server.start();
     } catch (IOException | RuntimeException | Error e) {
       closeAfter(e, server);

@@ -1,0 +1,73 @@
+package io.vicinal.cluster.raft.ratis;
+
+import static io.vicinal.testkit.Refusal.assertRefused;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.cluster.raft.LogMember;
+import io.vicinal.core.engine.FutureValue;
+import io.vicinal.testkit.TestPorts;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerRpc;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Node a has the address at which it expects node b, and so calls itself. */
+class RecipientCheckIT {
+  private static final String REJECTION = "node 'a' answers at the address of node 'b'";
+
+  private final LogMember a = new LogMember("a", "127.0.0.1", TestPorts.reserve());
+  private final LogMember b = new LogMember("b", a.host(), a.port());
+  private final RatisReplicatedLogs logs;
+
+  RecipientCheckIT(@TempDir Path folder) {
+    logs =
+        RatisReplicatedLogs.start(folder, a, List.of(a, b), RatisOptions.DEFAULT, Optional.empty());
+    logs.answer(CompletableFuture::completedFuture);
+  }
+
+  @AfterEach
+  void stop() {
+    logs.close();
+  }
+
+  @Test
+  void aRequestForAnotherNodeIsSafeToRetry() {
+    assertRefused(ErrorCode.UNAVAILABLE, () -> ask("b"), REJECTION);
+    assertThat(ask("a").remaining()).isEqualTo(3);
+  }
+
+  @Test
+  void noNodeVotesForAnother() {
+    RaftServerRpc rpc = RatisFields.read(logs, "server", RaftServer.class).getServerRpc();
+    RaftPeer peer = RatisReplicatedLogs.peer(b);
+    rpc.addRaftPeers(List.of(peer));
+    RequestVoteRequestProto request =
+        RequestVoteRequestProto.newBuilder()
+            .setServerRequest(
+                RaftRpcRequestProto.newBuilder().setReplyId(peer.getId().toByteString()))
+            .build();
+
+    // A vote has a short deadline, which a busy machine may miss.
+    await()
+        .atMost(Replica.PATIENCE)
+        .untilAsserted(
+            () ->
+                assertThatThrownBy(() -> rpc.requestVote(request)).hasMessageContaining(REJECTION));
+  }
+
+  private ByteBuffer ask(String node) {
+    return FutureValue.of(logs.peers().ask(node, ByteBuffer.allocate(3)));
+  }
+}
