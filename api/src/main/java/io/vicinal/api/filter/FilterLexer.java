@@ -48,7 +48,7 @@ final class FilterLexer {
   private static final int TOKEN_BYTES = 80;
 
   private static final String ONE_CHARACTER_SYMBOLS = "(),.=<>?";
-  private static final List<String> TWO_CHARACTER_SYMBOLS = List.of("<=", ">=", "<>", "!=");
+  private static final List<String> TWO_CHARACTER_SYMBOLS = List.of("<=", ">=", "<>", "!=", "==");
   private static final String WITHOUT_BRACKETS =
       "a key after a dot, as in m.a or m.\"my key\"; for a list ARRAY_CONTAINS(tags, 'a'),"
           + " for several values IN (1, 2)";

@@ -172,7 +172,17 @@ public final class FilterParser {
     if (skipWord("NOT")) {
       return new Filter.Not(membership(field, "IN, BETWEEN or LIKE"));
     }
+    if (endsCondition(peek())) {
+      return new Filter.Comparison(field, Operator.EQUAL, true);
+    }
     return membership(field, OPERATOR);
+  }
+
+  private static boolean endsCondition(Token token) {
+    return token.kind() == Kind.END
+        || token.isSymbol(")")
+        || token.isWord("AND")
+        || token.isWord("OR");
   }
 
   private Filter isNull(FieldReference field) {
@@ -338,6 +348,9 @@ public final class FilterParser {
   }
 
   private static Optional<Operator> operator(Token token) {
+    if (token.isSymbol("==")) {
+      return Optional.of(Operator.EQUAL);
+    }
     if (token.isSymbol("!=")) {
       return Optional.of(Operator.NOT_EQUAL);
     }

@@ -8,11 +8,12 @@
  * and       = not { AND not }
  * not       = NOT not | '(' filter ')' | ARRAY_CONTAINS '(' field ',' literal ')' | predicate
  *           | TRUE | FALSE
- * predicate = field ( = | <> | != | < | <= | > | >= ) literal
+ * predicate = field ( = | == | <> | != | < | <= | > | >= ) literal
  *           | field [NOT] IN '(' literal { ',' literal } ')'
  *           | field [NOT] BETWEEN literal AND literal
  *           | field [NOT] LIKE string [ESCAPE string]
  *           | field IS [NOT] NULL
+ *           | field                                  -- as field = TRUE
  * field     = name { '.' name }
  * name      = letters, digits and _ | "anything" | `anything`
  * literal   = integer | decimal | string | TRUE | FALSE | DATE string | TIMESTAMP string

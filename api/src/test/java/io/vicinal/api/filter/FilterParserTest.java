@@ -44,10 +44,16 @@ class FilterParserTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"=,EQUAL", "<>,NOT_EQUAL", "!=,NOT_EQUAL", "<,LESS", "<=,LESS_OR_EQUAL"})
+  @CsvSource({"=,EQUAL", "==,EQUAL", "<>,NOT_EQUAL", "!=,NOT_EQUAL", "<,LESS", "<=,LESS_OR_EQUAL"})
   void readsComparisonOperators(String symbol, Operator operator) {
     assertThat(FilterParser.parse("year" + symbol + "7"))
         .isEqualTo(new Filter.Comparison(YEAR, operator, 7L));
+  }
+
+  @Test
+  void readsAFieldAloneAsABoolean() {
+    assertThat(FilterParser.parse("a AND (NOT b.c OR d) AND e"))
+        .isEqualTo(FilterParser.parse("a = TRUE AND (NOT b.c = TRUE OR d = TRUE) AND e = TRUE"));
   }
 
   @Test
@@ -158,7 +164,7 @@ class FilterParserTest {
       quoteCharacter = '"',
       value = {
         "year = ) | position 8: found a symbol ) | a literal",
-        "year | position 5: found the end | an operator",
+        "year of | position 6: found a name of | an operator",
         "year = 1 year | position 10: found a name year | AND, OR or the end",
         "year = NULL | found a name NULL | IS NULL",
         "year LIKE '%x!' ESCAPE '!' | pattern '%x!' | after the escape",
