@@ -9,6 +9,10 @@ final class AnswerFormat {
   @Option(names = "--json", description = "Print one JSON document instead of lines.")
   private boolean json;
 
+  boolean isJson() {
+    return json;
+  }
+
   /** Prints the document or the lines, whichever is wanted. */
   void print(NodeTarget target, Object document, List<String> lines) {
     target.print(json ? List.of(Json.writeTree(document).toPrettyString()) : lines);

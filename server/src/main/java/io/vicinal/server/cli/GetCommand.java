@@ -76,7 +76,7 @@ final class GetCommand extends ReadCommand {
             Objects.requireNonNullElse(limit, DEFAULT_LIMIT),
             orderBy.stream().map(GetCommand::sortKey).toList(),
             cursor);
-    JsonNode page = show("/scan", scan, GetCommand::table);
+    JsonNode page = show("/scan", scan, this::records);
     if (page.has("next")) {
       target().warn("for the next page, add --cursor " + page.path("next").asText());
     }
@@ -86,7 +86,7 @@ final class GetCommand extends ReadCommand {
     IdsDocument wanted =
         new IdsDocument(
             ids.stream().<JsonNode>map(TextNode::valueOf).toList(), fields.projection());
-    int found = show("/records/get", wanted, GetCommand::table).path("records").size();
+    int found = show("/records/get", wanted, this::records).path("records").size();
     if (found < ids.size()) {
       target().warn("found " + found + " of " + ids.size() + " ids");
     }
@@ -99,7 +99,7 @@ final class GetCommand extends ReadCommand {
         false);
   }
 
-  private static List<String> table(JsonNode answer) {
-    return TextTable.of(answer.path("records"));
+  private List<String> records(JsonNode answer) {
+    return table(answer.path("records"));
   }
 }

@@ -1,6 +1,7 @@
 package io.vicinal.server.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vicinal.protocol.CollectionDescription;
 import java.util.List;
 import java.util.function.Function;
 import picocli.CommandLine.Mixin;
@@ -23,8 +24,15 @@ abstract class ReadCommand implements Runnable {
   /** Prints the answer of a route of the collection, or its lines, and returns the answer. */
   JsonNode show(String route, Object request, Function<JsonNode, List<String>> lines) {
     JsonNode answer = target.client().query(target.path(collection) + route, request);
-    format.print(target, answer, lines.apply(answer));
+    format.print(target, answer, format.isJson() ? List.of() : lines.apply(answer));
     return answer;
+  }
+
+  /** Records of the collection as lines. */
+  List<String> table(JsonNode records) {
+    CollectionDescription described =
+        target.client().get(target.path(collection), CollectionDescription.class);
+    return TextTable.ofRecords(records, described.collection().toSpec().schema());
   }
 
   NodeTarget target() {

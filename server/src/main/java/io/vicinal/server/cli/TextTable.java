@@ -1,8 +1,11 @@
 package io.vicinal.server.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Printable;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,12 +32,29 @@ final class TextTable {
 
   /** A header and a line for each object of an array, with control characters escaped. */
   static List<String> of(JsonNode rows) {
+    return of(rows, columns(rows));
+  }
+
+  /** As above, with the columns in the schema's order, and the key only as the id. */
+  static List<String> ofRecords(JsonNode rows, CollectionSchema schema) {
+    List<String> order = schema.layout().order();
+    return of(
+        rows,
+        columns(rows).stream()
+            .filter(column -> column.group().isEmpty() || !column.name().equals(schema.idColumn()))
+            .sorted(
+                Comparator.comparingInt(
+                    column -> column.group().isEmpty() ? -1 : order.indexOf(column.name())))
+            .toList());
+  }
+
+  private static List<String> of(JsonNode rows, Collection<Column> columns) {
     if (rows.isEmpty()) {
       return List.of("no records");
     }
     List<StringBuilder> lines =
         Stream.generate(StringBuilder::new).limit(rows.size() + 1L).toList();
-    for (Column column : columns(rows)) {
+    for (Column column : columns) {
       List<String> cells = new ArrayList<>(List.of(Printable.of(column.name())));
       rows.forEach(row -> cells.add(column.cell(row)));
       int widest = cells.stream().mapToInt(TextTable::width).max().orElseThrow();

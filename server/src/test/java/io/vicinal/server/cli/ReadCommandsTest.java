@@ -66,6 +66,20 @@ class ReadCommandsTest {
                         List.of("a", "a", "b", "c").subList(0, 2 * id)))));
       }
     }
+    node.post(
+        "/v1/collections",
+        """
+        {'name': 'shop', 'primaryKey': ['SKU'], 'columns': ['Day', 'SKU', 'v', 'Qty'],
+         'attributes': {'Qty': 'int32', 'Day': 'date'},
+         'vectors': {'v': {'dimension': 1, 'metric': 'euclidean'}}}
+        """);
+    node.post(
+        "/v1/collections/shop/records",
+        """
+        {'records': [{'id': 1, 'vectors': {'v': [1]}, 'attributes': {'Qty': 5}},
+                     {'id': 2, 'vectors': {'v': [2]}, 'attributes': {'Day': '2026-01-31'}}]}
+        """);
+    node.post("/v1/collections/shop/snapshots", "{'name': 'monday'}");
     String at = "--node=" + node.node().restUri();
     admin = Outcome.of("keys", "create", "ops", "--role=admin", at).out().strip();
     reader =
@@ -108,6 +122,17 @@ class ReadCommandsTest {
     assertThat(run("get", "2", "7").err()).contains("1 of 2");
     assertThat(run("get", "2", "--fields=all").out()).contains("A dog barks", "...");
     assertThat(run("get", "2", "--limit=1").code()).isEqualTo(ExitCodes.USAGE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"shop", "shop@monday"})
+  void aTableHasTheDeclaredOrderAndTheKeyOnce(String name) {
+    Outcome shown =
+        Outcome.of("get", name, "--node=" + node.node().restUri(), "--api-key=" + reader);
+
+    assertThat(shown.out().lines())
+        .as(shown.err())
+        .containsExactly("id  Day         Qty", "1               5", "2   2026-01-31");
   }
 
   @Test
