@@ -115,7 +115,11 @@ final class Exchange {
       if (!names.contains(name)) {
         throw new VicinalException(
             ErrorCode.INVALID_ARGUMENT,
-            "unknown query parameter '" + name + "'; " + NearestName.hint(name, names));
+            "unknown query parameter '"
+                + name
+                + "'; "
+                + NearestName.hint(name, names)
+                + (call.method().equals("POST") ? " (other options belong in the JSON body)" : ""));
       }
     }
   }
