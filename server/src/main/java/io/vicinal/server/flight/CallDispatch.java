@@ -15,6 +15,9 @@ import java.util.concurrent.Executor;
  * completion, which together cost more than a search. So an action is received on the transport's
  * thread, and only its work goes to the pool. That thread thus copies the body, which the limit of
  * messages bounds. All events of other calls go to the pool.
+ *
+ * <p>A search on the transport's thread would cost a quarter less. But a search may wait for
+ * memory, a log or a peer, and would then stall every connection of that thread.
  */
 final class CallDispatch implements ServerCallExecutorSupplier, ServerInterceptor {
   private static final Executor TRANSPORT = Runnable::run;
