@@ -27,7 +27,7 @@ def parser() -> commandline.Parser:
     add = made.add_argument
     add("--rows", type=positive, default=50_000, metavar="N", help="of an upsert; default 50000")
     add("--queries", type=positive, default=5000, metavar="N", help="of a search; default 5000")
-    add("--rounds", type=positive, default=12, metavar="N", help="default 12")
+    add("--rounds", type=positive, default=40, metavar="N", help="default 40")
     options.add_out(add, "python.md goes")
     return made
 
