@@ -67,7 +67,7 @@ export interface SegmentExplanation {
 }
 
 export interface Writers {
-  writers: { writer: string; number: number; epoch: number }[];
+  writers: { writer: string; number: number; epoch: number; idleMillis?: number }[];
   staged?: { batches: number; bytes: number; oldestMillis: number };
 }
 

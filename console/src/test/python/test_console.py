@@ -183,7 +183,9 @@ def test_writers_are_followed_live(tab: Tab, node: Node) -> None:
     commit("kafka:g/t/0", 2**62 + 1)
     tab.open("collections/events/writers")
     commit("kafka:g/t/0", 2**62 + 4)
-    tab.shows("+3Committing")
+    tab.shows("Committing")
+    assert tab.column("Writers", "Since this page opened") == ["+3"]
+    assert tab.column("Writers", "Lag")[0].endswith("s")
     assert tab.column("Writers", "Last transaction") == [str(2**62 + 4)]
     tab.click("Measure")
     tab.shows("The newest is 2020-01-01T00:00:00Z")

@@ -53,14 +53,14 @@ export function writersPage(collection) {
             "Jobs appear here once they use transactions. Plain upserts have no writer.",
           ),
       note(
-        "Commit lag is the age of the oldest staged batch. A Kafka writer's transaction is its next offset.",
+        "A writer's lag is the time since its last commit. Commit lag is the age of the oldest staged batch. A Kafka writer's transaction is its next offset.",
       ),
     ];
   });
   return [progress, eventTimeLag(collection)];
 }
 
-/** The node keeps no times of commits, so the page notes when it sees a number change. */
+/** A node without shard 0 has no times of commits, so the page also notes when a number changes. */
 function observer() {
   /** @type {Map<string, {first: bigint, last: bigint, changed: number}>} */
   const seen = new Map();
@@ -72,7 +72,7 @@ function observer() {
     return {
       ...writer,
       advance: number - before.first,
-      idleMillis: Math.round((now - changed) / 1000) * 1000,
+      idleMillis: Math.round((writer.idleMillis ?? now - changed) / 1000) * 1000,
     };
   };
 }
@@ -89,14 +89,16 @@ function writerTable(rows) {
       "number",
     ],
     [
+      "Lag",
+      ({ number, idleMillis }) => (number ? duration(idleMillis) : "no commit yet"),
+      "number",
+    ],
+    [
       "State",
       ({ advance, idleMillis }) =>
         advance && idleMillis < ACTIVE_MILLIS
           ? badge({ tone: "good", text: "Committing" })
-          : badge({
-              tone: "plain",
-              text: idleMillis ? `No commit seen for ${duration(idleMillis)}` : "Watching",
-            }),
+          : badge({ tone: "plain", text: idleMillis < ACTIVE_MILLIS ? "Watching" : "Idle" }),
     ],
   ]);
 }

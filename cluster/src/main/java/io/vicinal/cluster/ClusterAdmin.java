@@ -4,15 +4,19 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.assembly.NodeParts;
+import io.vicinal.cluster.collection.OpenCollection;
 import io.vicinal.cluster.metadata.Aliases;
 import io.vicinal.cluster.raft.LogMember;
 import io.vicinal.cluster.rebalance.Rebalancer;
 import io.vicinal.cluster.transaction.StagedUse;
+import io.vicinal.cluster.transaction.TransactionMaintenance;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.ClusterNode;
 import io.vicinal.core.catalog.ShardLayout;
 import io.vicinal.core.ledger.Writers;
 import io.vicinal.protocol.WritersDocument;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -46,25 +50,24 @@ public final class ClusterAdmin {
   /** The writers of a collection, and the staged batches of it that this node holds. */
   public WritersDocument writers(String collection) {
     Writers writers = new ShardedCollection(parts.lifecycle().find(collection)).writers();
-    // Only the first shard knows of every staged batch.
-    Optional<StagedUse> staged =
-        parts
-            .collections()
-            .find(collection)
-            .filter(open -> open.shard(0).isPresent())
-            .map(open -> open.stagedUse(System.nanoTime()));
+    Optional<OpenCollection> open = parts.collections().find(collection);
+    Optional<TransactionMaintenance> first = open.flatMap(OpenCollection::transactionsOfFirstShard);
+    long now = System.nanoTime();
+    List<WritersDocument.Writer> listed = new ArrayList<>();
+    for (String name : writers.names()) {
+      long number = writers.lastCommitted(name);
+      Long idleMillis =
+          first.isEmpty() || number == 0
+              ? null
+              : first.get().sinceCommit(name, number, now).toMillis();
+      listed.add(new WritersDocument.Writer(name, number, writers.epoch(name), idleMillis));
+    }
+    if (first.isEmpty()) {
+      return new WritersDocument(listed, null);
+    }
+    StagedUse use = open.orElseThrow().stagedUse(now);
     return new WritersDocument(
-        writers.names().stream()
-            .map(
-                name ->
-                    new WritersDocument.Writer(
-                        name, writers.lastCommitted(name), writers.epoch(name)))
-            .toList(),
-        staged
-            .map(
-                use ->
-                    new WritersDocument.Staged(use.parts(), use.bytes(), use.oldest().toMillis()))
-            .orElse(null));
+        listed, new WritersDocument.Staged(use.parts(), use.bytes(), use.oldest().toMillis()));
   }
 
   /**

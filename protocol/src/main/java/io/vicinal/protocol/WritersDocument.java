@@ -15,8 +15,10 @@ public record WritersDocument(List<Writer> writers, @Nullable Staged staged) {
    *
    * @param number of its last transaction; 0 before the first
    * @param epoch of its latest claim; 0 if it was never claimed
+   * @param idleMillis since this node saw that transaction, or opened the first shard; absent
+   *     without either
    */
-  public record Writer(String writer, long number, long epoch) {}
+  public record Writer(String writer, long number, long epoch, @Nullable Long idleMillis) {}
 
   /** Staged batches, with the age of the oldest. */
   public record Staged(long batches, long bytes, long oldestMillis) {}

@@ -153,6 +153,11 @@ public final class OpenCollection {
     here.values().forEach(each -> each.transactions().run(now));
   }
 
+  /** Of the first shard, if it is here: it alone knows all writers and staged batches. */
+  public Optional<TransactionMaintenance> transactionsOfFirstShard() {
+    return Optional.ofNullable(here.get(0)).map(Replica::transactions);
+  }
+
   /** The staged parts in the shards that are here. */
   public StagedUse stagedUse(long now) {
     return StagedUse.of(here.values().stream().map(Replica::transactions).toList(), now);

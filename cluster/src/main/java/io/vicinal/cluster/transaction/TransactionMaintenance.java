@@ -39,6 +39,7 @@ public final class TransactionMaintenance {
   private final BooleanSupplier leads;
   private final TwoPhaseCommit commits;
   private final Map<UUID, Long> firstSeen = new ConcurrentHashMap<>();
+  private final CommitTimes commitTimes = new CommitTimes();
   private CompletableFuture<?> underway = CompletableFuture.completedFuture(null);
   private long decidedBefore;
   private CompletableFuture<Long> everywhere = CompletableFuture.completedFuture(0L);
@@ -69,6 +70,7 @@ public final class TransactionMaintenance {
    */
   public void run(long now) {
     Ledger ledger = engine.ledger();
+    commitTimes.observe(ledger.writers(), now);
     forgetOldStates(ledger, now);
     List<UUID> abandoned = abandoned(ledger, now);
     // A decision that is new since the last call is most likely in the hands of its committer.
@@ -85,6 +87,11 @@ public final class TransactionMaintenance {
           "{} discards staged batches that nobody has committed in time: {}", shard, abandoned);
       watch(commits.discard(abandoned));
     }
+  }
+
+  /** The time since {@link #run} first saw a writer's last commit; for any thread. */
+  public Duration sinceCommit(String writer, long number, long now) {
+    return commitTimes.since(writer, number, now);
   }
 
   /** The parts that the replica holds; for any thread. */

@@ -75,7 +75,8 @@ class ClusterTransactionIT {
         ShardedCollection each = cluster.node(node).collection("points");
         assertThat(each.lastCommitted("bulk")).isOne();
         assertThat(repeated(() -> cluster.node(node).admin().writers("points")).writers())
-            .contains(new WritersDocument.Writer("bulk", 1, claim.epoch()));
+            .usingRecursiveFieldByFieldElementComparatorIgnoringFields("idleMillis")
+            .contains(new WritersDocument.Writer("bulk", 1, claim.epoch(), null));
         assertThat(Points.census(each)).as(node).isEqualTo(Map.of(-1L, 100L));
       }
     }

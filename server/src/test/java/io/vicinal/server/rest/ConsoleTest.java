@@ -173,7 +173,8 @@ class ConsoleTest {
     assertThat(node.get("/v1/collections/latest/writers").body().replace('"', '\''))
         .matches(
             "\\Q{'writers':[{'writer':'claimed','number':0,'epoch':\\E[1-9]\\d*"
-                + "\\Q},{'writer':'job','number':7,'epoch':0}],'staged':{'batches':1,\\E.*");
+                + "\\Q},{'writer':'job','number':7,'epoch':0,'idleMillis':\\E\\d+"
+                + "\\Q}],'staged':{'batches':1,\\E.*");
   }
 
   @Test
