@@ -11,6 +11,7 @@ from vicinal._inference import Vector
 from vicinal._result import Result
 from vicinal._search import SearchOptions
 from vicinal._sql import literal
+from vicinal._tracing import tracing
 from vicinal._transaction import Transaction
 from vicinal._upload import WriteResult
 from vicinal.errors import (
@@ -50,4 +51,5 @@ __all__ = [
     "WriteResult",
     "connect",
     "literal",
+    "tracing",
 ]

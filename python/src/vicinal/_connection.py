@@ -20,6 +20,7 @@ from vicinal import _json, errors
 from vicinal._address import DEFAULT_PORT, Address
 from vicinal._progress import Progress
 from vicinal._retry import Retry
+from vicinal._tracing import current_traceparent
 
 T = TypeVar("T")
 
@@ -76,8 +77,8 @@ class Connection:
         self.address = address
         self.settings = settings
         self.read = {"consistency": settings.consistency} if settings.consistency else None
-        headers = [(b"authorization", address.authorization(api_key))] if api_key else []
-        self.options = flight.FlightCallOptions(headers=headers)
+        self._headers = [(b"authorization", address.authorization(api_key))] if api_key else []
+        self._untraced = flight.FlightCallOptions(headers=self._headers)
         self._trailers = _TrailersFactory()
         # Pings tell a dead node from a long call, which a deadline cannot.
         half_timeout = int(settings.timeout * 500)
@@ -97,6 +98,14 @@ class Connection:
             ],
             **address.tls_arguments(),
         )
+
+    @property
+    def options(self) -> flight.FlightCallOptions:
+        """For a call that begins now."""
+        if trace := current_traceparent():
+            headers = [*self._headers, (b"traceparent", trace.encode())]
+            return flight.FlightCallOptions(headers=headers)
+        return self._untraced
 
     def close(self) -> None:
         """The channel goes with its last call: pyarrow's close() would free it under them."""

@@ -115,7 +115,7 @@ def test_pyarrow_examples(node, docs):
 
 def test_metrics_are_those_of_the_table(node, docs):
     page = (docs / "reference/metrics.md").read_text(encoding="utf-8")
-    names = re.findall(r"`(vicinal_\w+)[`{]", page)
+    names = re.findall(r"`(vicinal_\w+)[`{]", page.partition("## Conditional metrics")[0])
     collection = {"name": "twice", "vectors": {"v": {"dimension": 1, "metric": "dot"}}}
     client = node.connect()
     create = pyarrow.flight.Action("create-collection", json.dumps(collection).encode())

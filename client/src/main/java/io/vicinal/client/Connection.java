@@ -7,6 +7,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TraceContext;
 import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.protocol.LayoutHeader;
 import java.io.ByteArrayInputStream;
@@ -210,6 +211,7 @@ final class Connection implements AutoCloseable {
     FlightCallHeaders headers = new FlightCallHeaders();
     headers.insert(LayoutHeader.NAME, LayoutHeader.STORAGE);
     options.apiKey().ifPresent(key -> headers.insert("authorization", "Bearer " + key));
+    Tracing.traceparent().ifPresent(trace -> headers.insert(TraceContext.HEADER, trace));
     return new CallOption[] {new HeaderCallOption(headers)};
   }
 

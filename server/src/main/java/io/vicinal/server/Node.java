@@ -34,6 +34,7 @@ import io.vicinal.server.flight.FlightOptions;
 import io.vicinal.server.flight.FlightService;
 import io.vicinal.server.health.Readiness;
 import io.vicinal.server.logging.AccessLog;
+import io.vicinal.server.logging.SlowSearchLog;
 import io.vicinal.server.metrics.MeasuredDatabase;
 import io.vicinal.server.metrics.NodeMetrics;
 import io.vicinal.server.rest.BackupService;
@@ -99,24 +100,13 @@ public final class Node implements AutoCloseable {
     this.metrics = NodeMetrics.create(NodeVersion.current(), this::openDatabase, this::logs);
     this.metrics.observeLogStorage(this::logStorage);
     this.metrics.observeCopies(this::openDatabase, this::newestBackups);
-    this.metrics.observeCache(
-        () ->
-            Optional.ofNullable(database)
-                .map(ShardedDatabase::status)
-                .map(DatabaseStatus::cacheUse)
-                .orElse(CacheUse.NONE));
-    this.metrics.observeUnindexedRows(
-        () ->
-            Optional.ofNullable(database)
-                .map(ShardedDatabase::status)
-                .map(DatabaseStatus::unindexedRows)
-                .orElse(0L));
-    this.metrics.observeStaging(
-        () ->
-            Optional.ofNullable(database)
-                .map(ShardedDatabase::status)
-                .map(DatabaseStatus::stagedUse)
-                .orElse(Map.of()));
+    this.metrics.observeCache(() -> status().map(DatabaseStatus::cacheUse).orElse(CacheUse.NONE));
+    this.metrics.observeSlowSearches(new SlowSearchLog(configuration.log().slowSearch()));
+    this.metrics.observeHealth(
+        readiness, configuration.dataDirectory(), () -> tls.map(TlsIdentity::expiry));
+    this.metrics.observeCluster(configuration.cluster().node(), this::status);
+    this.metrics.observeUnindexedRows(() -> status().map(DatabaseStatus::unindexedRows).orElse(0L));
+    this.metrics.observeStaging(() -> status().map(DatabaseStatus::stagedUse).orElse(Map.of()));
     this.metrics.observeMemory(this::memoryUse, configuration.engine().within(budget).storage());
   }
 
@@ -491,6 +481,10 @@ public final class Node implements AutoCloseable {
 
   private Optional<VectorDatabase> openDatabase() {
     return Optional.ofNullable(database);
+  }
+
+  private Optional<DatabaseStatus> status() {
+    return Optional.ofNullable(database).map(ShardedDatabase::status);
   }
 
   private List<LogStatus> logs() {

@@ -8,6 +8,7 @@ import io.vicinal.cluster.membership.JoinHandshake;
 import io.vicinal.cluster.metadata.MetadataLog;
 import io.vicinal.cluster.peer.OfferedState.Part;
 import io.vicinal.cluster.peer.PeerHandler;
+import io.vicinal.cluster.peer.PeerLog;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.VersionMessage;
 import io.vicinal.cluster.raft.Applied;
@@ -114,7 +115,10 @@ final class PeerRequestHandler implements PeerHandler {
 
   @Override
   public CompletableFuture<ByteBuffer> answer(ByteBuffer bytes) {
-    PeerRequest request = PeerRequest.decode(bytes);
+    return PeerLog.answer(PeerRequest.decode(bytes), this::dispatch);
+  }
+
+  private CompletableFuture<ByteBuffer> dispatch(PeerRequest request) {
     return switch (request.kind()) {
       case SUBMIT, WRITE, WRITE_ALL, WRITE_CONDITIONALLY, COMMIT, STEP, READ, CUT, FREEZE ->
           opened().lead(request).thenApply(Applied::encode);

@@ -3,6 +3,7 @@ package io.vicinal.cluster.leader;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TraceContext;
 import io.vicinal.cluster.node.DatabaseThreads;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
@@ -53,7 +54,8 @@ public final class LeaderClient implements LeaderChannel {
   private volatile @Nullable Supplier<VicinalException> ended;
 
   /** A call that is tried until a deadline, in nanoseconds. */
-  private record Call(PeerRequest request, CompletableFuture<Applied> result, long deadline) {}
+  private record Call(
+      PeerRequest request, CompletableFuture<Applied> result, long deadline, TraceContext trace) {}
 
   /**
    * Calls of the leader of a log.
@@ -111,7 +113,8 @@ public final class LeaderClient implements LeaderChannel {
 
   private CompletableFuture<Applied> ask(PeerRequest request) {
     CompletableFuture<Applied> result = new CompletableFuture<>();
-    attempt(new Call(request, result, System.nanoTime() + TIMEOUT.toNanos()));
+    attempt(
+        new Call(request, result, System.nanoTime() + TIMEOUT.toNanos(), TraceContext.current()));
     return result;
   }
 
@@ -131,7 +134,7 @@ public final class LeaderClient implements LeaderChannel {
                   }
                   Throwable cause = cause(call, failure);
                   if (hadNoEffect(cause) && System.nanoTime() < call.deadline()) {
-                    AGAIN.execute(() -> attempt(call));
+                    AGAIN.execute(() -> call.trace().run(() -> attempt(call)));
                   } else {
                     call.result().completeExceptionally(cause);
                   }

@@ -2,6 +2,7 @@ package io.vicinal.cluster.replica;
 
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.internal.TraceContext;
 import io.vicinal.cluster.leader.Freshness;
 import io.vicinal.cluster.leader.LeaderClient;
 import io.vicinal.cluster.leader.LeaderLocator;
@@ -82,10 +83,11 @@ final class ReplicatedShard extends LocalShard {
     long due = observed().dueHere();
     CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
     Duration timeout = Freshness.timeout(options);
+    TraceContext trace = TraceContext.current();
     return Futures.within(isReadableEarly() ? done : ready(), timeout)
         .thenCompose(
             nothing -> due > appliedSequence() ? Futures.within(log().applied(due), timeout) : done)
-        .thenCompose(nothing -> freshness.reach(options));
+        .thenCompose(nothing -> trace.call(() -> freshness.reach(options)));
   }
 
   /** They change through the log, so that all replicas have the same ones. */

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -105,6 +106,11 @@ public final class ReloadingCredentials implements AutoCloseable {
     } catch (RuntimeException e) {
       LOG.warn("the renewed files of TLS are not what they should be; the former ones count", e);
     }
+  }
+
+  /** The earliest expiry in the certificate chain that is in use. */
+  public Instant expiry() {
+    return identity.expiry();
   }
 
   /** Shows the certificate of the node, as client and as server. */

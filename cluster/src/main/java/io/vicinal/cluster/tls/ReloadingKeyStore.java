@@ -4,6 +4,7 @@ import java.net.Socket;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
@@ -27,6 +28,13 @@ final class ReloadingKeyStore extends X509ExtendedKeyManager {
   /** Called by one thread at a time. */
   void renew(Credentials latest) {
     known = List.of(latest, known.get(0));
+  }
+
+  Instant expiry() {
+    return known.get(0).certificate().stream()
+        .map(each -> each.getNotAfter().toInstant())
+        .min(Instant::compareTo)
+        .orElseThrow();
   }
 
   private String latest() {

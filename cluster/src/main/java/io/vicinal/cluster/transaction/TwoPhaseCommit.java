@@ -7,6 +7,7 @@ import io.vicinal.api.Staging;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.WriterClaim;
+import io.vicinal.api.internal.TraceContext;
 import io.vicinal.cluster.shard.Freeze;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.cluster.write.OverloadRetry;
@@ -204,7 +205,9 @@ public final class TwoPhaseCommit {
 
   /** Has every shard let go of parts. */
   CompletableFuture<List<StepOutcome>> discard(List<UUID> parts) {
-    return submit(0, new Step.Discard(parts)).thenCompose(decided -> finish(decided.unfinished()));
+    TraceContext trace = TraceContext.current();
+    return submit(0, new Step.Discard(parts))
+        .thenCompose(decided -> trace.call(() -> finish(decided.unfinished())));
   }
 
   /** See {@link io.vicinal.cluster.shard.WriteAccess#inAgreedFormat}. */
@@ -290,7 +293,9 @@ public final class TwoPhaseCommit {
       return applied;
     }
     Step finish = new Step.Finish(unfinished.get(unfinished.size() - 1).number());
-    return applied.thenCompose(outcomes -> forget(finish).thenApply(done -> outcomes));
+    TraceContext trace = TraceContext.current();
+    return applied.thenCompose(
+        outcomes -> trace.call(() -> forget(finish)).thenApply(done -> outcomes));
   }
 
   /** A first shard that is frozen for a split has no decisions: somebody else has finished them. */

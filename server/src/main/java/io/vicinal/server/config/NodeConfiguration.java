@@ -304,8 +304,14 @@ public record NodeConfiguration(
    *
    * @param format how they look
    * @param level the least severe ones written
+   * @param slowSearch the duration from which searches are logged, if any are
    */
-  public record Log(LogFormat format, LogLevel level) {}
+  public record Log(LogFormat format, LogLevel level, Optional<Duration> slowSearch) {
+    /** Without slow searches. */
+    public Log(LogFormat format, LogLevel level) {
+      this(format, level, Optional.empty());
+    }
+  }
 
   /**
    * The end of a node.
@@ -357,7 +363,10 @@ public record NodeConfiguration(
                 settings.value(Options.CLUSTER_HOST),
                 settings.value(Options.CLUSTER_AUTHORITIES)),
             new Federation(settings.value(Options.FEDERATION_CLUSTERS_FILE)),
-            new Log(settings.value(Options.LOG_FORMAT), settings.value(Options.LOG_LEVEL)),
+            new Log(
+                settings.value(Options.LOG_FORMAT),
+                settings.value(Options.LOG_LEVEL),
+                settings.value(Options.LOG_SLOW_SEARCH)),
             new Shutdown(
                 settings.value(Options.SHUTDOWN_DRAIN), settings.value(Options.SHUTDOWN_DEADLINE)))
         .requireProtected();

@@ -230,6 +230,14 @@ public final class Options {
           "info",
           "One of error, warn, info, debug and trace.");
 
+  /** From when on a search is slow. */
+  public static final Option<Optional<Duration>> LOG_SLOW_SEARCH =
+      new Option<>(
+          "log.slow-search",
+          ValueType.durationOrNone(),
+          "1s",
+          "Searches that take this long are logged with their plans; or none.");
+
   /** How long the node still takes requests after it was told to stop. */
   public static final Option<Duration> SHUTDOWN_DRAIN =
       new Option<>(
@@ -280,6 +288,7 @@ public final class Options {
           EMBEDDING_MODELS,
           LOG_FORMAT,
           LOG_LEVEL,
+          LOG_SLOW_SEARCH,
           SHUTDOWN_DRAIN,
           SHUTDOWN_DEADLINE);
 

@@ -152,6 +152,16 @@ public record ValueType<T>(
                 .map(Duration::ofMillis));
   }
 
+  /** A duration; empty for what is switched off. */
+  static ValueType<Optional<Duration>> durationOrNone() {
+    ValueType<Duration> duration = duration();
+    return new ValueType<>(
+        duration.expected() + ", or none",
+        text ->
+            Optional.of(duration.parse().apply(text))
+                .filter(parsed -> parsed.isPresent() || text.equals("none")));
+  }
+
   private static Optional<Long> measure(String text, Function<String, Long> factors) {
     Matcher matcher = MEASURE.matcher(text);
     if (!matcher.matches()) {

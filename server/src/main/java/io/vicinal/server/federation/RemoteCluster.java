@@ -3,6 +3,7 @@ package io.vicinal.server.federation;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TraceContext;
 import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteDatabase;
 import java.time.Duration;
@@ -65,7 +66,8 @@ final class RemoteCluster {
   <T> CompletableFuture<T> call(Duration limit, Function<RemoteDatabase, T> work) {
     CompletableFuture<T> result = new CompletableFuture<>();
     AtomicInteger node = new AtomicInteger(preferred.get());
-    Future<?> task = threads.submit(() -> run(work, node, result));
+    TraceContext trace = TraceContext.current();
+    Future<?> task = threads.submit(() -> trace.run(() -> run(work, node, result)));
     return result
         .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS)
         .whenComplete(

@@ -1,6 +1,7 @@
 package io.vicinal.server.flight;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.internal.TraceContext;
 import io.vicinal.arrow.TableView;
 import io.vicinal.protocol.LayoutHeader;
 import io.vicinal.server.logging.RequestIds;
@@ -14,25 +15,25 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the headers of a call say of its origin: its id, which is made up if there is none and sent
- * back, who calls, and whether that is a client that reads the layout of storage.
+ * back, its trace, who calls, and whether that is a client that reads the layout of storage.
  */
 final class CallOrigin implements FlightServerMiddleware {
   private static final Key<CallOrigin> KEY = Key.of(RequestIds.HEADER);
   private static final String AUTHORIZATION = "authorization";
 
-  private final String id;
+  private final TraceContext trace;
   private final @Nullable String authorization;
   private final boolean readsStorage;
 
-  private CallOrigin(String id, @Nullable String authorization, boolean readsStorage) {
+  private CallOrigin(TraceContext trace, @Nullable String authorization, boolean readsStorage) {
     this.readsStorage = readsStorage;
-    this.id = id;
+    this.trace = trace;
     this.authorization = authorization;
   }
 
-  /** The id of a call. */
-  static String id(CallContext context) {
-    return context.getMiddleware(KEY).id;
+  /** The id and the trace of a call. */
+  static TraceContext trace(CallContext context) {
+    return context.getMiddleware(KEY).trace;
   }
 
   /** The credentials that came with a call, if any did. */
@@ -51,14 +52,15 @@ final class CallOrigin implements FlightServerMiddleware {
 
   static CallOrigin onCallStarted(CallInfo info, CallHeaders incoming, RequestContext context) {
     return new CallOrigin(
-        RequestIds.accept(incoming.get(RequestIds.HEADER)),
+        TraceContext.parse(incoming.get(TraceContext.HEADER))
+            .withRequestId(RequestIds.accept(incoming.get(RequestIds.HEADER))),
         incoming.get(AUTHORIZATION),
         LayoutHeader.STORAGE.equals(incoming.get(LayoutHeader.NAME)));
   }
 
   @Override
   public void onBeforeSendingHeaders(CallHeaders outgoing) {
-    outgoing.insert(RequestIds.HEADER, id);
+    outgoing.insert(RequestIds.HEADER, trace.requestId());
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.vicinal.server.flight;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TraceContext;
 import io.vicinal.server.flight.CallObserver.EndedCall;
 import java.time.Duration;
 import java.util.HashSet;
@@ -26,16 +27,20 @@ final class RunningCalls {
   /** A call between its begin and its end. */
   final class Call {
     private final String method;
-    private final String requestId;
+    private final TraceContext trace;
     private final long startedNanos = System.nanoTime();
     private Runnable onStop = () -> {};
     private Runnable onAbandon = () -> {};
     private final Runnable onEnd;
 
-    private Call(String method, String requestId, Runnable onEnd) {
+    private Call(String method, TraceContext trace, Runnable onEnd) {
       this.onEnd = onEnd;
       this.method = method;
-      this.requestId = requestId;
+      this.trace = trace;
+    }
+
+    TraceContext trace() {
+      return trace;
     }
 
     /** Runs {@code action} when the node stops, or now if it does already. */
@@ -70,7 +75,7 @@ final class RunningCalls {
       }
       onEnd.run();
       Duration duration = Duration.ofNanos(System.nanoTime() - startedNanos);
-      observer.ended(new EndedCall(method, status, requestId, duration));
+      trace.run(() -> observer.ended(new EndedCall(method, status, trace.requestId(), duration)));
     }
   }
 
@@ -80,8 +85,8 @@ final class RunningCalls {
    * @param onEnd runs once, when it ends
    * @throws VicinalException {@link ErrorCode#UNAVAILABLE} if the node stops
    */
-  Call begin(String method, String requestId, Runnable onEnd) {
-    Call call = new Call(method, requestId, onEnd);
+  Call begin(String method, TraceContext trace, Runnable onEnd) {
+    Call call = new Call(method, trace, onEnd);
     synchronized (this) {
       requireNotStopping();
       running.add(call);

@@ -84,7 +84,7 @@ final class ScanStream {
   private void drain() {
     int seen = requests.get();
     do {
-      step();
+      call.trace().run(this::step);
       seen = requests.addAndGet(-seen);
     } while (seen != 0);
   }

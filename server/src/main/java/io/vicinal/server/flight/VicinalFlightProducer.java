@@ -136,7 +136,8 @@ final class VicinalFlightProducer implements FlightProducer {
   public void getStream(CallContext context, Ticket ticket, ServerStreamListener listener) {
     RunningCalls.Call call = begin(context, FlightMethod.DO_GET);
     try {
-      meter().run(() -> send(context, TicketDocument.parse(ticket.getBytes()), listener, call));
+      Runnable work = () -> send(context, TicketDocument.parse(ticket.getBytes()), listener, call);
+      call.trace().run(() -> meter().run(work));
     } catch (RuntimeException | Error e) {
       throw failed(call, e);
     }
@@ -482,7 +483,7 @@ final class VicinalFlightProducer implements FlightProducer {
     memory.account().abandonWhen(Context.current()::isCancelled);
     memory.retain();
     try {
-      return calls.begin(method.name(), CallOrigin.id(context), memory::release);
+      return calls.begin(method.name(), CallOrigin.trace(context), memory::release);
     } catch (VicinalException e) {
       memory.release();
       throw FlightErrors.of(e);
@@ -512,7 +513,7 @@ final class VicinalFlightProducer implements FlightProducer {
   /** Does what a call asks for, and ends it. */
   private static <T> T finish(RunningCalls.Call call, Supplier<T> work) {
     try {
-      T result = meter().call(work);
+      T result = call.trace().call(() -> meter().call(work));
       call.end(FlightErrors.OK);
       return result;
     } catch (RuntimeException | Error e) {
@@ -521,7 +522,7 @@ final class VicinalFlightProducer implements FlightProducer {
   }
 
   private static FlightRuntimeException failed(RunningCalls.Call call, Throwable error) {
-    FlightRuntimeException told = FlightErrors.of(error);
+    FlightRuntimeException told = call.trace().call(() -> FlightErrors.of(error));
     call.end(FlightErrors.statusName(told));
     return told;
   }

@@ -3,10 +3,10 @@ package io.vicinal.server.logging;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import co.elastic.logging.logback.EcsEncoder;
 import io.vicinal.server.config.LogFormat;
 import io.vicinal.server.config.LogLevel;
@@ -18,8 +18,6 @@ import org.slf4j.LoggerFactory;
 /** Sends log lines to the standard error stream, in the configured form. */
 public final class NodeLogging {
   private static final String SERVICE = "vicinal";
-  private static final String TEXT =
-      "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0}: %msg%n%ex";
 
   /** Libraries that report their inner life as INFO. */
   private static final List<String> CHATTY =
@@ -55,9 +53,12 @@ public final class NodeLogging {
   private static Encoder<ILoggingEvent> encoder(LogFormat format, LoggerContext context) {
     return switch (format) {
       case TEXT -> {
-        PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+        TextLines layout = new TextLines();
+        layout.setContext(context);
+        layout.start();
+        LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
         encoder.setContext(context);
-        encoder.setPattern(TEXT);
+        encoder.setLayout(layout);
         encoder.start();
         yield encoder;
       }

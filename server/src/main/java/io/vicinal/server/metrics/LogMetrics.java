@@ -26,6 +26,10 @@ final class LogMetrics implements MultiCollector {
             "Raft logs that have a leader and accept entries.",
             all.stream().filter(LogStatus::isReady).count()),
         gauge(
+            "vicinal_logs_failed",
+            "Raft logs that a failure has stopped, such as a full disk.",
+            all.stream().filter(log -> log.failure().isPresent()).count()),
+        gauge(
             "vicinal_logs_apply_lag_entries",
             "Entries that a quorum has and this node has not applied, of the log with the most.",
             all.stream().mapToLong(LogMetrics::lag).max().orElse(0)));
@@ -35,7 +39,8 @@ final class LogMetrics implements MultiCollector {
     return Math.max(0, log.committed() - log.applied());
   }
 
-  private static GaugeSnapshot gauge(String name, String help, long value) {
+  /** A gauge without labels. */
+  static GaugeSnapshot gauge(String name, String help, long value) {
     return GaugeSnapshot.builder()
         .name(name)
         .help(help)

@@ -110,15 +110,19 @@ final class MeasuredCollection implements VectorCollection {
   @Override
   public List<SearchResult> searchAll(List<SearchRequest> requests) {
     List<SearchResult> results =
-        metrics.measure(Operation.SEARCH, requests.size(), () -> inner.searchAll(requests));
-    results.forEach(result -> metrics.searched(result.statistics().distanceComputations()));
+        metrics.measure(
+            Operation.SEARCH,
+            requests.size(),
+            () -> metrics.slowSearches().searchAll(inner, requests));
+    results.forEach(result -> metrics.searched(result.statistics()));
     return results;
   }
 
   @Override
   public FusedResult searchFused(FusedRequest request) {
-    FusedResult result = metrics.measure(Operation.SEARCH, () -> inner.searchFused(request));
-    metrics.searched(result.statistics().distanceComputations());
+    FusedResult result =
+        metrics.measure(Operation.SEARCH, () -> metrics.slowSearches().searchFused(inner, request));
+    metrics.searched(result.statistics());
     return result;
   }
 

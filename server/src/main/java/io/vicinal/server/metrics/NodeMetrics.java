@@ -1,6 +1,7 @@
 package io.vicinal.server.metrics;
 
 import io.prometheus.metrics.core.metrics.Counter;
+import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
@@ -11,19 +12,24 @@ import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.Unit;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.SearchStatistics;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
+import io.vicinal.cluster.DatabaseStatus;
 import io.vicinal.cluster.raft.LogStatus;
 import io.vicinal.cluster.raft.LogStorage;
 import io.vicinal.cluster.search.CacheUse;
 import io.vicinal.cluster.transaction.StagedUse;
 import io.vicinal.core.engine.MemoryUse;
 import io.vicinal.core.engine.StorageOptions;
+import io.vicinal.server.health.Readiness;
+import io.vicinal.server.logging.SlowSearchLog;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -41,9 +47,14 @@ public final class NodeMetrics {
     30, 100
   };
 
+  /** Errors of which a single one is worth an alert. */
+  private static final List<ErrorCode> FAULTS =
+      List.of(ErrorCode.DAMAGED_FILE, ErrorCode.STORAGE_FAILURE, ErrorCode.INTERNAL);
+
   private final PrometheusRegistry registry = new PrometheusRegistry();
   private final ExpositionFormats formats = ExpositionFormats.init();
   private final Histogram operations;
+  private final Histogram searchCalls;
   private final Gauge operationsInFlight;
   private final Counter operationErrors;
   private final Histogram restRequests;
@@ -54,11 +65,16 @@ public final class NodeMetrics {
   private final Counter deleted;
   private final Counter scanned;
   private final Counter distances;
+  private final Counter partial;
+  private volatile SlowSearchLog slowSearches = new SlowSearchLog(Optional.empty());
 
   private NodeMetrics() {
     operations =
         seconds("vicinal_operation_duration_seconds", "Time of operations, whatever the protocol.")
             .labelNames("operation")
+            .register(registry);
+    searchCalls =
+        seconds("vicinal_search_call_duration_seconds", "Time of searches; a batch counts once.")
             .register(registry);
     operationsInFlight =
         gauge("vicinal_operations_in_flight", "Operations that are running.")
@@ -91,6 +107,9 @@ public final class NodeMetrics {
     distances =
         counter("vicinal_distance_computations_total", "Distances that searches computed.")
             .register(registry);
+    partial =
+        counter("vicinal_partial_searches_total", "Queries answered without some of their shards.")
+            .register(registry);
   }
 
   /**
@@ -116,6 +135,8 @@ public final class NodeMetrics {
     for (Operation operation : Operation.values()) {
       metrics.operations.initLabelValues(operation.label());
       metrics.operationsInFlight.initLabelValues(operation.label());
+      FAULTS.forEach(
+          code -> metrics.operationErrors.initLabelValues(operation.label(), code.name()));
     }
     return metrics;
   }
@@ -157,6 +178,26 @@ public final class NodeMetrics {
   /** Adds the staged parts of transactions, by the names of their collections. */
   public void observeStaging(Supplier<Map<String, StagedUse>> staged) {
     registry.register(new StagingMetrics(staged));
+  }
+
+  /** Runs searches through a log of slow ones, and adds their count. */
+  public void observeSlowSearches(SlowSearchLog log) {
+    slowSearches = log;
+    CounterWithCallback.builder()
+        .name("vicinal_slow_searches_total")
+        .help("Searches and batches of searches that took log.slow-search or longer.")
+        .callback(counter -> counter.call((double) log.count()))
+        .register(registry);
+  }
+
+  /** Adds readiness, the disk of the data directory, and the expiry of the certificate. */
+  public void observeHealth(Readiness readiness, Path data, Supplier<Optional<Instant>> expiry) {
+    registry.register(new HealthMetrics(readiness, data, expiry));
+  }
+
+  /** Adds the cluster as the node of a name sees it, as soon as the database is open. */
+  public void observeCluster(String self, Supplier<Optional<DatabaseStatus>> status) {
+    registry.register(new ClusterMetrics(self, status));
   }
 
   /** Reports how the cache of repeated searches is doing. */
@@ -238,6 +279,9 @@ public final class NodeMetrics {
 
   void ended(Operation operation, int count, long nanos) {
     operationsInFlight.labelValues(operation.label()).dec();
+    if (operation == Operation.SEARCH) {
+      searchCalls.observe(Unit.nanosToSeconds(nanos));
+    }
     for (int i = 0; i < count; i++) {
       operations.labelValues(operation.label()).observe(Unit.nanosToSeconds(nanos / count));
     }
@@ -257,8 +301,15 @@ public final class NodeMetrics {
     scanned.inc(records);
   }
 
-  void searched(long distanceComputations) {
-    distances.inc(distanceComputations);
+  void searched(SearchStatistics statistics) {
+    distances.inc(statistics.distanceComputations());
+    if (statistics.read().filter(read -> !read.missing().isEmpty()).isPresent()) {
+      partial.inc();
+    }
+  }
+
+  SlowSearchLog slowSearches() {
+    return slowSearches;
   }
 
   private static Histogram.Builder seconds(String name, String help) {

@@ -1,5 +1,6 @@
 package io.vicinal.server.rest;
 
+import io.vicinal.api.internal.TraceContext;
 import io.vicinal.server.logging.RequestIds;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -48,6 +49,10 @@ final class HttpCall {
   /** By what the request is known in logs. */
   String id() {
     return id;
+  }
+
+  TraceContext trace() {
+    return TraceContext.parse(header(TraceContext.HEADER)).withRequestId(id);
   }
 
   Duration elapsed() {

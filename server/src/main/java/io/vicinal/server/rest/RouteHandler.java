@@ -64,7 +64,7 @@ final class RouteHandler extends Handler.Abstract {
     HttpCall call = new HttpCall(request, response);
     running.enter();
     try {
-      answer(call);
+      call.trace().run(() -> answer(call));
       call.finish();
       callback.succeeded();
     } catch (IOException gone) {

@@ -12,6 +12,7 @@ import io.vicinal.cluster.tls.ReloadingCredentials;
 import io.vicinal.server.config.NodeConfiguration;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.time.Instant;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -80,6 +81,11 @@ public final class TlsIdentity implements AutoCloseable {
     } catch (IOException e) {
       throw new IllegalStateException("every Java platform has TLS", e);
     }
+  }
+
+  /** See {@link ReloadingCredentials#expiry}. */
+  public Instant expiry() {
+    return credentials.expiry();
   }
 
   /** Looks at the files no more. */

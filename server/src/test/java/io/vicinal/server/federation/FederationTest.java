@@ -242,6 +242,7 @@ class FederationTest {
                   .json()
                   .at("/results/0/read/missing"))
           .hasToString("[1]");
+      assertThat(node.get("/metrics").body()).containsPattern("partial_searches_total [1-9]");
     } finally {
       westAwake.complete(null);
     }

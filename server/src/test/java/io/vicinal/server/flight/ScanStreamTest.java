@@ -8,6 +8,7 @@ import io.vicinal.api.RecordCursor;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TraceContext;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.testkit.ExactDatabase;
 import java.util.ArrayDeque;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class ScanStreamTest {
   private final BufferAllocator memory = new RootAllocator();
   private final RunningCalls calls = new RunningCalls(CallObserver.NONE);
-  private final RunningCalls.Call call = calls.begin("DO_GET", "1", () -> {});
+  private final RunningCalls.Call call = calls.begin("DO_GET", TraceContext.NONE, () -> {});
   private final Client client = new Client();
   private final Threads threads = new Threads();
   private final VectorCollection points =
@@ -53,7 +54,7 @@ class ScanStreamTest {
     calls.abandon();
     threads.run();
     assertThat(memory.getAllocatedMemory()).isZero();
-    assertThatThrownBy(() -> calls.begin("DO_GET", "2", () -> {}))
+    assertThatThrownBy(() -> calls.begin("DO_GET", TraceContext.NONE, () -> {}))
         .isInstanceOf(VicinalException.class);
   }
 

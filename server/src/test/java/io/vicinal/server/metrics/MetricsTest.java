@@ -122,6 +122,7 @@ class MetricsTest {
         .isEqualTo(1);
     assertThat(value("vicinal_operation_duration_seconds_count{operation=\"scan\"}")).isEqualTo(1);
     assertThat(value("vicinal_operations_in_flight{operation=\"scan\"}")).isZero();
+    assertThat(value("vicinal_search_call_duration_seconds_count")).isEqualTo(1);
     assertThat(value("vicinal_distance_computations_total")).isEqualTo(1);
   }
 

@@ -2,6 +2,7 @@ package io.vicinal.cluster.raft.ratis;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TraceContext;
 import io.vicinal.cluster.peer.PeerHandler;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.raft.LogMember;
@@ -24,7 +25,6 @@ import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
-import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
@@ -84,18 +84,21 @@ final class PeerPort implements Peers, AutoCloseable {
 
   private ServerServiceDefinition service() {
     return ServerServiceDefinition.builder(PeerMessages.SERVICE)
-        .addMethod(PeerMessages.ASK, ServerCalls.asyncUnaryCall(this::serve))
+        .addMethod(PeerMessages.ASK, TraceHeader.receiving(this::serve))
         .build();
   }
 
   private void serve(ByteBuffer request, StreamObserver<ByteBuffer> caller) {
+    TraceContext trace = TraceContext.current();
     CompletableFuture<?> unused =
         CompletableFuture.completedFuture(request)
-            .thenComposeAsync(asked -> handler.answer(asked), workers)
+            .thenComposeAsync(asked -> trace.call(() -> handler.answer(asked)), workers)
             .whenComplete(
                 (answer, failure) -> {
                   caller.onNext(
-                      failure == null ? PeerMessages.answer(answer) : PeerMessages.error(failure));
+                      failure == null
+                          ? PeerMessages.answer(answer)
+                          : trace.call(() -> PeerMessages.error(failure)));
                   caller.onCompleted();
                 });
   }
@@ -109,7 +112,9 @@ final class PeerPort implements Peers, AutoCloseable {
     CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     CompletableFuture<ByteBuffer> answer = new CompletableFuture<>();
     ClientCalls.asyncUnaryCall(
-        channel.newCall(PeerMessages.ASK, options), request, new Answer(node, answer));
+        TraceHeader.sending(channel).newCall(PeerMessages.ASK, options),
+        request,
+        new Answer(node, answer));
     return answer.thenApply(PeerMessages::decode);
   }
 

@@ -4,6 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.TraceContext;
 import io.vicinal.cluster.search.remote.ShardRequest.Nearest;
 import io.vicinal.cluster.search.remote.ShardRequest.Operation;
 import io.vicinal.cluster.shard.SearchTrace;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Searches as release 0.1.0 sends and answers them, with a request for each query and shard. Used
@@ -39,6 +41,7 @@ final class QueryByQuery {
    */
   static CompletableFuture<PeerHits> ask(RemoteTarget target, Map<Integer, QueryBatch> batches) {
     RequestMeter meter = RequestMeter.current();
+    TraceContext context = TraceContext.current();
     Boolean cache =
         (target.trace().isReported() && target.replicas().tellOrigins())
             ? target.trace().usesCache()
@@ -52,12 +55,10 @@ final class QueryByQuery {
       for (int i = 0; i < batch.size(); i++) {
         int place = entry.getKey() + i;
         List<SearchQuery> query = List.of(batch.queries().get(i));
+        Supplier<CompletableFuture<ReplicaClient.Answer>> ask =
+            () -> target.reader().ask(Operation.NEAREST, question, PackedVectors.encode(query));
         last =
-            last.thenCompose(
-                    before ->
-                        target
-                            .reader()
-                            .ask(Operation.NEAREST, question, PackedVectors.encode(query)))
+            last.thenCompose(before -> context.call(ask))
                 .thenAccept(
                     answer -> {
                       meter.requireWanted();

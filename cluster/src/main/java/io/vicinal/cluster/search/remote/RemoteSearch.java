@@ -2,6 +2,7 @@ package io.vicinal.cluster.search.remote;
 
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.TraceContext;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.engine.QueryBatch;
 import java.nio.ByteBuffer;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 public final class RemoteSearch {
   private final List<QueryBatch> batches;
   private final RequestMeter meter = RequestMeter.current();
+  private final TraceContext trace = TraceContext.current();
   private final Map<RemoteTarget, CompletableFuture<PeerHits>> answers = new LinkedHashMap<>();
 
   private RemoteSearch(List<QueryBatch> batches) {
@@ -80,9 +82,8 @@ public final class RemoteSearch {
 
   private CompletableFuture<PeerHits> askAlone(RemoteTarget target, Set<String> passedOver) {
     Request request = request(List.of(target));
-    return target
-        .replicas()
-        .search(request.bytes(), request.queries(), passedOver)
+    return trace
+        .call(() -> target.replicas().search(request.bytes(), request.queries(), passedOver))
         .thenApply(request::hits);
   }
 

@@ -3,6 +3,7 @@ package io.vicinal.cluster.search.remote;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TraceContext;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.Peers;
@@ -172,6 +173,7 @@ final class ReplicaClient {
     private final ByteBuffer request;
     private final boolean isHedged;
     private final Latencies usual;
+    private final TraceContext trace = TraceContext.current();
     private final long start = loads.nanoTime();
     private final List<String> order = loads.leastFirst(place.nodes());
     private final CompletableFuture<Answer> result = new CompletableFuture<>();
@@ -208,7 +210,7 @@ final class ReplicaClient {
         }
         node = order.get(asked++);
       }
-      CompletableFuture<?> unused = ask(node, request).whenComplete(this::take);
+      CompletableFuture<?> unused = trace.call(() -> ask(node, request)).whenComplete(this::take);
       if (isHedged) {
         // A question that is slow on two nodes is an expensive one, as a rule.
         hedgeAfter(

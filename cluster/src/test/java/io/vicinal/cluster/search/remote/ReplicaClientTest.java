@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TraceContext;
 import io.vicinal.cluster.shard.Freeze;
 import io.vicinal.core.engine.Ending;
 import io.vicinal.core.engine.FutureValue;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -25,10 +27,12 @@ class ReplicaClientTest {
   private final AtomicLong now = new AtomicLong();
   private final Deque<Question> questions = new ArrayDeque<>();
   private final Deque<Hedge> hedges = new ArrayDeque<>();
+  private final List<TraceContext> traces = new ArrayList<>();
   private final ReplicaClient calls =
       new ReplicaClient(
           new RemoteShardReads.Place("shard", new UUID(0, 0), List.of("a", "b")),
           (node, request) -> {
+            traces.add(TraceContext.current());
             questions.add(new Question(node, new CompletableFuture<>()));
             return questions.getLast().reply();
           },
@@ -60,6 +64,17 @@ class ReplicaClientTest {
     now.addAndGet(millis * MILLISECOND);
     questions.remove().answer();
     return node.join();
+  }
+
+  @Test
+  void aHedgeHasTheTraceOfItsRequest() {
+    TraceContext trace = TraceContext.NONE.withRequestId("hedged");
+    CompletableFuture<String> answer = trace.call(this::ask);
+
+    hedges.getLast().timer().complete(true);
+
+    assertThat(answer).isNotDone();
+    assertThat(traces).containsExactly(trace, trace);
   }
 
   @Test
