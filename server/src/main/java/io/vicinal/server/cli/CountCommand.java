@@ -43,7 +43,7 @@ final class CountCommand extends ReadCommand {
         show(
                 "/facets",
                 new FacetsDocument(List.of(by), filter, limit),
-                answer -> TextTable.of(answer.at("/facets/0/values")))
+                answer -> TextTable.ofFacet(answer.at("/facets/0")))
             .at("/facets/0");
     if (facet.path("distinct").asLong() > limit) {
       target().warn("there are " + facet.path("distinct") + " values; raise --limit for more");

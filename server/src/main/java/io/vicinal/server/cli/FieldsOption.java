@@ -18,7 +18,15 @@ final class FieldsOption {
     return switch (String.join(",", names)) {
       case "", "attributes" -> Projection.ATTRIBUTES;
       case "all" -> Projection.ALL;
-      default -> new Projection(Projection.Kind.NAMED, names);
+      default ->
+          new Projection(Projection.Kind.NAMED, names.stream().map(FieldsOption::unquote).toList());
     };
+  }
+
+  /** A name in a list may be in double quotes, as in SQL, to keep its commas. */
+  static String unquote(String name) {
+    return name.length() > 1 && name.startsWith("\"") && name.endsWith("\"")
+        ? name.substring(1, name.length() - 1).replace("\"\"", "\"")
+        : name;
   }
 }

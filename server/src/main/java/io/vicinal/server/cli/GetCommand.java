@@ -94,12 +94,12 @@ final class GetCommand extends ReadCommand {
 
   private static SortKey sortKey(String text) {
     return new SortKey(
-        text.replaceFirst("(?i):(asc|desc)$", ""),
+        FieldsOption.unquote(text.replaceFirst("(?i):(asc|desc)$", "")),
         text.toLowerCase(Locale.ROOT).endsWith(DESCENDING),
         false);
   }
 
   private List<String> records(JsonNode answer) {
-    return table(answer.path("records"));
+    return table(answer.path("records"), fields.projection());
   }
 }

@@ -1,6 +1,7 @@
 package io.vicinal.server.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vicinal.api.Projection;
 import io.vicinal.protocol.CollectionDescription;
 import java.util.List;
 import java.util.function.Function;
@@ -29,10 +30,10 @@ abstract class ReadCommand implements Runnable {
   }
 
   /** Records of the collection as lines. */
-  List<String> table(JsonNode records) {
+  List<String> table(JsonNode records, Projection fields) {
     CollectionDescription described =
         target.client().get(target.path(collection), CollectionDescription.class);
-    return TextTable.ofRecords(records, described.collection().toSpec().schema());
+    return TextTable.ofRecords(records, described.collection().toSpec().schema(), fields);
   }
 
   NodeTarget target() {

@@ -98,6 +98,7 @@ final class SearchCommand extends ReadCommand {
             .put("ef", ef)
             .put("mode", exact ? "exact" : "approximate")
             .putPOJO("fields", fields.projection());
-    show("/search", search, answer -> table(answer.at("/results/0/neighbors")));
+    show(
+        "/search", search, answer -> table(answer.at("/results/0/neighbors"), fields.projection()));
   }
 }

@@ -1,14 +1,14 @@
 package io.vicinal.server.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Printable;
+import io.vicinal.api.Projection;
+import io.vicinal.api.TableColumn;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -17,10 +17,10 @@ final class TextTable {
   private static final int WIDEST_CELL = 60;
 
   /** Its place in a record, whose attribute may be named as a key of the record is. */
-  private record Column(String group, String name) {
+  private record Column(String head, String group, String name) {
     String cell(JsonNode row) {
       JsonNode value = (group.isEmpty() ? row : row.path(group)).path(name);
-      String text = Printable.of(value.isContainerNode() ? value.toString() : value.asText());
+      String text = Printable.of(value.isContainerNode() ? value.toString() : value.asText("NULL"));
       // Ids stay whole, to be copied.
       return group.isEmpty() || width(text) <= WIDEST_CELL
           ? text
@@ -30,32 +30,40 @@ final class TextTable {
 
   private TextTable() {}
 
+  /** The values of a facet with their counts, and last the records that have none. */
+  static List<String> ofFacet(JsonNode facet) {
+    ArrayNode rows = facet.path("values").deepCopy();
+    if (facet.path("missing").asLong() > 0) {
+      rows.addObject().set("count", facet.path("missing"));
+    }
+    return of(rows, List.of(new Column("value", "", "value"), new Column("count", "", "count")));
+  }
+
+  /** Records or neighbors: the id, any distance, and the fields in the schema's order. */
+  static List<String> ofRecords(JsonNode rows, CollectionSchema schema, Projection fields) {
+    List<Column> columns = new ArrayList<>(List.of(new Column(schema.idColumn(), "", "id")));
+    if (rows.path(0).has("distance")) {
+      columns.add(new Column(schema.systemColumn("distance"), "", "distance"));
+    }
+    Set<String> shown = fields.allFields(schema);
+    for (TableColumn column : schema.columns()) {
+      if (shown.contains(column.name())) {
+        String group = column instanceof Attribute ? "attributes" : "vectors";
+        columns.add(new Column(column.name(), group, column.name()));
+      }
+    }
+    return of(rows, columns);
+  }
+
   /** A header and a line for each object of an array, with control characters escaped. */
-  static List<String> of(JsonNode rows) {
-    return of(rows, columns(rows));
-  }
-
-  /** As above, with the columns in the schema's order, and the key only as the id. */
-  static List<String> ofRecords(JsonNode rows, CollectionSchema schema) {
-    List<String> order = schema.layout().order();
-    return of(
-        rows,
-        columns(rows).stream()
-            .filter(column -> column.group().isEmpty() || !column.name().equals(schema.idColumn()))
-            .sorted(
-                Comparator.comparingInt(
-                    column -> column.group().isEmpty() ? -1 : order.indexOf(column.name())))
-            .toList());
-  }
-
-  private static List<String> of(JsonNode rows, Collection<Column> columns) {
+  private static List<String> of(JsonNode rows, List<Column> columns) {
     if (rows.isEmpty()) {
       return List.of("no records");
     }
     List<StringBuilder> lines =
         Stream.generate(StringBuilder::new).limit(rows.size() + 1L).toList();
     for (Column column : columns) {
-      List<String> cells = new ArrayList<>(List.of(Printable.of(column.name())));
+      List<String> cells = new ArrayList<>(List.of(Printable.of(column.head())));
       rows.forEach(row -> cells.add(column.cell(row)));
       int widest = cells.stream().mapToInt(TextTable::width).max().orElseThrow();
       for (int i = 0; i < cells.size(); i++) {
@@ -63,22 +71,6 @@ final class TextTable {
       }
     }
     return lines.stream().map(line -> line.toString().stripTrailing()).toList();
-  }
-
-  private static Set<Column> columns(JsonNode rows) {
-    Set<Column> columns = new LinkedHashSet<>();
-    for (JsonNode row : rows) {
-      for (Map.Entry<String, JsonNode> key : row.properties()) {
-        if (key.getValue().isObject()) {
-          key.getValue()
-              .fieldNames()
-              .forEachRemaining(name -> columns.add(new Column(key.getKey(), name)));
-        } else {
-          columns.add(new Column("", key.getKey()));
-        }
-      }
-    }
-    return columns;
   }
 
   private static int width(String text) {

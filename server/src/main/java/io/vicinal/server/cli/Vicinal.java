@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -70,7 +71,14 @@ public final class Vicinal implements Runnable {
   /** The command line with the node's commands, and those that another module adds to its root. */
   public static CommandLine commandLine(Consumer<CommandLine> moreCommands) {
     Vicinal root = new Vicinal();
-    CommandLine line = new CommandLine(root);
+    CommandLine line =
+        new CommandLine(root) {
+          @Override
+          public ParseResult parseArgs(String... arguments) {
+            setExpandAtFiles(!isRead(this, arguments));
+            return super.parseArgs(arguments);
+          }
+        };
     subcommands().forEach(line::addSubcommand);
     moreCommands.accept(line);
     line.setExecutionStrategy(Vicinal::execute);
@@ -106,6 +114,16 @@ public final class Vicinal implements Runnable {
     throw new ParameterException(
         spec.commandLine(),
         "no command; expected one of " + String.join(", ", spec.subcommands().keySet()));
+  }
+
+  /** Reads take ids and texts, in which {@code @name} is data and no file of arguments. */
+  private static boolean isRead(CommandLine root, String... arguments) {
+    return Stream.of(arguments)
+        .filter(word -> !word.startsWith("-"))
+        .findFirst()
+        .map(root.getSubcommands()::get)
+        .filter(command -> command.getCommand() instanceof ReadCommand)
+        .isPresent();
   }
 
   private static void addHelp(CommandLine command) {

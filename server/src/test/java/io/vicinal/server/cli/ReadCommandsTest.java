@@ -18,6 +18,8 @@ import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.protocol.Json;
 import io.vicinal.server.TestNode;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -69,8 +71,8 @@ class ReadCommandsTest {
     node.post(
         "/v1/collections",
         """
-        {'name': 'shop', 'primaryKey': ['SKU'], 'columns': ['Day', 'SKU', 'v', 'Qty'],
-         'attributes': {'Qty': 'int32', 'Day': 'date'},
+        {'name': 'shop', 'primaryKey': ['SKU'], 'columns': ['Day', 'SKU', 'v', 'Qty', 'a,b'],
+         'attributes': {'Qty': 'int32', 'Day': 'date', 'a,b': 'string'},
          'vectors': {'v': {'dimension': 1, 'metric': 'euclidean'}}}
         """);
     node.post(
@@ -127,19 +129,38 @@ class ReadCommandsTest {
   @ParameterizedTest
   @CsvSource({"shop", "shop@monday"})
   void aTableHasTheDeclaredOrderAndTheKeyOnce(String name) {
-    Outcome shown =
-        Outcome.of("get", name, "--node=" + node.node().restUri(), "--api-key=" + reader);
+    Outcome shown = runOn(name, "get");
 
     assertThat(shown.out().lines())
         .as(shown.err())
-        .containsExactly("id  Day         Qty", "1               5", "2   2026-01-31");
+        .containsExactly(
+            "SKU  Day         Qty   a,b",
+            "1    NULL        5     NULL",
+            "2    2026-01-31  NULL  NULL");
+  }
+
+  @Test
+  void takesQuotedNames() {
+    Outcome shown = runOn("shop", "get", "--fields=\"a,b\",v", "--order-by=\"a,b\":desc,SKU:desc");
+
+    assertThat(shown.out().lines())
+        .as(shown.err())
+        .containsExactly("SKU  v      a,b", "2    [2.0]  NULL", "1    [1.0]  NULL");
+  }
+
+  @Test
+  void anIdIsNeverAFileOfArguments(@TempDir Path folder) throws IOException {
+    Outcome shown = run("get", "@" + Files.writeString(folder.resolve("ids"), "1"));
+
+    assertThat(shown.out()).isEmpty();
+    assertThat(shown.err()).contains("@");
   }
 
   @Test
   void countsARecordOnceForEachElementOfAList() {
     assertThat(run("count", "--filter=title LIKE '%ks%'").out().strip()).isEqualTo("2");
     assertThat(run("count", "--by=tags", "--limit=2").out().lines())
-        .containsExactly("value  count", "a      2", "b      1");
+        .containsExactly("value  count", "a      2", "b      1", "NULL   1");
     assertThat(json(run("count", "--by=tags", "--json")).at("/facets/0/missing").asInt())
         .isEqualTo(1);
   }
@@ -196,10 +217,14 @@ class ReadCommandsTest {
   }
 
   private Outcome run(String command, String... arguments) {
+    return runOn("news", command, arguments);
+  }
+
+  private Outcome runOn(String collection, String command, String... arguments) {
     return Outcome.of(
         Stream.concat(
                 Stream.of(
-                    command, "news", "--node=" + node.node().restUri(), "--api-key=" + reader),
+                    command, collection, "--node=" + node.node().restUri(), "--api-key=" + reader),
                 Stream.of(arguments))
             .toArray(String[]::new));
   }
