@@ -37,10 +37,15 @@ export class Collection {
     this.statistics = statistics;
     this.members = members;
     this.key = collection.primaryKey ?? ["id"];
-    this.attributes = Object.entries(collection.attributes ?? {}).map((entry) => ({
-      name: entry[0],
-      type: entry[1],
-    }));
+    // An object lists keys such as "2024" first, whatever their order in JSON.
+    const place = (/** @type {string} */ column) => collection.columns?.indexOf(column) ?? 0;
+    this.attributes = Object.entries(collection.attributes ?? {})
+      .map((entry) => ({ name: entry[0], type: entry[1] }))
+      .sort((a, b) => place(a.name) - place(b.name));
+    /** The attributes that the id does not show as they are. */
+    this.besideId = this.attributes.filter(
+      (each) => this.key.length > 1 || each.name !== this.key[0],
+    );
     this.fields = [collection.vectors, collection.sparse]
       .flatMap((fields) => Object.entries(fields ?? {}))
       .map(([field, options]) => ({
@@ -64,6 +69,8 @@ export class Collection {
   title(record) {
     const texts = this.attributes.filter(({ type }) => /^(string|varchar)/.test(type));
     const title = texts.find(({ name }) => /title|name/i.test(name)) ?? texts[0];
+    // A part of a composite key is shared by many records.
+    if (title && this.key.includes(title.name)) return toText(record.id);
     return toText((title && own(record.attributes, title.name)) || record.id);
   }
 

@@ -29,6 +29,7 @@ export interface Definition {
   vectors: Record<string, VectorField>;
   sparse?: Record<string, VectorField>;
   attributes?: Record<string, string>;
+  columns?: string[];
   primaryKey?: string[];
   partitionKey?: string;
   versionField?: string;

@@ -183,13 +183,36 @@ def test_writers_are_followed_live(tab: Tab, node: Node) -> None:
     commit("kafka:g/t/0", 2**62 + 1)
     tab.open("collections/events/writers")
     commit("kafka:g/t/0", 2**62 + 4)
-    tab.shows("Committing")
+    tab.shows("+3")
     assert tab.column("Writers", "Since this page opened") == ["+3"]
     assert tab.column("Writers", "Lag")[0].endswith("s")
     assert tab.column("Writers", "Last transaction") == [str(2**62 + 4)]
     tab.click("Measure")
     tab.shows("The newest is 2020-01-01T00:00:00Z")
     tab.check_accessibility()
+
+
+def test_records_keep_the_order_of_columns_and_the_scale_of_decimals(tab: Tab, node: Node) -> None:
+    node.call(
+        "collections",
+        name="prices",
+        vectors=PLANE,
+        primaryKey=["day"],
+        columns=["day", "price", "2024", "v"],
+        attributes={"day": "date", "price": "decimal(20,8)", "2024": "int32"},
+    )
+    records = [
+        {"vectors": {"v": [0, 0]}, "attributes": {"day": day, "price": price}}
+        for day, price in [("2020-01-01", 11.5), ("2020-01-02", 1e-8)]
+    ]
+    node.call("collections/prices/records", records=records)
+    tab.open("collections/prices/records")
+    assert tab.page.locator("thead th").all_text_contents() == ["day", "price", "2024"]
+    assert tab.column("Records", "price") == ["11.50000000", "0.00000001"]
+    for _ in range(2):
+        tab.page.locator("thead th button").first.click()
+        tab.settle()
+    assert tab.column("Records", "price") == ["0.00000001", "11.50000000"]
 
 
 def test_markup_and_odd_names_are_text(tab: Tab, node: Node) -> None:

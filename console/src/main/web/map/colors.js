@@ -76,11 +76,15 @@ export function colorGroups(column, type) {
 
 /** @param {[string, number[]][]} byValue */
 function mostFrequent(byValue) {
-  const sorted = d3.sort(byValue, ([, rows]) => -rows.length);
+  const sorted = d3.sort(
+    byValue,
+    ([, rows]) => -rows.length,
+    ([label]) => label,
+  );
   return [
     ...sorted
       .slice(0, PALETTE.length)
-      .map(([label, rows], rank) => ({ label, rows, color: PALETTE[rank] })),
+      .map(([label, rows], rank) => ({ label: label || '""', rows, color: PALETTE[rank] })),
     {
       label: "other values",
       color: OTHER,

@@ -15,7 +15,7 @@ import { empty, form, labelled, note, row, select, submit, table } from "../ui/w
  */
 export function recallPage(collection, initial) {
   const dense = collection.fields.filter((field) => field.dimension);
-  if (!dense.length) return empty("Nothing to measure", "Searches of sparse vectors are exact.");
+  if (!dense.length) return empty("No records to measure", "Searches of sparse vectors are exact.");
   const outlet = new Outlet();
   fill(
     outlet.element,
@@ -39,7 +39,7 @@ export function recallPage(collection, initial) {
       }
       return points.length
         ? report(points, k, field.recallTarget ? undefined : field.hnsw?.efSearch)
-        : empty("No records", "Too few records match to have neighbors.");
+        : empty("No records to measure", "Too few records match to have neighbors.");
     });
   return [
     form(

@@ -4,6 +4,7 @@
 /** @import { Column } from "../ui/widgets.js" */
 import { remember } from "../address.js";
 import { isSortable } from "../collection.js";
+import { own } from "../json.js";
 import { h } from "../ui/dom.js";
 import { count, counted } from "../ui/format.js";
 import { Outlet } from "../ui/outlet.js";
@@ -41,14 +42,21 @@ function browse(collection, settings, outlet) {
   const orderBy = sort && [{ field: sort, descending: order === "descending" }];
   const counting = collection.call("count", { filter });
 
-  /** @type {Column<VectorRecord>[]} */
-  const columns = collection.attributes.map((attribute) => {
-    const [head, cell, look] = attributeColumn(attribute);
-    const present = attribute.name === sort ? order : undefined;
-    const next = { sort: attribute.name, order: present === "ascending" ? "descending" : "" };
+  /** @type {(name: string, column: Column<VectorRecord>) => Column<VectorRecord>} */
+  const sorting = (name, [head, cell, look]) => {
+    const present = name === sort ? order : undefined;
+    const next = { sort: name, order: present === "ascending" ? "descending" : "" };
     const sorter = button(head, () => browse(collection, remember(next), outlet), "link");
-    return [isSortable(attribute.type) ? sorter : head, cell, look, present];
-  });
+    return [sorter, cell, look, present];
+  };
+  const { key, besideId, definition } = collection;
+  const idSorts = key.length === 1 && isSortable(own(definition.attributes, key[0]) ?? "");
+  const columns = [
+    idSorts ? sorting(key[0], idColumn(collection)) : idColumn(collection),
+    ...besideId.map((each) =>
+      isSortable(each.type) ? sorting(each.name, attributeColumn(each)) : attributeColumn(each),
+    ),
+  ];
 
   /** @param {string[]} cursors those that led to the page */
   function turn(cursors) {
@@ -80,7 +88,7 @@ function browse(collection, settings, outlet) {
             h("button", { disabled: !next, onclick: () => turn([...cursors, next]) }, "Next"),
           ),
         ),
-        table("Records", records, [idColumn(collection), ...columns]),
+        table("Records", records, columns),
       ];
     });
   }

@@ -82,7 +82,7 @@ async function results(collection, settings) {
       table("Neighbors", neighbors, [
         ["Distance", (hit) => distance(hit.distance), "number"],
         idColumn(collection),
-        ...collection.attributes.map(attributeColumn),
+        ...collection.besideId.map(attributeColumn),
       ]),
     explanation && section("Explanation", explanationTable(explanation.segments)),
     foldedCode(

@@ -5,7 +5,6 @@ import { own } from "../json.js";
 import { bytes, count, duration } from "../ui/format.js";
 import { live, Outlet } from "../ui/outlet.js";
 import {
-  badge,
   empty,
   figures,
   form,
@@ -23,7 +22,6 @@ import {
 const BOOKKEEPING = /^kafka-keys:|^kafka:.*\/(id|new)$/;
 /** Clients take turns with such names for single commits, so jobs are listed before them. */
 const SHARED = /-shared-\d+$/;
-const ACTIVE_MILLIS = 10_000;
 
 /** @param {Collection} collection */
 export function writersPage(collection) {
@@ -92,13 +90,6 @@ function writerTable(rows) {
       "Lag",
       ({ number, idleMillis }) => (number ? duration(idleMillis) : "no commit yet"),
       "number",
-    ],
-    [
-      "State",
-      ({ advance, idleMillis }) =>
-        advance && idleMillis < ACTIVE_MILLIS
-          ? badge({ tone: "good", text: "Committing" })
-          : badge({ tone: "plain", text: idleMillis < ACTIVE_MILLIS ? "Watching" : "Idle" }),
     ],
   ]);
 }

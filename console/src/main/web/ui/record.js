@@ -20,6 +20,18 @@ const cell = (value) =>
     ? value.slice(0, 30).map((each) => h("span", { class: "element" }, shown(each, 40)))
     : shown(value, 200);
 
+/**
+ * An attribute's value. A decimal gets back the zeros of its scale, which a double has lost.
+ * @type {(record: VectorRecord, attribute: {name: string, type: string}) => unknown}
+ */
+function valueOf(record, { name, type }) {
+  const value = own(record.attributes, name);
+  const digits = Number(/^decimal\(\d+, ?(\d+)\)/.exec(type)?.[1]);
+  return digits && typeof value === "number"
+    ? value.toLocaleString("en", { minimumFractionDigits: digits, useGrouping: false })
+    : value;
+}
+
 /** @type {(collection: Collection) => Column<VectorRecord>} */
 export const idColumn = (collection) => [
   collection.key.join(", "),
@@ -34,7 +46,7 @@ export const idColumn = (collection) => [
 /** @type {(attribute: {name: string, type: string}) => Column<VectorRecord>} */
 export const attributeColumn = ({ name, type }) => [
   name,
-  (record) => cell(own(record.attributes, name)),
+  (record) => cell(valueOf(record, { name, type })),
   isNumeric(type) ? "number" : "clipped",
 ];
 
@@ -61,9 +73,9 @@ export function openRecord(collection, id) {
  * @param {() => void} close
  */
 function details(collection, record, close) {
-  const attributes = collection.attributes.map(({ name }) => [
+  const attributes = collection.attributes.map(({ name, type }) => [
     h("dt", {}, name),
-    h("dd", {}, shown(own(record.attributes, name), 100_000)),
+    h("dd", {}, shown(valueOf(record, { name, type }), 100_000)),
   ]);
   const vectors = collection.fields.map(({ name }) => {
     const vector = own(record.vectors, name);
