@@ -1,6 +1,7 @@
 """The archive of node and tools runs outside the checkout."""
 
 import json
+import re
 import subprocess
 from pathlib import Path
 from typing import Any
@@ -25,6 +26,9 @@ def test_it_starts_a_node_and_has_every_program(tmp_path: Path) -> None:
         found = post(f"{rest}/v1/collections/docs/search", {"vector": [0.1, 1], "k": 1})
 
     assert [neighbor["id"] for neighbor in found["results"][0]["neighbors"]] == [2]
+    top = installed.launcher.parents[1]
+    named = re.findall(r"deploy/[\w/.]+", (top / "README.md").read_text("utf-8"))
+    assert {(top / name).exists() for name in named} == {True}
     assert "Parquet" in installed.vicinal("import", "--help")
     assert "--topic" in installed.vicinal("ingest", "kafka", "--help")
     assert [each.name for each in installed.home.iterdir()] == ["data"]

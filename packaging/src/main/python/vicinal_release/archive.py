@@ -37,6 +37,9 @@ def write(root: Path, documents: list[str], time: int, file: Path, compression: 
 def _files(root: Path, documents: list[str]) -> Iterator[tuple[str, Path]]:
     for name in [*documents, "bin/vicinal", "bin/toolchain.sh"]:
         yield name, root / name
+    yield "README.md", root / "packaging/ARCHIVE.md"
+    for file in sorted([*root.glob("deploy/config/*"), *root.glob("deploy/systemd/*")]):
+        yield file.relative_to(root).as_posix(), file
     for program, module in PROGRAMS.items():
         target = root / module / "target"
         for jar in sorted([*target.glob("vicinal-*.jar"), *target.glob("lib/*.jar")]):

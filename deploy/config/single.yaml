@@ -1,0 +1,17 @@
+# A standalone node that other machines reach, with TLS and API keys.
+data:
+  directory: /var/lib/vicinal/data
+rest:
+  host: 0.0.0.0
+flight:
+  host: 0.0.0.0
+access:
+  admin-key-file: /etc/vicinal/admin-key
+tls:
+  certificate: /etc/vicinal/node.pem
+  key: /etc/vicinal/node-key.pem
+backups:
+  # directory: /mnt/backups/vicinal  # Create it on another disk, below its mount point.
+  compression: zstd
+log:
+  format: ecs
