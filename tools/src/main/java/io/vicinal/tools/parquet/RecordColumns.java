@@ -2,11 +2,11 @@ package io.vicinal.tools.parquet;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ElementType;
 import io.vicinal.api.ListType;
 import io.vicinal.api.LogicalType;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.SparseField;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.arrow.ArrowSchemas;
@@ -58,18 +58,21 @@ final class RecordColumns {
 
   private RecordColumns() {}
 
-  static MessageType of(CollectionSchema schema) {
-    return new MessageType("records", schema.columns().stream().map(RecordColumns::of).toList());
+  static MessageType of(List<TableColumn> columns) {
+    return new MessageType("records", columns.stream().map(RecordColumns::of).toList());
   }
 
   /** The paths of the columns with the components of vectors, of which no two are equal. */
-  static List<String> components(CollectionSchema schema) {
+  static List<String> components(List<TableColumn> columns) {
     String element = "." + LIST + "." + ELEMENT;
     List<String> paths = new ArrayList<>();
-    schema.vectorFields().forEach(field -> paths.add(field.name() + element));
-    schema
-        .sparseFields()
-        .forEach(field -> paths.add(field.name() + "." + ArrowSchemas.VALUES + element));
+    for (TableColumn column : columns) {
+      if (column instanceof VectorField) {
+        paths.add(column.name() + element);
+      } else if (column instanceof SparseField) {
+        paths.add(column.name() + "." + ArrowSchemas.VALUES + element);
+      }
+    }
     return paths;
   }
 

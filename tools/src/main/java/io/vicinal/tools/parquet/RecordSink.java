@@ -1,6 +1,5 @@
 package io.vicinal.tools.parquet;
 
-import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.VectorRecord;
@@ -57,13 +56,13 @@ public final class RecordSink implements AutoCloseable {
    * @param existing whether it may take the place of another
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if there can be no such file
    */
-  public static RecordSink create(Path target, CollectionSpec collection, Existing existing) {
-    return create(target, collection, existing, ROW_GROUP_BYTES);
+  public static RecordSink create(Path target, ExportedTable table, Existing existing) {
+    return create(target, table, existing, ROW_GROUP_BYTES);
   }
 
   /** As above, with so many bytes in memory before they go to the file. */
   static RecordSink create(
-      Path target, CollectionSpec collection, Existing existing, long rowGroupBytes) {
+      Path target, ExportedTable table, Existing existing, long rowGroupBytes) {
     Path folder = target.toAbsolutePath().getParent();
     if (folder == null || Files.isDirectory(target)) {
       throw refusal(target + " is a directory; expected the name of a file");
@@ -79,14 +78,14 @@ public final class RecordSink implements AutoCloseable {
     // Also when the process is interrupted.
     temporary.toFile().deleteOnExit();
     try {
-      Builder builder = new Builder(temporary, collection).withRowGroupSize(rowGroupBytes);
+      Builder builder = new Builder(temporary, table).withRowGroupSize(rowGroupBytes);
       return new RecordSink(target, temporary, existing, builder.build());
     } catch (IOException e) {
       throw failure("cannot write to " + folder, e);
     }
   }
 
-  /** Appends a record that fits the collection's schema. */
+  /** Appends a record that fits the table. */
   public void write(VectorRecord record) {
     try {
       writer.write(record);
@@ -162,21 +161,21 @@ public final class RecordSink implements AutoCloseable {
   }
 
   private static final class Builder extends ParquetWriter.Builder<VectorRecord, Builder> {
-    private final CollectionSpec collection;
+    private final ExportedTable table;
 
-    Builder(Path file, CollectionSpec collection) {
-      this(new LocalOutputFile(file), collection);
+    Builder(Path file, ExportedTable table) {
+      this(new LocalOutputFile(file), table);
     }
 
-    private Builder(OutputFile file, CollectionSpec collection) {
+    private Builder(OutputFile file, ExportedTable table) {
       super(file);
-      this.collection = collection;
+      this.table = table;
       withConf(new PlainParquetConfiguration());
       withWriteMode(ParquetFileWriter.Mode.OVERWRITE);
       withCodecFactory(new ParquetCodecs());
       withCompressionCodec(CompressionCodecName.ZSTD);
       withMinRowCountForPageSizeCheck(ROWS_BEFORE_SIZE_CHECK);
-      for (String path : RecordColumns.components(collection.schema())) {
+      for (String path : RecordColumns.components(table.columns())) {
         // Components are all different, and nobody looks for one.
         withDictionaryEncoding(path, false);
         withStatisticsEnabled(path, false);
@@ -190,8 +189,13 @@ public final class RecordSink implements AutoCloseable {
 
     @Override
     protected WriteSupport<VectorRecord> getWriteSupport(ParquetConfiguration configuration) {
-      String document = Json.writeString(CollectionDocument.of(collection));
-      return new RecordWriting(collection.schema(), Map.of(RecordColumns.COLLECTION, document));
+      Map<String, String> metadata =
+          table
+              .collection()
+              .map(spec -> Json.writeString(CollectionDocument.of(spec)))
+              .map(document -> Map.of(RecordColumns.COLLECTION, document))
+              .orElse(Map.of());
+      return new RecordWriting(table, metadata);
     }
 
     @Override

@@ -3,9 +3,11 @@ package io.vicinal.tools.parquet;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ElementType;
 import io.vicinal.api.LogicalType;
+import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.SparseVector;
 import io.vicinal.api.TableColumn;
@@ -26,6 +28,7 @@ import java.time.temporal.ChronoField;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.IntConsumer;
 import org.apache.hadoop.conf.Configuration;
@@ -37,24 +40,25 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes records apart, into the values of {@link RecordColumns}. For one thread. */
 final class RecordWriting extends WriteSupport<VectorRecord> {
-  private final CollectionSchema schema;
+  private final Optional<PrimaryKey> key;
   private final List<TableColumn> columns;
-  private final String idColumn;
+  private final @Nullable String idColumn;
   private final Map<String, String> metadata;
 
   @SuppressWarnings("NullAway.Init") // Set by the library before the first record.
   private RecordConsumer consumer;
 
-  RecordWriting(CollectionSchema schema, Map<String, String> metadata) {
-    this.schema = schema;
-    this.columns = schema.columns();
-    this.idColumn = schema.idColumn();
+  RecordWriting(ExportedTable table, Map<String, String> metadata) {
+    Optional<CollectionSchema> schema = table.collection().map(CollectionSpec::schema);
+    this.key = schema.map(CollectionSchema::key);
+    this.columns = table.columns();
+    this.idColumn = schema.map(CollectionSchema::idColumn).orElse(null);
     this.metadata = metadata;
   }
 
   @Override
   public WriteContext init(ParquetConfiguration configuration) {
-    return new WriteContext(RecordColumns.of(schema), metadata);
+    return new WriteContext(RecordColumns.of(columns), metadata);
   }
 
   @Override
@@ -76,7 +80,7 @@ final class RecordWriting extends WriteSupport<VectorRecord> {
       if (column instanceof Attribute attribute) {
         Object value =
             column.name().equals(idColumn)
-                ? schema.key().values(record.id()).get(0)
+                ? key.orElseThrow().values(record.id()).get(0)
                 : record.attributes().get(column.name());
         field(column.name(), i, attribute.type(), value);
       } else if (column instanceof VectorField field) {

@@ -47,7 +47,7 @@ class RecordSinkTest {
 
   @Test
   void leavesNothingOfAFileThatWasNotFinished() throws IOException {
-    try (RecordSink sink = RecordSink.create(file, POINTS, Existing.KEPT)) {
+    try (RecordSink sink = RecordSink.create(file, ExportedTable.of(POINTS), Existing.KEPT)) {
       sink.write(point(1));
       assertThat(file).doesNotExist();
       assertThat(files()).hasSize(1);
@@ -57,7 +57,7 @@ class RecordSinkTest {
 
   @Test
   void keepsAFileThatSomebodyMadeMeanwhile() throws IOException {
-    try (RecordSink sink = RecordSink.create(file, POINTS, Existing.KEPT)) {
+    try (RecordSink sink = RecordSink.create(file, ExportedTable.of(POINTS), Existing.KEPT)) {
       Files.writeString(file, "precious");
       assertThatThrownBy(sink::finish)
           .isInstanceOf(VicinalException.class)
@@ -70,7 +70,8 @@ class RecordSinkTest {
   @Test
   void readsBackRecordsOfSeveralRowGroups() throws IOException {
     int rows = 5000;
-    try (RecordSink sink = RecordSink.create(file, POINTS, Existing.KEPT, 100_000)) {
+    try (RecordSink sink =
+        RecordSink.create(file, ExportedTable.of(POINTS), Existing.KEPT, 100_000)) {
       for (int i = 0; i < rows; i++) {
         sink.write(point(i));
       }

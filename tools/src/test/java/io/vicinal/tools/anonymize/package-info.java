@@ -1,0 +1,4 @@
+@NullMarked
+package io.vicinal.tools.anonymize;
+
+import org.jspecify.annotations.NullMarked;
