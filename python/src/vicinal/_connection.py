@@ -55,10 +55,13 @@ class _Trailers(flight.ClientMiddleware):
     """Keeps a call's error code, which pyarrow's exceptions lack."""
 
     code: str | None = None
+    retry_after: float | None = None
 
     def received_headers(self, headers: Mapping[str, list[str]]) -> None:
         if "x-vicinal-error" in headers:
             self.code = headers["x-vicinal-error"][0]
+        if "x-vicinal-retry-after-ms" in headers:
+            self.retry_after = int(headers["x-vicinal-retry-after-ms"][0]) / 1000
 
 
 class _TrailersFactory(flight.ClientMiddlewareFactory):
@@ -118,12 +121,11 @@ class Connection:
         return Retry(self.settings.retry_for, idempotent=effect is not Effect.UNREPEATABLE)
 
     def retrying(self, attempt: Callable[[], T], effect: Effect = Effect.NONE) -> T:
-        retry = self.retry(effect)
-        while True:
-            try:
-                return attempt()
-            except errors.VicinalError as error:
-                retry.after(error)
+        return self.retry(effect).run(attempt)
+
+    def check(self) -> None:
+        """Fails at once if the node is away or refuses the key."""
+        Retry(0).run(lambda: self.action_once("list-collections"))
 
     @contextmanager
     def call(self, effect: Effect = Effect.NONE) -> Iterator[flight.FlightClient]:
@@ -138,7 +140,9 @@ class Connection:
         try:
             yield client
         except FLIGHT_ERRORS as error:
-            raise self._translate(error, trailers.code, effect) from None
+            translated = self._translate(error, trailers.code, effect)
+            translated.retry_after = trailers.retry_after
+            raise translated from None
 
     def action(self, name: str, effect: Effect = Effect.NONE, /, **body: object) -> Any:
         return self.retrying(lambda: self.action_once(name, effect, **body), effect)

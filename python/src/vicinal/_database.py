@@ -52,7 +52,7 @@ def connect(
         os.environ.get("VICINAL_API_KEY") if api_key is None else api_key,
         Settings(timeout, retry_for, consistency, progress),
     )
-    connection.action_once("list-collections")
+    connection.check()
     return Database(connection)
 
 

@@ -7,10 +7,12 @@ class VicinalError(Exception):
     Attributes:
         code: The stable error code, as in the REST API.
         written: How many leading rows a failed write is known to have applied.
+        retry_after: The seconds to wait, if the API key is over its rate limit.
     """
 
     code = "INTERNAL"
     written = 0
+    retry_after: float | None = None
 
     def __init__(self, message: str, code: str | None = None) -> None:
         super().__init__(message)
@@ -28,7 +30,7 @@ class NotFoundError(VicinalError, LookupError):
 
 
 class AccessError(VicinalError):
-    """The API key is missing or unknown, or its role does not allow the call."""
+    """The API key is missing, unknown or expired, or its role does not allow the call."""
 
 
 class ConflictError(VicinalError):

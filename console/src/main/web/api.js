@@ -36,6 +36,7 @@ export class Api {
    * A POST if there is a body, otherwise a GET.
    * @param {string} path
    * @param {object} [body]
+   * @returns {Promise<Response>}
    */
   async send(path, body) {
     const key = apiKey.get();
@@ -52,6 +53,11 @@ export class Api {
       });
     });
     if (response.ok) return response;
+    const pause = response.headers.get("x-vicinal-retry-after-ms");
+    if (pause) {
+      await new Promise((resolve) => setTimeout(resolve, Number(pause)));
+      return this.send(path, body);
+    }
     const isProblem = response.headers.get("Content-Type")?.includes("problem+json");
     const detail = isProblem
       ? (await response.json()).detail

@@ -6,7 +6,10 @@ import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.protocol.Json;
 import io.vicinal.protocol.PutAcknowledgement;
+import io.vicinal.protocol.StageAcknowledgement;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +34,8 @@ import org.apache.arrow.vector.types.pojo.Schema;
  * <p>Thread safe; batches of several threads come in some order.
  */
 public final class BatchWriter implements AutoCloseable {
+  private static final byte[] HEARTBEAT = Json.write(StageAcknowledgement.HEARTBEAT);
+
   private final Connection connection;
   private final WriteBatches layout;
   private final Schema schema;
@@ -47,12 +52,7 @@ public final class BatchWriter implements AutoCloseable {
   /** A stream of batches of one of the schemas of a layout. */
   static BatchWriter open(
       Connection connection, FlightDescriptor target, WriteBatches layout, Schema schema) {
-    PutCall<WriteResult> call =
-        PutCall.start(
-            connection,
-            target,
-            schema,
-            json -> Optional.of(PutAcknowledgement.parse(json).result()));
+    PutCall<WriteResult> call = PutCall.start(connection, target, schema, BatchWriter::answer);
     return new BatchWriter(connection, layout, schema, call);
   }
 
@@ -144,6 +144,12 @@ public final class BatchWriter implements AutoCloseable {
   /** Ends the stream at once; the outcome of batches without acknowledgement is unknown. */
   public void abort() {
     call.abort();
+  }
+
+  private static Optional<WriteResult> answer(byte[] json) {
+    return Arrays.equals(json, HEARTBEAT)
+        ? Optional.empty()
+        : Optional.of(PutAcknowledgement.parse(json).result());
   }
 
   private static List<String> names(Schema schema) {

@@ -6,10 +6,12 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.RateLimitedException;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.TraceContext;
 import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.protocol.LayoutHeader;
+import io.vicinal.protocol.RateLimitHeaders;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -208,9 +210,19 @@ final class Connection implements AutoCloseable {
 
   /** The options of a stream, which may take as long as it takes while there is progress. */
   CallOption[] streamOptions() {
+    return optionsWith(new FlightCallHeaders());
+  }
+
+  /** The options of a stream of writes. */
+  CallOption[] putOptions() {
     FlightCallHeaders headers = new FlightCallHeaders();
+    headers.insert(RateLimitHeaders.HEARTBEATS, "1");
+    return optionsWith(headers);
+  }
+
+  private CallOption[] optionsWith(FlightCallHeaders headers) {
     headers.insert(LayoutHeader.NAME, LayoutHeader.STORAGE);
-    options.apiKey().ifPresent(key -> headers.insert("authorization", "Bearer " + key));
+    options.apiKey().ifPresent(key -> headers.insert("authorization", "Bearer " + key.strip()));
     Tracing.traceparent().ifPresent(trace -> headers.insert(TraceContext.HEADER, trace));
     return new CallOption[] {new HeaderCallOption(headers)};
   }
@@ -231,7 +243,7 @@ final class Connection implements AutoCloseable {
     VicinalException reported = null;
     for (int attempt = 1; ; attempt++) {
       try {
-        return request.get();
+        return withinRateLimit(effect, policy, request, random);
       } catch (RuntimeException e) {
         VicinalException error = error(e, effect);
         if (reported == null || reported.category() != ErrorCategory.UNKNOWN_OUTCOME) {
@@ -249,6 +261,32 @@ final class Connection implements AutoCloseable {
         LOG.warn("attempt {} failed, next in {}: {}", attempt, pause, error.getMessage());
         pause(pause, reported);
         RETRIES.set(RETRIES.get() + 1);
+      }
+    }
+  }
+
+  /** One attempt, which waits for as long as the node refuses it for the key's rate limit. */
+  private <T> T withinRateLimit(
+      Effect effect, RetryPolicy policy, Supplier<T> request, SplittableRandom random) {
+    Duration waited = Duration.ZERO;
+    while (true) {
+      try {
+        return request.get();
+      } catch (RuntimeException e) {
+        VicinalException error = errors.of(e, effect);
+        Duration told = RateLimitedException.retryAfter(error).orElseThrow(() -> error);
+        // Clients that were refused together do not come back together.
+        Duration pause = told.plusNanos((long) (told.toNanos() * random.nextDouble() / 2));
+        waited = waited.plus(pause);
+        boolean overdue = waited.compareTo(options.requestTimeout()) > 0;
+        if (closed || (overdue && policy.attempts() == 1)) {
+          throw error;
+        }
+        if (overdue) {
+          LOG.warn("a request is still waiting: {}", error.getMessage());
+          waited = Duration.ZERO;
+        }
+        pause(pause, error);
       }
     }
   }

@@ -38,6 +38,7 @@ public record ConnectionOptions(
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT, "address '" + uri + "' names files of TLS" + EXPECTED);
     }
+    apiKey.ifPresent(ConnectionOptions::requirePrintableKey);
     if (requestTimeout.isNegative() || requestTimeout.isZero() || maxInFlight < 1) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
@@ -80,6 +81,20 @@ public record ConnectionOptions(
               + " would go there in clear text; expected "
               + encrypted
               + "://host:port, or an address of this machine");
+    }
+  }
+
+  /**
+   * Refuses an API key that no header can hold, which the transport would print in its own error.
+   * White space around it does not count.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT}
+   */
+  public static void requirePrintableKey(String key) {
+    if (!key.strip().chars().allMatch(c -> c >= ' ' && c <= '~')) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "an API key with a line break or a character that is not ASCII; expected a single key");
     }
   }
 

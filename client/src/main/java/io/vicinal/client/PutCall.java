@@ -78,7 +78,7 @@ final class PutCall<A> {
                   target,
                   root,
                   call.new Acknowledgements(),
-                  call.window.with(connection.streamOptions()));
+                  call.window.with(connection.putOptions()));
       return call;
     } catch (RuntimeException e) {
       call.silence.close();

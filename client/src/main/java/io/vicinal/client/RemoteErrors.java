@@ -1,12 +1,15 @@
 package io.vicinal.client;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.RateLimitedException;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.ErrorHeader;
+import io.vicinal.protocol.RateLimitHeaders;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.SSLHandshakeException;
 import org.apache.arrow.flight.CallStatus;
@@ -44,12 +47,20 @@ final class RemoteErrors {
           ErrorCode.INTERNAL, "a call of " + uri + " failed in the client: " + thrown, thrown);
     }
     CallStatus status = flight.status();
-    Optional<ErrorCode> code =
-        status.metadata() == null || !status.metadata().containsKey(ErrorHeader.NAME)
-            ? Optional.empty()
-            : ErrorHeader.parse(status.metadata().get(ErrorHeader.NAME));
-    return code.map(told -> error(told, status.description(), flight))
+    Optional<Duration> retryAfter =
+        RateLimitHeaders.retryAfter(header(status, RateLimitHeaders.RETRY_AFTER_MILLIS));
+    if (retryAfter.isPresent()) {
+      return new RateLimitedException(status.description(), retryAfter.get());
+    }
+    return ErrorHeader.parse(header(status, ErrorHeader.NAME))
+        .map(told -> error(told, status.description(), flight))
         .orElseGet(() -> ofTransport(flight, effect));
+  }
+
+  private static @Nullable String header(CallStatus status, String name) {
+    return status.metadata() == null || !status.metadata().containsKey(name)
+        ? null
+        : status.metadata().get(name);
   }
 
   /** Keeps the thread interrupted, so that whoever would try again or wait anew does not. */

@@ -15,6 +15,9 @@ import java.time.Duration;
  * in between: that write is then overwritten, and a reader may see the older value come back. Hence
  * {@link UnknownOutcome#FAIL} unless the keys have one writer.
  *
+ * <p>Waiting for the rate limit of an API key uses up no attempt. It has no end but an interrupt,
+ * or, under a policy of one attempt, the request timeout.
+ *
  * @param attempts number of attempts in all, 1 for no retry
  * @param firstPause pause before the second attempt; each further one is twice as long
  * @param longestPause the longest pause. Every pause is shortened at random by up to half

@@ -1,5 +1,6 @@
 package io.vicinal.kafka;
 
+import io.vicinal.api.RateLimitedException;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RetryPolicy;
 import java.time.Duration;
@@ -42,10 +43,12 @@ final class Outage {
     if (!POLICY.isRetryable(error)) {
       throw error;
     }
-    if (failures++ == 0) {
+    // A node that holds a key to its rate limit is not away.
+    boolean limited = RateLimitedException.retryAfter(error).isPresent();
+    if (failures++ == 0 || limited) {
       since = now;
     }
-    if (Duration.ofNanos(now - since).compareTo(timeout) >= 0) {
+    if (!limited && Duration.ofNanos(now - since).compareTo(timeout) >= 0) {
       throw new VicinalException(
           error.code(),
           "no attempt succeeded within the retry timeout, %s: %s"

@@ -11,8 +11,15 @@ import org.jspecify.annotations.Nullable;
  * @param name what people call it, unique
  * @param role read, write or admin
  * @param collections names in which '*' stands for any characters; all collections without it
+ * @param expiresIn see {@link KeyUpdate}
+ * @param rateLimit see {@link KeyUpdate}
  */
-public record NewKey(String name, String role, @Nullable List<String> collections) {
+public record NewKey(
+    String name,
+    String role,
+    @Nullable List<String> collections,
+    @Nullable String expiresIn,
+    @Nullable Integer rateLimit) {
   private static final List<String> ROLES = List.of("read", "write", "admin");
 
   /** Refuses a document without a name, and another role. */
@@ -25,6 +32,11 @@ public record NewKey(String name, String role, @Nullable List<String> collection
           ErrorCode.INVALID_ARGUMENT,
           "role '" + role + "' of key '" + name + "'; expected one of " + ROLES);
     }
+  }
+
+  /** A key without limits. */
+  public NewKey(String name, String role, @Nullable List<String> collections) {
+    this(name, role, collections, null, null);
   }
 
   /** The collections, all where the document names none. */

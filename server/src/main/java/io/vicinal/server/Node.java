@@ -22,6 +22,7 @@ import io.vicinal.core.engine.MemoryUse;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryLimits;
 import io.vicinal.protocol.ClusterDocument;
+import io.vicinal.server.access.AccessControl;
 import io.vicinal.server.access.Gate;
 import io.vicinal.server.access.GuardedDatabase;
 import io.vicinal.server.config.NodeConfiguration;
@@ -35,12 +36,14 @@ import io.vicinal.server.flight.FlightService;
 import io.vicinal.server.health.Readiness;
 import io.vicinal.server.logging.AccessLog;
 import io.vicinal.server.logging.SlowSearchLog;
+import io.vicinal.server.metrics.AccessMetrics;
 import io.vicinal.server.metrics.MeasuredDatabase;
 import io.vicinal.server.metrics.NodeMetrics;
 import io.vicinal.server.rest.BackupService;
 import io.vicinal.server.rest.RestService;
 import io.vicinal.server.rest.Served;
 import io.vicinal.server.tls.TlsIdentity;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -74,7 +77,6 @@ public final class Node implements AutoCloseable {
   private final MemoryBudget budget = MemoryBudget.of(MemoryLimits.ofProcess());
   private final Admission admission;
   private final Readiness readiness = new Readiness();
-  private final Gate gate;
   private final RemoteClusters remotes;
   private final TextModels models = new TextModels();
   private final NodeMetrics metrics;
@@ -84,6 +86,7 @@ public final class Node implements AutoCloseable {
   private volatile @Nullable NodeMembership cluster;
   private volatile @Nullable NodeBackups backups;
   private volatile @Nullable KeyWatch keyWatch;
+  private volatile @Nullable AccessControl access;
   private volatile @Nullable BatchDatabase served;
   private volatile Optional<TlsIdentity> tls = Optional.empty();
   private volatile @Nullable RestService rest;
@@ -95,7 +98,6 @@ public final class Node implements AutoCloseable {
   Node(NodeConfiguration configuration, UnaryOperator<MemoryBudget> ofRequests) {
     this.admission = new Admission(ofRequests.apply(budget));
     this.configuration = configuration;
-    this.gate = Gate.of(this::apiKeys, configuration.access().adminKeyFile());
     this.remotes = RemoteClusters.read(configuration.federation().clustersFile());
     this.metrics = NodeMetrics.create(NodeVersion.current(), this::openDatabase, this::logs);
     this.metrics.observeLogStorage(this::logStorage);
@@ -204,6 +206,7 @@ public final class Node implements AutoCloseable {
 
   private void startParts() {
     requireNotStopping();
+    Gate gate = openAccess();
     Optional<TlsIdentity> identity =
         configuration.tls().certificate().map(certificate -> TlsIdentity.open(configuration.tls()));
     tls = identity;
@@ -244,6 +247,17 @@ public final class Node implements AutoCloseable {
     readiness.serving();
   }
 
+  private Gate openAccess() {
+    AccessMetrics counters =
+        metrics.observeAccess(
+            () -> database == null ? List.of() : started(database).apiKeys().list());
+    AccessControl opened =
+        AccessControl.open(
+            configuration.access(), () -> apiKeys().list(), counters, Clock.systemUTC());
+    access = opened;
+    return opened.gate();
+  }
+
   private Served served(Gate callers, Supplier<BatchDatabase> batches) {
     return new Served(
         callers,
@@ -259,7 +273,7 @@ public final class Node implements AutoCloseable {
   private FlightService startFlight(
       Gate callers, BatchDatabase batches, FlightOptions options, ObservedCalls observer) {
     return FlightService.start(
-        authorization -> new GuardedDatabase(batches, callers.identify(authorization)),
+        request -> new GuardedDatabase(batches, callers.identify(request)),
         options,
         started(database).allocator(),
         observer,
@@ -270,7 +284,7 @@ public final class Node implements AutoCloseable {
   private WarmUp.Listeners listenPrivately(BatchDatabase federated, String key) {
     NodeMetrics unseen = NodeMetrics.create(NodeVersion.current(), Optional::empty, List::of);
     BatchDatabase batches = new MeasuredDatabase(federated, unseen);
-    Gate own = Gate.ofReader(key);
+    Gate own = Gate.ofReader(key, unseen.observeAccess(List::of));
     FlightOptions loopback = FlightOptions.loopback(0);
     FlightService ownFlight =
         startFlight(own, batches, loopback, new ObservedCalls(unseen, AccessLog.NONE));
@@ -389,6 +403,7 @@ public final class Node implements AutoCloseable {
     if (openFlight != null) {
       attempt("closing Arrow Flight", openFlight::close);
     }
+    Optional.ofNullable(access).ifPresent(AccessControl::close);
     remotes.close();
     attempt("closing the embedding models", models::close);
     KeyWatch watching = keyWatch;

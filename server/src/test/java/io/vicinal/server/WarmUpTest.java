@@ -16,7 +16,10 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.core.access.Role;
+import io.vicinal.server.access.Caller;
 import io.vicinal.server.access.Gate;
+import io.vicinal.server.audit.ClientRequest;
+import io.vicinal.server.metrics.NodeMetrics;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -25,8 +28,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -89,11 +94,19 @@ class WarmUpTest {
 
   @Test
   void itsListenersTakeOnlyItsKeyAndOnlyForReading() {
-    Gate gate = Gate.ofReader("secret");
-    assertThat(gate.identify("Bearer secret").may(Role.READ, "points")).isTrue();
-    assertThat(gate.identify("Bearer secret").may(Role.WRITE, "points")).isFalse();
-    assertThatThrownBy(() -> gate.identify(null)).hasMessageContaining("no API key");
-    assertThatThrownBy(() -> gate.identify("Bearer other")).hasMessageContaining("the node itself");
+    Gate gate =
+        Gate.ofReader(
+            "secret", NodeMetrics.create("0", Optional::empty, List::of).observeAccess(List::of));
+    assertThat(identify(gate, "Bearer secret").may(Role.READ, "points")).isTrue();
+    assertThat(identify(gate, "Bearer secret").may(Role.WRITE, "points")).isFalse();
+    assertThatThrownBy(() -> identify(gate, null)).hasMessageContaining("no API key");
+    assertThatThrownBy(() -> identify(gate, "Bearer other"))
+        .hasMessageContaining("the node itself");
+  }
+
+  private static Caller identify(Gate gate, @Nullable String authorization) {
+    return gate.identify(
+        new ClientRequest(ClientRequest.Kind.READ, "GET", "/", "1", () -> "", authorization));
   }
 
   private static String metrics(Node node) throws IOException {

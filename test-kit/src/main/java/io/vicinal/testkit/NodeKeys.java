@@ -49,6 +49,13 @@ public final class NodeKeys {
         .replaceFirst("(?s).*\"key\": ?\"([^\"]+)\".*", "$1");
   }
 
+  /** Holds the key of that name to so many requests a second. */
+  public void limit(String name, int rate) {
+    send(
+        request("/" + name + "/limits")
+            .POST(BodyPublishers.ofString("{\"rateLimit\": " + rate + "}")));
+  }
+
   /** Returns when the node refuses the key of that name. */
   public void revoke(String name) {
     send(request("/" + name).DELETE());

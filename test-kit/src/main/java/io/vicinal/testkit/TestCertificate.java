@@ -13,6 +13,7 @@ import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -41,9 +42,19 @@ public record TestCertificate(Path certificate, Path key) {
 
   /** One for another host. */
   public TestCertificate sign(String name, String host) {
+    return sign(name, host, List.of());
+  }
+
+  private TestCertificate sign(String name, String host, List<String> more) {
     String self = certificate.getFileName().toString().replace(".pem", "");
     Path store = certificate.resolveSibling(self + ".p12");
-    return create(store, name, host, List.of("-signer", self));
+    return create(
+        store, name, host, Stream.concat(Stream.of("-signer", self), more.stream()).toList());
+  }
+
+  /** One for {@code localhost} that expired yesterday. */
+  public TestCertificate signExpired(String name) {
+    return sign(name, "localhost", List.of("-startdate", "-2d", "-validity", "1"));
   }
 
   /** The Flight address of a node of this machine that has this certificate. */

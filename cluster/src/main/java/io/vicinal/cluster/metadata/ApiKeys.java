@@ -2,16 +2,19 @@ package io.vicinal.cluster.metadata;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.raft.entry.KeyReplacement;
 import io.vicinal.cluster.raft.entry.MetadataResult;
 import io.vicinal.core.access.ApiKey;
+import io.vicinal.core.access.KeyLimits;
 import io.vicinal.core.access.Role;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +49,7 @@ public final class ApiKeys {
 
   /**
    * The same keys, where somebody can manage them without having one of them: otherwise one of them
-   * must be an admin's.
+   * must be an admin's that does not expire.
    */
   public ApiKeys besideAnotherAdmin() {
     return new ApiKeys(metadata, false);
@@ -57,9 +60,9 @@ public final class ApiKeys {
     return metadata.apiKeys();
   }
 
-  /** What is known of the key with that {@linkplain ApiKey#hashOf hash}; empty if there is none. */
-  public Optional<ApiKey> find(String hash) {
-    return list().stream().filter(each -> each.sha256().equals(hash)).findAny();
+  /** As {@link #create(String, Role, List, KeyLimits)}, without limits. */
+  public String create(String name, Role role, List<String> collections) {
+    return create(name, role, collections, KeyLimits.NONE);
   }
 
   /**
@@ -71,19 +74,17 @@ public final class ApiKeys {
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} when there is one of that name, and
    *     when the first one could not manage others
    */
-  public String create(String name, Role role, List<String> collections) {
-    byte[] bytes = new byte[KEY_BYTES];
-    RANDOM.nextBytes(bytes);
-    String key = PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+  public String create(String name, Role role, List<String> collections, KeyLimits limits) {
+    String key = newSecret();
     Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-    ApiKey made = new ApiKey(name, role, collections, ApiKey.hashOf(key), now);
+    ApiKey made = new ApiKey(name, role, collections, ApiKey.hashOf(key), now).with(limits);
     synchronized (metadata) {
       if (list().isEmpty() && !isManaged(List.of(made))) {
         throw invalid(
             "key '"
                 + name
                 + "' would be the first, and could not manage others; expected one with role admin"
-                + " for all collections");
+                + " for all collections that does not expire, or access.admin-key-file");
       }
       if (metadata.create(made) != MetadataResult.DONE) {
         throw invalid("key '" + name + "' exists already; expected another name");
@@ -91,6 +92,64 @@ public final class ApiKeys {
     }
     logger.info("API key '{}' was made: role {} for {}", name, role, collections);
     return key;
+  }
+
+  /**
+   * Gives a key a new secret; see {@link ApiKey#rotated}.
+   *
+   * @param limits changes the renewed limits
+   * @return the secret, which is nowhere else
+   * @throws VicinalException as {@link #update} does
+   */
+  public String rotate(String name, Duration overlap, UnaryOperator<KeyLimits> limits) {
+    String secret = newSecret();
+    replace(
+        name,
+        key -> {
+          ApiKey rotated = key.rotated(ApiKey.hashOf(secret), overlap, Instant.now());
+          return rotated.with(limits.apply(rotated.limits()));
+        });
+    logger.info("API key '{}' was rotated, with an overlap of {}", name, overlap);
+    return secret;
+  }
+
+  /**
+   * Changes the limits of a key, and returns it.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} when there is none of that name, or
+   *     when all that can manage keys would expire; {@link ErrorCode#CONDITION_FAILED} when another
+   *     node changed it at the same time
+   */
+  public ApiKey update(String name, UnaryOperator<KeyLimits> limits) {
+    ApiKey updated = replace(name, key -> key.with(limits.apply(key.limits())));
+    logger.info("API key '{}' has new limits", name);
+    return updated;
+  }
+
+  private ApiKey replace(String name, UnaryOperator<ApiKey> change) {
+    metadata.awaitLatest();
+    synchronized (metadata) {
+      ApiKey from =
+          list().stream()
+              .filter(key -> key.name().equals(name))
+              .findAny()
+              .orElseThrow(() -> noKey(name));
+      ApiKey to = change.apply(from);
+      MetadataResult result =
+          metadata.replace(new KeyReplacement(from, to, alone && from.isPermanentAdmin()));
+      if (result == MetadataResult.LAST_ADMIN) {
+        throw invalid(
+            "nobody could manage keys once key '"
+                + name
+                + "' has expired; expected another with role admin for all collections that does"
+                + " not expire, or access.admin-key-file");
+      }
+      if (result != MetadataResult.DONE) {
+        throw new VicinalException(
+            ErrorCode.CONDITION_FAILED, "key '" + name + "' was changed meanwhile; try again");
+      }
+      return to;
+    }
   }
 
   /**
@@ -110,11 +169,11 @@ public final class ApiKeys {
             "key '"
                 + name
                 + "' is the last that can manage keys; expected another with role admin for all"
-                + " collections, since a node without keys is open to everybody");
+                + " collections that does not expire, since a node without keys is open to"
+                + " everybody");
       }
       if (result != MetadataResult.DONE) {
-        throw invalid(
-            "no key '" + name + "'; the keys are " + list().stream().map(ApiKey::name).toList());
+        throw noKey(name);
       }
     }
     logger.info("API key '{}' was revoked", name);
@@ -130,18 +189,29 @@ public final class ApiKeys {
       if (list().isEmpty() && !keys.isEmpty() && !isManaged(keys)) {
         throw invalid(
             "no API key of the backup could manage the others; expected one with role admin for all"
-                + " collections here before");
+                + " collections that does not expire here before");
       }
       // An admin's first, in case this is cut off.
       keys.stream()
-          .sorted(Comparator.comparing(key -> !key.allowsEverything()))
+          .sorted(Comparator.comparing(key -> !key.isPermanentAdmin()))
           .forEach(metadata::create);
       return keys.stream().filter(key -> !list().contains(key)).map(ApiKey::name).toList();
     }
   }
 
   private boolean isManaged(List<ApiKey> keys) {
-    return !alone || keys.stream().anyMatch(ApiKey::allowsEverything);
+    return !alone || keys.stream().anyMatch(ApiKey::isPermanentAdmin);
+  }
+
+  private static String newSecret() {
+    byte[] bytes = new byte[KEY_BYTES];
+    RANDOM.nextBytes(bytes);
+    return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+  }
+
+  private VicinalException noKey(String name) {
+    return invalid(
+        "no key '" + name + "'; the keys are " + list().stream().map(ApiKey::name).toList());
   }
 
   private static VicinalException invalid(String message) {

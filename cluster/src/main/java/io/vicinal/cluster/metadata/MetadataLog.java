@@ -10,6 +10,7 @@ import io.vicinal.cluster.raft.LogStorage;
 import io.vicinal.cluster.raft.ReplicatedLog;
 import io.vicinal.cluster.raft.entry.AliasChange;
 import io.vicinal.cluster.raft.entry.FederationEntries;
+import io.vicinal.cluster.raft.entry.KeyReplacement;
 import io.vicinal.cluster.raft.entry.LogEntry;
 import io.vicinal.cluster.raft.entry.MetadataEntries;
 import io.vicinal.cluster.raft.entry.MetadataEntries.Creation;
@@ -147,6 +148,10 @@ public abstract sealed class MetadataLog permits StandaloneMetadataLog, Replicat
 
   MetadataResult create(ApiKey key) {
     return submit(MetadataEntries.createKey(key));
+  }
+
+  MetadataResult replace(KeyReplacement change) {
+    return submit(change.entry());
   }
 
   /**

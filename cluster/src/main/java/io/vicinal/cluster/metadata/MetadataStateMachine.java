@@ -3,6 +3,7 @@ package io.vicinal.cluster.metadata;
 import io.vicinal.cluster.raft.ReplicatedStateMachine;
 import io.vicinal.cluster.raft.entry.AliasChange;
 import io.vicinal.cluster.raft.entry.FederationEntries;
+import io.vicinal.cluster.raft.entry.KeyReplacement;
 import io.vicinal.cluster.raft.entry.LogEntry;
 import io.vicinal.cluster.raft.entry.MetadataEntries;
 import io.vicinal.cluster.raft.entry.MetadataEntries.Creation;
@@ -143,6 +144,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
                   position,
                   MetadataEntries.revokedKey(entry, location),
                   MetadataEntries.isManaged(entry, location));
+          case REPLACE_KEY -> replaceKey(position, KeyReplacement.of(entry, location));
           case SET_ALIAS -> setAlias(position, AliasChange.of(entry, location));
           case MOVE_SHARD -> move(position, ShardMove.of(entry, location));
           case CHANGE_NODES -> changeNodes(position, NodesChange.of(entry, location));
@@ -303,9 +305,22 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     if (left.size() == keys.size()) {
       return MetadataResult.NO_KEY;
     }
-    return managed && left.stream().noneMatch(ApiKey::allowsEverything)
+    return setManagedKeys(position, left, managed);
+  }
+
+  private MetadataResult replaceKey(LogPosition position, KeyReplacement change) {
+    if (!keys.contains(change.from())) {
+      return MetadataResult.CHANGED_MEANWHILE;
+    }
+    List<ApiKey> next =
+        keys.stream().map(key -> key.equals(change.from()) ? change.to() : key).toList();
+    return setManagedKeys(position, next, change.managed());
+  }
+
+  private MetadataResult setManagedKeys(LogPosition position, List<ApiKey> next, boolean managed) {
+    return managed && next.stream().noneMatch(ApiKey::isPermanentAdmin)
         ? MetadataResult.LAST_ADMIN
-        : setKeys(position, left);
+        : setKeys(position, next);
   }
 
   private MetadataResult setKeys(LogPosition position, List<ApiKey> next) {

@@ -112,6 +112,7 @@ final class ShardStateMachine implements ReplicatedStateMachine {
           DROP_FEDERATION,
           CREATE_KEY,
           REVOKE_KEY,
+          REPLACE_KEY,
           SET_ALIAS,
           MOVE_SHARD,
           CHANGE_NODES ->

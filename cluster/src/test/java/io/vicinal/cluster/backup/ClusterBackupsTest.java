@@ -67,7 +67,7 @@ class ClusterBackupsTest {
     assertThat(restore(Existing.KEPT)).containsExactly("ops");
 
     CountingWriter.assertWithoutGap(before, target.collection("even"), target.collection("odd"));
-    assertThat(target.apiKeys().find(ApiKey.hashOf(app))).isPresent();
+    assertThat(target.apiKeys().list()).extracting(ApiKey::sha256).contains(ApiKey.hashOf(app));
     assertThat(target.admin().aliases().resolve("current")).isEqualTo("odd");
     assertThat(target.federations().all()).containsExactly(world);
     assertRefused(

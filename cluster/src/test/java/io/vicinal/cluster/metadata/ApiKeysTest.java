@@ -42,11 +42,9 @@ class ApiKeysTest {
     try (ShardedDatabase database = ShardedDatabase.open(path, OPTIONS)) {
       ApiKeys keys = database.apiKeys();
       assertThat(keys.list()).extracting(ApiKey::name).containsExactly("operator", "loader");
-      assertThat(keys.find(ApiKey.hashOf(loader)).map(ApiKey::name)).contains("loader");
-      assertThat(keys.find(ApiKey.hashOf(loader + "x"))).isEmpty();
+      assertThat(keys.list().get(1).sha256()).isEqualTo(ApiKey.hashOf(loader));
       keys.revoke("loader");
-      assertThat(keys.find(ApiKey.hashOf(loader))).isEmpty();
-      assertThat(keys.find(ApiKey.hashOf(admin))).isPresent();
+      assertThat(keys.list()).extracting(ApiKey::sha256).containsExactly(ApiKey.hashOf(admin));
     }
   }
 

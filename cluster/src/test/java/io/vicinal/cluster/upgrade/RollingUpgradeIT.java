@@ -23,6 +23,7 @@ import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.SimulatedDatabase;
 import io.vicinal.cluster.TestCluster;
 import io.vicinal.cluster.metadata.Aliases;
+import io.vicinal.cluster.metadata.ApiKeys;
 import io.vicinal.cluster.peer.PeerHandler;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.Peers;
@@ -36,6 +37,9 @@ import io.vicinal.cluster.raft.ReplicatedStateMachine;
 import io.vicinal.cluster.raft.SimulatedReplicatedLogs;
 import io.vicinal.cluster.raft.entry.EntryHeader;
 import io.vicinal.cluster.snapshot.ShardedSnapshots;
+import io.vicinal.core.access.ApiKey;
+import io.vicinal.core.access.KeyLimits;
+import io.vicinal.core.access.Role;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.backup.Compression;
 import io.vicinal.core.encryption.Encryption;
@@ -44,6 +48,8 @@ import io.vicinal.testkit.Pages;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -94,6 +100,7 @@ class RollingUpgradeIT {
           "needs format version 15",
           "the nodes [c]");
       assertAttributesWait(database);
+      assertKeyLimitsWait(database.apiKeys());
       assertDeletesHaveRoomForVectors(database);
 
       cluster.stop("c");
@@ -143,6 +150,21 @@ class RollingUpgradeIT {
     wide.write(deletes);
 
     assertThat(largestEntry.get()).isGreaterThan(100 * 1024 * Float.BYTES);
+  }
+
+  /** The old node would take an expiring key for a permanent one. */
+  private static void assertKeyLimitsWait(ApiKeys keys) {
+    List<String> all = List.of(ApiKey.ALL);
+    KeyLimits limits = KeyLimits.NONE.expiringIn(Duration.ofDays(1), Instant.now());
+    keys.create("operator", Role.ADMIN, all);
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT,
+        () -> keys.create("guest", Role.READ, all, limits),
+        "the nodes [c]");
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT,
+        () -> keys.rotate("operator", Duration.ZERO, same -> same),
+        "the nodes [c]");
   }
 
   /** Neither the entry nor segments that lack attributes may reach the old node. */

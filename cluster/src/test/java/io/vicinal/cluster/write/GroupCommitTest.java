@@ -73,6 +73,7 @@ class GroupCommitTest {
             DROP_FEDERATION,
             CREATE_KEY,
             REVOKE_KEY,
+            REPLACE_KEY,
             SET_ALIAS,
             KEEP_SNAPSHOT,
             FORGET_SNAPSHOT,

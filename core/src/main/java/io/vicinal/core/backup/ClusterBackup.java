@@ -34,7 +34,8 @@ public record ClusterBackup(
     List<ApiKey> keys,
     Map<String, String> aliases,
     List<FederationEntry> federations) {
-  private static final FormatVersions VERSIONS = FormatVersions.only(1);
+  /** Version 2 has API keys that are not {@linkplain ApiKey#isPlain plain}. */
+  private static final FormatVersions VERSIONS = new FormatVersions(1, 2);
 
   /** Copies, and sorts by name. */
   public ClusterBackup {
@@ -51,7 +52,9 @@ public record ClusterBackup(
 
   ObjectNode toJson() {
     ObjectNode json = ChecksummedJson.create();
-    json.put("formatVersion", VERSIONS.newest());
+    json.put(
+        "formatVersion",
+        keys.stream().allMatch(ApiKey::isPlain) ? VERSIONS.oldest() : VERSIONS.newest());
     json.put("createdAt", createdAt.toEpochMilli());
     ObjectNode moments = json.putObject("collections");
     collections.forEach(

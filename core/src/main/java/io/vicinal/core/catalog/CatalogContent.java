@@ -69,7 +69,10 @@ record CatalogContent(
   /** The first version with specifications of {@link SpecJson#WITH_TABLES}. */
   private static final int WITH_TABLES = 12;
 
-  static final FormatVersions VERSIONS = new FormatVersions(1, WITH_TABLES);
+  /** The first version with API keys that have limits or former secrets. */
+  private static final int WITH_KEY_LIMITS = 13;
+
+  static final FormatVersions VERSIONS = new FormatVersions(1, WITH_KEY_LIMITS);
   private static final String ORIGIN = "origin";
   private static final String KEYS = "apiKeys";
   private static final String FEDERATIONS = "federations";
@@ -148,6 +151,9 @@ record CatalogContent(
 
   /** The oldest that all of it can be written in: what needs no newer release goes without. */
   private int version() {
+    if (!keys.stream().allMatch(ApiKey::isPlain)) {
+      return WITH_KEY_LIMITS;
+    }
     if (entries.stream().anyMatch(entry -> entry.splits().change().whole().isPresent())
         || Stream.concat(
                 entries.stream().map(CatalogEntry::spec),

@@ -4,6 +4,7 @@ import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.ErrorCode;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -37,5 +38,27 @@ class ApiKeyTest {
 
   private static ApiKey key(String name, Role role, String... collections) {
     return new ApiKey(name, role, List.of(collections), "00".repeat(32), Instant.EPOCH);
+  }
+
+  @Test
+  void aRotationRenewsTheLifetimeAndNeverProlongsASecret() {
+    Instant start = Instant.parse("2027-01-01T00:00:00Z");
+    ApiKey first =
+        new ApiKey("k", Role.READ, List.of("*"), ApiKey.hashOf("1"), start)
+            .with(KeyLimits.NONE.expiringIn(Duration.ofSeconds(100), start));
+
+    ApiKey second = first.rotated(ApiKey.hashOf("2"), Duration.ofDays(1), start.plusSeconds(60));
+    ApiKey third =
+        second.rotated(ApiKey.hashOf("3"), Duration.ofSeconds(50), start.plusSeconds(70));
+    ApiKey fourth = third.rotated(ApiKey.hashOf("4"), Duration.ZERO, start.plusSeconds(110));
+
+    assertThat(third.limits().expiresAt()).contains(start.plusSeconds(170));
+    assertThat(third.formerSecrets())
+        .containsExactly(
+            new ApiKey.FormerSecret(first.sha256(), start.plusSeconds(100)),
+            new ApiKey.FormerSecret(second.sha256(), start.plusSeconds(120)));
+    assertThat(fourth.formerSecrets())
+        .extracting(ApiKey.FormerSecret::expiresAt)
+        .containsExactly(Instant.EPOCH, Instant.EPOCH);
   }
 }

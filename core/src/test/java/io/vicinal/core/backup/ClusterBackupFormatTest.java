@@ -2,10 +2,14 @@ package io.vicinal.core.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.core.access.ApiKey;
+import io.vicinal.core.access.KeyLimits;
+import io.vicinal.core.access.Role;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.GoldenFile;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.manifest.ChecksummedJson;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -32,5 +36,18 @@ class ClusterBackupFormatTest {
             ClusterBackup.ofJson(
                 "monday", StoredJson.of(ChecksummedJson.read(directory, file), file)))
         .isEqualTo(backup);
+  }
+
+  /** An older reader would restore an expiring key as a permanent one. */
+  @Test
+  void needsVersion2ForAKeyThatExpires() {
+    ApiKey key =
+        new ApiKey("k", Role.READ, List.of(ApiKey.ALL), ApiKey.hashOf("k"), Instant.EPOCH)
+            .with(KeyLimits.NONE.expiringIn(Duration.ofDays(1), Instant.EPOCH));
+    ClusterBackup backup =
+        new ClusterBackup("b", Instant.EPOCH, Map.of(), List.of(key), Map.of(), List.of());
+
+    assertThat(backup.toJson().path("formatVersion").asInt()).isEqualTo(2);
+    assertThat(ClusterBackup.ofJson("b", StoredJson.of(backup.toJson(), "b"))).isEqualTo(backup);
   }
 }

@@ -20,6 +20,7 @@ import io.vicinal.api.Storage;
 import io.vicinal.api.TypeText;
 import io.vicinal.api.VectorField;
 import io.vicinal.core.access.ApiKey;
+import io.vicinal.core.access.KeyLimits;
 import io.vicinal.core.access.Role;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.FormatPage;
@@ -281,6 +282,20 @@ class CatalogFormatTest {
     assertThat(directory.bytes("catalog.json"))
         .isEqualTo(GoldenFile.read("catalog/v12/catalog.json"));
     assertThat(Catalog.open(directory).entries()).containsExactly(entry);
+  }
+
+  /** An older reader would take an expiring key for a permanent one. */
+  @Test
+  void writesAndReadsVersion13AsItWasReleased() {
+    Instant now = KEY.createdAt();
+    ApiKey key =
+        KEY.with(KeyLimits.NONE.expiringIn(Duration.ofDays(90), now).withRate(100))
+            .rotated("1e".repeat(32), Duration.ofHours(1), now);
+    Catalog.open(directory).setApiKeys(List.of(key), POSITION);
+
+    assertThat(directory.bytes("catalog.json"))
+        .isEqualTo(GoldenFile.read("catalog/v13/catalog.json"));
+    assertThat(Catalog.open(directory).apiKeys()).containsExactly(key);
   }
 
   @Test

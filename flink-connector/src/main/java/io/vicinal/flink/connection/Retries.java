@@ -1,8 +1,10 @@
 package io.vicinal.flink.connection;
 
+import io.vicinal.api.RateLimitedException;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RetryPolicy;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -43,6 +45,12 @@ public final class Retries {
       throw error;
     }
     long now = nanoTime.getAsLong();
+    // A node that holds a key to its rate limit is not away.
+    Optional<Duration> told = RateLimitedException.retryAfter(error);
+    if (told.isPresent()) {
+      succeeded();
+      return told.get();
+    }
     if (failures == 0) {
       failingSince = now;
     }

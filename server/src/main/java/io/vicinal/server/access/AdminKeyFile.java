@@ -12,25 +12,37 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The API key that the configuration names; see {@link Options#ACCESS_ADMIN_KEY_FILE}. */
+/** The API keys that the configuration names; see {@link Options#ACCESS_ADMIN_KEY_FILE}. */
 final class AdminKeyFile {
   /** So many characters cannot be guessed, if they are random. */
   private static final int LEAST_LENGTH = 32;
 
   private AdminKeyFile() {}
 
-  /** What is known of the key in a file, which may end with a line break. */
-  static ApiKey read(Path file) {
-    String key;
+  /** What is known of the keys in a file, which has one a line. */
+  static List<ApiKey> read(Path file) {
+    String text;
     try {
-      key = Files.readString(file).strip();
+      text = Files.readString(file).strip();
     } catch (IOException e) {
       throw invalid(file, "cannot be read: " + e, e);
     }
+    List<String> lines = List.of(text.split("\\s*\\R\\s*", -1));
+    if (lines.size() > 1 && lines.stream().anyMatch(line -> line.startsWith("#"))) {
+      throw invalid(file, "has a line that begins with '#'; expected keys and no comments", null);
+    }
+    return lines.stream().map(line -> key(file, line)).toList();
+  }
+
+  private static ApiKey key(Path file, String key) {
     if (key.length() < LEAST_LENGTH || key.chars().anyMatch(Character::isWhitespace)) {
       throw invalid(
           file,
-          "has " + key.length() + " characters; expected one key of " + LEAST_LENGTH + " or more",
+          "has a line of "
+              + key.length()
+              + " characters; expected one key of "
+              + LEAST_LENGTH
+              + " or more, without spaces",
           null);
     }
     return new ApiKey(

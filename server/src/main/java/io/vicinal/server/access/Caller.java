@@ -1,32 +1,39 @@
 package io.vicinal.server.access;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.StagedName;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.Role;
+import io.vicinal.server.audit.Refusal;
+import io.vicinal.server.flight.CallPermit;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
  * Who calls a node. Asked anew each time whether the key is still good: a long request does not
- * outlive it. Thread safe.
+ * outlive it.
+ *
+ * <p>A request is administration once it passes a check for the role admin. So no route has to say
+ * that it is audited, and nobody without that role writes to the log of administration. Thread
+ * safe.
  */
-public final class Caller {
-  /** Whoever calls a node without keys. */
-  public static final Caller ANYBODY = new Caller(Optional::empty);
+public final class Caller implements CallPermit {
+  private final Credential credential;
+  private final AtomicBoolean administers = new AtomicBoolean();
+  private volatile Supplier<JsonNode> body = MissingNode::getInstance;
 
-  private final Supplier<Optional<ApiKey>> key;
+  Caller(Credential credential) {
+    this.credential = credential;
+  }
 
-  /**
-   * A caller.
-   *
-   * @param key what is known of the caller's key, empty where none is asked for; throws {@link
-   *     ErrorCode#UNAUTHENTICATED} when it is none
-   */
-  Caller(Supplier<Optional<ApiKey>> key) {
-    this.key = key;
+  /** The caller of one request that needs no key. */
+  public static Caller anybody() {
+    return new Caller(Optional::empty);
   }
 
   /**
@@ -35,7 +42,7 @@ public final class Caller {
    * @param collection its name, or the address of a snapshot of it
    */
   public boolean may(Role role, String collection) {
-    return may(key.get(), role, collectionOf(collection));
+    return may(credential.key(), role, collectionOf(collection));
   }
 
   /**
@@ -51,11 +58,14 @@ public final class Caller {
    * As {@link #require}, where a name that was given may be an alias, whose collection is not told.
    */
   void require(Role role, String collection, String given) {
-    Optional<ApiKey> known = key.get();
+    Optional<ApiKey> known = credential.key();
     if (!may(known, role, collectionOf(collection))) {
       String kind = given.equals(collection) ? "collection" : "the collection of alias";
       throw forbidden(
           known.orElseThrow(), role.text() + " for " + kind + " '" + collectionOf(given) + "'");
+    }
+    if (role == Role.ADMIN) {
+      beginAdministration();
     }
   }
 
@@ -65,9 +75,66 @@ public final class Caller {
    * @throws VicinalException {@link ErrorCode#FORBIDDEN}, naming the key
    */
   public void requireEverything() {
-    Optional<ApiKey> known = key.get();
+    Optional<ApiKey> known = credential.key();
     if (known.isPresent() && !known.get().allowsEverything()) {
       throw forbidden(known.get(), "admin for all collections");
+    }
+    beginAdministration();
+  }
+
+  @Override
+  public void requireValid() {
+    credential.key();
+  }
+
+  @Override
+  public int rateLimit() {
+    return credential.key().map(key -> key.limits().rate().orElse(0)).orElse(0);
+  }
+
+  @Override
+  public long reserveBatch(long longestWait) {
+    return credential.reserveBatch(longestWait);
+  }
+
+  @Override
+  public void refundBatch() {
+    credential.refundBatch();
+  }
+
+  @Override
+  public <T> T audited(Supplier<JsonNode> document, Supplier<T> work) {
+    body = document;
+    String outcome = ErrorCode.INTERNAL.name();
+    try {
+      T result = work.get();
+      outcome = "ok";
+      return result;
+    } catch (VicinalException e) {
+      outcome = e.code().name();
+      throw e;
+    } finally {
+      if (administers.get()) {
+        credential.administered(outcome, document);
+      }
+    }
+  }
+
+  /**
+   * Says that the body has been read, over which a client may take its time. The key is checked
+   * again, and administration that has begun without its parameters is logged with them.
+   */
+  public void receivedBody() {
+    requireValid();
+    if (administers.get()) {
+      credential.administered("started", body);
+    }
+  }
+
+  /** Logged ahead, so that a crash leaves no change without a trace. */
+  private void beginAdministration() {
+    if (!administers.getAndSet(true)) {
+      credential.administered("started", body);
     }
   }
 
@@ -75,17 +142,20 @@ public final class Caller {
     return known.map(each -> each.allows(role, collection)).orElse(true);
   }
 
-  private static VicinalException forbidden(ApiKey known, String expected) {
-    return new VicinalException(
-        ErrorCode.FORBIDDEN,
-        "key '"
-            + known.name()
-            + "' has role "
-            + known.role().text()
-            + " for "
-            + String.join(", ", known.collections())
-            + "; expected one with role "
-            + expected);
+  private VicinalException forbidden(ApiKey known, String expected) {
+    VicinalException error =
+        new VicinalException(
+            ErrorCode.FORBIDDEN,
+            "key '"
+                + known.name()
+                + "' has role "
+                + known.role().text()
+                + " for "
+                + String.join(", ", known.collections())
+                + "; expected one with role "
+                + expected);
+    credential.refused(Refusal.FORBIDDEN, error);
+    return error;
   }
 
   private static String collectionOf(String address) {

@@ -1,50 +1,43 @@
 package io.vicinal.server.access;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.RateLimitedException;
 import io.vicinal.api.VicinalException;
-import io.vicinal.cluster.metadata.ApiKeys;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.Role;
-import java.nio.file.Path;
+import io.vicinal.server.audit.AuditLog;
+import io.vicinal.server.audit.ClientRequest;
+import io.vicinal.server.audit.Refusal;
+import io.vicinal.server.metrics.AccessMetrics;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Tells who calls a node. Thread safe. */
 @FunctionalInterface
 public interface Gate {
   /**
-   * The caller who sent that header.
+   * The caller of a request, which is counted against the rate limit of its key.
    *
-   * @param authorization the value of {@code Authorization}, if it was there
-   * @throws VicinalException {@link ErrorCode#UNAUTHENTICATED} when there are API keys, and this is
-   *     none
+   * @throws VicinalException {@link ErrorCode#UNAUTHENTICATED} when there are API keys, and it has
+   *     no valid one; {@link RateLimitedException}
    */
-  Caller identify(@Nullable String authorization);
+  Caller identify(ClientRequest request);
 
-  /**
-   * A gate that goes by API keys.
-   *
-   * @param keys throws until they are known
-   * @param adminKeyFile has another, whose owner may do everything
-   * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION} when the file has none
-   */
-  static Gate of(Supplier<ApiKeys> keys, Optional<Path> adminKeyFile) {
-    return new KeyGate(keys, adminKeyFile.map(AdminKeyFile::read));
-  }
+  /** Notes a request that was refused before its key was looked at. */
+  default void refused(ClientRequest request, Refusal reason, VicinalException error) {}
 
   /** A gate for one key, which may only read, and for no other. */
-  static Gate ofReader(String key) {
-    Optional<ApiKey> reader =
-        Optional.of(
-            new ApiKey(
-                "reader", Role.READ, List.of(ApiKey.ALL), ApiKey.hashOf(key), Instant.EPOCH));
+  static Gate ofReader(String key, AccessMetrics metrics) {
+    ApiKey reader =
+        new ApiKey("reader", Role.READ, List.of(ApiKey.ALL), ApiKey.hashOf(key), Instant.EPOCH);
     return new KeyGate(
         () -> {
           throw new VicinalException(ErrorCode.UNAUTHENTICATED, "this port is for the node itself");
         },
-        reader);
+        List.of(reader),
+        Clock.systemUTC(),
+        AuditLog.none(),
+        metrics);
   }
 }

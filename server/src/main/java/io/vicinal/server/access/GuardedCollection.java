@@ -164,7 +164,7 @@ record GuardedCollection(VectorCollection inner, Caller caller) implements Vecto
   @Override
   public void deleteSnapshot(String snapshot) {
     caller.require(Snapshot.isPosition(snapshot) ? Role.WRITE : Role.ADMIN, name());
-    if (!caller.may(Role.ADMIN, name()) && isLasting(snapshot)) {
+    if (Snapshot.isPosition(snapshot) && isLasting(snapshot)) {
       caller.require(Role.ADMIN, name());
     }
     inner.deleteSnapshot(snapshot);

@@ -12,6 +12,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.core.access.Role;
 import io.vicinal.server.flight.BatchCollection;
 import io.vicinal.server.flight.BatchDatabase;
+import io.vicinal.server.flight.CallPermit;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -43,6 +44,11 @@ public final class GuardedDatabase implements BatchDatabase {
     String name = inner.resolve(given);
     caller.require(Role.READ, name, given);
     return new GuardedBatches(find(name, () -> inner.collection(name)), caller);
+  }
+
+  @Override
+  public CallPermit permit() {
+    return caller;
   }
 
   /** What is not found is told without the names of collections that the caller may not read. */
@@ -137,6 +143,10 @@ public final class GuardedDatabase implements BatchDatabase {
     @Override
     public VectorCollection restoreCollection(String given, String name, Existing existing) {
       String snapshot = inner.resolve(given);
+      // The check that fails comes first: a refused request is no administration.
+      if (caller.may(Role.ADMIN, snapshot)) {
+        caller.require(Role.ADMIN, name);
+      }
       caller.require(Role.ADMIN, snapshot, given);
       caller.require(Role.ADMIN, name);
       return guarded(

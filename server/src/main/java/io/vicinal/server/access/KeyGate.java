@@ -1,10 +1,22 @@
 package io.vicinal.server.access;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.RateLimitedException;
 import io.vicinal.api.VicinalException;
-import io.vicinal.cluster.metadata.ApiKeys;
 import io.vicinal.core.access.ApiKey;
+import io.vicinal.server.access.KeyTable.Buckets;
+import io.vicinal.server.access.KeyTable.Secret;
+import io.vicinal.server.audit.AuditLog;
+import io.vicinal.server.audit.ClientRequest;
+import io.vicinal.server.audit.Refusal;
+import io.vicinal.server.metrics.AccessMetrics;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -12,54 +24,209 @@ import org.jspecify.annotations.Nullable;
 final class KeyGate implements Gate {
   private static final String SCHEME = "Bearer ";
 
-  private final Supplier<ApiKeys> keys;
-  private final Optional<ApiKey> configured;
+  /** A refusal costs the node too, and tokens are kept for a second. */
+  private static final long LEAST_PAUSE_MILLIS = 100;
 
-  /** A gate that knows the keys as soon as the supplier does, and one before. */
-  KeyGate(Supplier<ApiKeys> keys, Optional<ApiKey> configured) {
+  private final Supplier<List<ApiKey>> keys;
+  private final Clock clock;
+  private final AuditLog audit;
+  private final AccessMetrics metrics;
+  private volatile KeyTable configured;
+  private volatile KeyTable stored = KeyTable.EMPTY;
+
+  /**
+   * A gate that knows the configured keys at once.
+   *
+   * @param keys those of the catalog; throws until they are known
+   */
+  KeyGate(
+      Supplier<List<ApiKey>> keys,
+      List<ApiKey> configured,
+      Clock clock,
+      AuditLog audit,
+      AccessMetrics metrics) {
     this.keys = keys;
-    this.configured = configured;
+    this.configured = KeyTable.EMPTY.updated(configured);
+    this.clock = clock;
+    this.audit = audit;
+    this.metrics = metrics;
+  }
+
+  /** Replaces the configured keys, and says whether they were others. */
+  boolean configure(List<ApiKey> others) {
+    boolean changed = !configured.isOf(others);
+    configured = configured.updated(others);
+    return changed;
   }
 
   @Override
-  public Caller identify(@Nullable String authorization) {
-    // Once: whether the key is still good is asked again and again.
-    String hash = ApiKey.hashOf(keyIn(authorization == null ? "" : authorization));
-    find(authorization, hash);
-    return new Caller(() -> find(authorization, hash));
+  public Caller identify(ClientRequest request) {
+    Bearer bearer = new Bearer(request);
+    switch (request.kind()) {
+      case READ, COMMAND -> bearer.reserve(0);
+      case WRITE_STREAM, SEARCH_STREAM -> bearer.secret();
+    }
+    return new Caller(bearer);
   }
 
-  /** The key in a header; empty where none is asked for. */
-  private Optional<ApiKey> find(@Nullable String authorization, String hash) {
-    if (configured.isEmpty() && keys.get().list().isEmpty()) {
-      return Optional.empty();
-    }
-    if (authorization == null || authorization.isBlank()) {
-      throw unauthenticated("no API key");
-    }
-    if (!isOfScheme(authorization)) {
-      throw unauthenticated("header Authorization of another scheme");
-    }
-    Optional<ApiKey> known =
-        configured.filter(each -> each.sha256().equals(hash)).or(() -> keys.get().find(hash));
-    if (known.isEmpty()) {
-      throw new VicinalException(
-          ErrorCode.UNAUTHENTICATED,
-          "an API key that this node does not know; expected one that was made and not revoked");
-    }
-    return known;
+  @Override
+  public void refused(ClientRequest request, Refusal reason, VicinalException error) {
+    new Bearer(request).refused(reason, error);
+  }
+
+  private KeyTable stored() {
+    KeyTable table = stored;
+    return table.isOf(keys.get()) ? table : updateStored();
+  }
+
+  private synchronized KeyTable updateStored() {
+    stored = stored.updated(keys.get());
+    return stored;
   }
 
   private static boolean isOfScheme(String authorization) {
     return authorization.regionMatches(true, 0, SCHEME, 0, SCHEME.length());
   }
 
-  private static String keyIn(String authorization) {
-    return isOfScheme(authorization) ? authorization.substring(SCHEME.length()).trim() : "";
-  }
+  /** The token of one request, which is hashed once and looked up again and again. */
+  private final class Bearer implements Credential {
+    private final ClientRequest request;
+    private final @Nullable String hash;
 
-  private static VicinalException unauthenticated(String found) {
-    return new VicinalException(
-        ErrorCode.UNAUTHENTICATED, found + "; expected the header 'Authorization: Bearer KEY'");
+    /** As last found, for the log of a request that outlives its key. */
+    private volatile @Nullable Secret found;
+
+    Bearer(ClientRequest request) {
+      this.request = request;
+      String header = request.authorization();
+      this.hash =
+          header != null && isOfScheme(header)
+              ? ApiKey.hashOf(header.substring(SCHEME.length()).trim())
+              : null;
+    }
+
+    @Override
+    public Optional<ApiKey> key() {
+      return Optional.ofNullable(secret()).map(Secret::key);
+    }
+
+    /** Null where none is asked for. */
+    @Nullable Secret secret() {
+      if (configured.isEmpty() && stored().isEmpty()) {
+        return null;
+      }
+      if (hash == null) {
+        String header = request.authorization();
+        throw unauthenticated(
+            Refusal.NO_KEY,
+            (header == null || header.isBlank()
+                    ? "no API key"
+                    : "header Authorization of another scheme")
+                + "; expected the header 'Authorization: Bearer KEY'");
+      }
+      Secret secret = configured.find(hash);
+      if (secret == null) {
+        secret = stored().find(hash);
+      }
+      if (secret == null) {
+        throw unauthenticated(
+            Refusal.UNKNOWN_KEY,
+            "an API key that this node does not know; expected one that was made and not revoked");
+      }
+      found = secret;
+      requireUnexpired(secret);
+      return secret;
+    }
+
+    private void requireUnexpired(Secret secret) {
+      String name = secret.key().name();
+      if (hasCome(secret.overlapEnd())) {
+        throw unauthenticated(
+            Refusal.EXPIRED_KEY,
+            "key '" + name + "' was rotated, and this secret has expired; expected the new one");
+      }
+      Instant end = secret.key().limits().expiresAt().orElse(null);
+      if (hasCome(end)) {
+        throw unauthenticated(
+            Refusal.EXPIRED_KEY,
+            "key '%s' expired at %s; an admin renews it with 'vicinal keys rotate %s'"
+                .formatted(name, end, name));
+      }
+    }
+
+    private boolean hasCome(@Nullable Instant end) {
+      return end != null && clock.millis() >= end.toEpochMilli();
+    }
+
+    @Override
+    public long reserveBatch(long longestWait) {
+      long wait = reserve(longestWait);
+      metrics.delayed(wait);
+      return wait;
+    }
+
+    @Override
+    public void refundBatch() {
+      Optional.ofNullable(found).map(Secret::buckets).ifPresent(each -> bucket(each).refund());
+    }
+
+    private TokenBucket bucket(Buckets buckets) {
+      return switch (request.kind()) {
+        case READ, COMMAND -> buckets.requests();
+        case WRITE_STREAM -> buckets.writes();
+        case SEARCH_STREAM -> buckets.searches();
+      };
+    }
+
+    long reserve(long longestWait) {
+      Secret secret = secret();
+      if (secret == null) {
+        return 0;
+      }
+      if (secret.overlapEnd() != null) {
+        metrics.usedFormerSecret(secret.key().name());
+      }
+      Buckets buckets = secret.buckets();
+      if (buckets == null) {
+        return 0;
+      }
+      long wait = bucket(buckets).reserve(longestWait);
+      if (wait > longestWait) {
+        long millis =
+            Math.max(LEAST_PAUSE_MILLIS, TimeUnit.NANOSECONDS.toMillis(wait - longestWait - 1) + 1);
+        VicinalException error =
+            new RateLimitedException(
+                "key '%s' is over its rate limit of %s a second; try again in %s ms"
+                    .formatted(secret.key().name(), buckets.rate(), millis),
+                Duration.ofMillis(millis));
+        refused(Refusal.RATE_LIMITED, error);
+        throw error;
+      }
+      return wait;
+    }
+
+    @Override
+    public void refused(Refusal reason, VicinalException error) {
+      metrics.refused(reason);
+      audit.refused(request, keyName(), reason, String.valueOf(error.getMessage()));
+    }
+
+    @Override
+    public void administered(String outcome, Supplier<JsonNode> body) {
+      if (request.kind() != ClientRequest.Kind.READ) {
+        audit.administered(request, keyName(), outcome, body);
+      }
+    }
+
+    private @Nullable String keyName() {
+      Secret secret = found;
+      return secret == null ? null : secret.key().name();
+    }
+
+    private VicinalException unauthenticated(Refusal reason, String message) {
+      VicinalException error = new VicinalException(ErrorCode.UNAUTHENTICATED, message);
+      refused(reason, error);
+      return error;
+    }
   }
 }

@@ -1,11 +1,18 @@
 package io.vicinal.server.cli;
 
 import io.vicinal.protocol.CreatedKey;
+import io.vicinal.protocol.Durations;
 import io.vicinal.protocol.KeyDocument;
 import io.vicinal.protocol.KeyList;
 import io.vicinal.protocol.KeyReference;
+import io.vicinal.protocol.KeyRotation;
+import io.vicinal.protocol.KeyUpdate;
 import io.vicinal.protocol.NewKey;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -15,7 +22,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "keys",
     description = {
-      "Creates, lists and revokes the API keys of a running node.",
+      "Creates, lists, rotates and revokes the API keys of a running node.",
       "The first key must have the role admin. Once it exists, every",
       "request needs a key."
     },
@@ -28,14 +35,56 @@ import picocli.CommandLine.Parameters;
       "  vicinal keys create loader --role write --collection 'books-*'",
       "  vicinal keys revoke loader"
     },
-    subcommands = {KeysCommand.ListAll.class, KeysCommand.Create.class, KeysCommand.Revoke.class})
+    subcommands = {
+      KeysCommand.ListAll.class,
+      KeysCommand.Create.class,
+      KeysCommand.Rotate.class,
+      KeysCommand.Update.class,
+      KeysCommand.Revoke.class
+    })
 final class KeysCommand extends CommandGroup {
   private static final String KEYS = "/v1/keys";
+
+  /** A command about one key. */
+  abstract static class OfKey implements Runnable {
+    @Mixin final NodeTarget target = new NodeTarget();
+
+    @Parameters(paramLabel = "NAME", description = "The name of the key.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    String name;
+
+    String path() {
+      return KEYS + "/" + NodeTarget.encode(name);
+    }
+  }
+
+  static final class Lifetime {
+    @Option(
+        names = "--expires-in",
+        paramLabel = "DURATION",
+        description = "The lifetime from now, as in P90D or PT12H, or 'never'.")
+    private @Nullable String text;
+
+    @Nullable String checked() {
+      if (text != null && !text.equals(KeyUpdate.NEVER)) {
+        Durations.parse("--expires-in", text);
+      }
+      return text;
+    }
+  }
+
+  static final class RateLimit {
+    @Option(
+        names = "--rate-limit",
+        paramLabel = "N",
+        description = "Requests a second on each node; 0 for any number.")
+    private @Nullable Integer perSecond;
+  }
 
   /** Shows them. */
   @Command(
       name = "list",
-      description = "Lists the keys, oldest first: name, role, collections, creation time.",
+      description = "Lists the keys, oldest first: name, role, collections, creation time, limits.",
       mixinStandardHelpOptions = true,
       versionProvider = Vicinal.Version.class,
       footerHeading = "%nExample:%n",
@@ -50,31 +99,39 @@ final class KeysCommand extends CommandGroup {
     }
 
     private static String line(KeyDocument key) {
-      return String.join(
-          "\t", key.name(), key.role(), String.join(",", key.collections()), key.createdAt());
+      List<String> columns =
+          new ArrayList<>(
+              List.of(
+                  key.name(), key.role(), String.join(",", key.collections()), key.createdAt()));
+      if (key.expiresAt() != null) {
+        boolean valid = Instant.parse(key.expiresAt()).isAfter(Instant.now());
+        columns.add((valid ? "expires " : "expired ") + key.expiresAt());
+      }
+      if (key.rateLimit() != null) {
+        columns.add(key.rateLimit() + " requests/s");
+      }
+      if (key.overlapEndsAt() != null) {
+        columns.add("old secret until " + key.overlapEndsAt());
+      }
+      return String.join("\t", columns);
     }
   }
 
   /** Makes one. */
   @Command(
       name = "create",
-      description = {
-        "Creates a key and prints it once.",
-        "To rotate a key, create a new one, switch the clients to it, then revoke the old one."
-      },
+      description = "Creates a key and prints it once.",
       mixinStandardHelpOptions = true,
       versionProvider = Vicinal.Version.class,
       footerHeading = "%nExamples:%n",
       footer = {
         "  vicinal keys create operator --role admin",
-        "  vicinal keys create shop --role read --collection books --collection 'films-*'"
+        "  vicinal keys create shop --role read --collection books --collection 'films-*'",
+        "  vicinal keys create guest --role read --expires-in P30D --rate-limit 100"
       })
-  static final class Create implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
-
-    @Parameters(paramLabel = "NAME", description = "The name of the key.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-    private String name;
+  static final class Create extends OfKey {
+    @Mixin private final Lifetime lifetime = new Lifetime();
+    @Mixin private final RateLimit rate = new RateLimit();
 
     @Option(
         names = "--role",
@@ -98,8 +155,65 @@ final class KeysCommand extends CommandGroup {
 
     @Override
     public void run() {
-      NewKey wanted = target.usage(() -> new NewKey(name, role, collections));
+      NewKey wanted =
+          target.usage(
+              () -> new NewKey(name, role, collections, lifetime.checked(), rate.perSecond));
       target.print(List.of(target.client().post(KEYS, wanted, CreatedKey.class).key()));
+    }
+  }
+
+  /** Gives one a new secret. */
+  @Command(
+      name = "rotate",
+      description = {
+        "Gives a key a new secret and prints it once. The old one works until the overlap ends.",
+        "The key keeps its role and rate limit, and its lifetime begins anew."
+      },
+      mixinStandardHelpOptions = true,
+      versionProvider = Vicinal.Version.class,
+      footerHeading = "%nExamples:%n",
+      footer = {
+        "  vicinal keys rotate loader --overlap PT1H",
+        "  vicinal keys rotate leaked --overlap PT0S"
+      })
+  static final class Rotate extends OfKey {
+    @Mixin private final Lifetime lifetime = new Lifetime();
+
+    @Option(
+        names = "--overlap",
+        paramLabel = "DURATION",
+        description = "For how long the old secret still works. Default: ${DEFAULT-VALUE}.")
+    private String overlap = KeyRotation.DEFAULT_OVERLAP;
+
+    @Override
+    public void run() {
+      Duration unused = target.usage(() -> Durations.parse("--overlap", overlap));
+      KeyRotation wanted = target.usage(() -> new KeyRotation(overlap, lifetime.checked()));
+      target.print(
+          List.of(target.client().post(path() + "/rotate", wanted, CreatedKey.class).key()));
+    }
+  }
+
+  /** Changes the limits of one. */
+  @Command(
+      name = "update",
+      description = "Changes the expiry or the rate limit of a key, which keeps its secret.",
+      mixinStandardHelpOptions = true,
+      versionProvider = Vicinal.Version.class,
+      footerHeading = "%nExamples:%n",
+      footer = {
+        "  vicinal keys update shop --rate-limit 500",
+        "  vicinal keys update shop --expires-in never"
+      })
+  static final class Update extends OfKey {
+    @Mixin private final Lifetime lifetime = new Lifetime();
+    @Mixin private final RateLimit rate = new RateLimit();
+
+    @Override
+    public void run() {
+      KeyUpdate wanted = target.usage(() -> new KeyUpdate(lifetime.checked(), rate.perSecond));
+      KeyDocument key = target.client().post(path() + "/limits", wanted, KeyDocument.class);
+      target.print(List.of(ListAll.line(key)));
     }
   }
 
@@ -111,16 +225,11 @@ final class KeysCommand extends CommandGroup {
       versionProvider = Vicinal.Version.class,
       footerHeading = "%nExample:%n",
       footer = "  vicinal keys revoke loader")
-  static final class Revoke implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
-
-    @Parameters(paramLabel = "NAME", description = "The name of the key.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-    private String name;
+  static final class Revoke extends OfKey {
 
     @Override
     public void run() {
-      target.client().delete(KEYS + "/" + NodeTarget.encode(name), KeyReference.class);
+      target.client().delete(path(), KeyReference.class);
     }
   }
 }

@@ -8,6 +8,7 @@ import io.vicinal.client.TlsFiles;
 import io.vicinal.protocol.ErrorHeader;
 import io.vicinal.protocol.Json;
 import io.vicinal.protocol.Problem;
+import io.vicinal.protocol.RateLimitHeaders;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -20,6 +21,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,7 @@ final class NodeClient {
    * @param apiKey sent with every request, if there is one
    */
   static NodeClient of(String address, Optional<String> apiKey) {
+    apiKey.ifPresent(ConnectionOptions::requirePrintableKey);
     try {
       URI uri = new URI(address);
       boolean known = "http".equals(uri.getScheme()) || SECURE.equals(uri.getScheme());
@@ -114,7 +117,7 @@ final class NodeClient {
   }
 
   private <T> T send(HttpRequest request, Class<T> answer) {
-    HttpResponse<byte[]> response = send(request);
+    HttpResponse<byte[]> response = sendWithinRateLimit(request);
     if (response.statusCode() < 300) {
       return Json.read(response.body(), answer, "answer");
     }
@@ -127,6 +130,21 @@ final class NodeClient {
     Problem problem = Json.read(response.body(), Problem.class, "problem");
     throw new VicinalException(
         ErrorHeader.parse(problem.code()).orElse(ErrorCode.INTERNAL), problem.detail());
+  }
+
+  private HttpResponse<byte[]> sendWithinRateLimit(HttpRequest request) {
+    while (true) {
+      HttpResponse<byte[]> response = send(request);
+      Optional<Duration> pause =
+          response
+              .headers()
+              .firstValue(RateLimitHeaders.RETRY_AFTER_MILLIS)
+              .flatMap(RateLimitHeaders::retryAfter);
+      if (pause.isEmpty() || Thread.currentThread().isInterrupted()) {
+        return response;
+      }
+      LockSupport.parkNanos(pause.get().toNanos());
+    }
   }
 
   private HttpResponse<byte[]> send(HttpRequest request) {

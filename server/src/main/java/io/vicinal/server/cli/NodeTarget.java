@@ -66,7 +66,7 @@ public final class NodeTarget {
   }
 
   private Optional<String> apiKey() {
-    return Optional.ofNullable(apiKey).filter(key -> !key.isBlank());
+    return Optional.ofNullable(apiKey).map(String::strip).filter(key -> !key.isEmpty());
   }
 
   /** Connects to the same node over Arrow Flight, for whole collections (decision 0041). */

@@ -55,6 +55,7 @@ public record NodeConfiguration(
       requireLoopback(Options.FLIGHT_HOST, flight.host());
     }
     cluster.requireProtected(tls);
+    access.checkAudit(dataDirectory);
     return this;
   }
 
@@ -124,11 +125,33 @@ public record NodeConfiguration(
   /**
    * Who may use the node.
    *
-   * @param adminKeyFile has an API key whose owner may do everything
+   * @param adminKeyFile has API keys whose owners may do everything
+   * @param auditDirectory of the audit log, if there is to be one
+   * @param auditBytes how large that may be
    */
-  public record Access(Optional<Path> adminKeyFile) {
+  public record Access(
+      Optional<Path> adminKeyFile, Optional<Path> auditDirectory, long auditBytes) {
+    private static final long LEAST_AUDIT_BYTES = 1 << 20;
+
     /** Whoever has one of the node's keys, or anybody while there is none. */
-    public static final Access BY_KEYS = new Access(Optional.empty());
+    public static final Access BY_KEYS =
+        new Access(Optional.empty(), Optional.empty(), LEAST_AUDIT_BYTES);
+
+    private void checkAudit(Path data) {
+      if (auditBytes < LEAST_AUDIT_BYTES) {
+        throw new VicinalException(
+            ErrorCode.INVALID_CONFIGURATION,
+            Options.AUDIT_MAX_SIZE.key() + " is " + auditBytes + " bytes; expected 1MiB or more");
+      }
+      Path owned = data.toAbsolutePath().normalize();
+      if (auditDirectory.isPresent()
+          && auditDirectory.get().toAbsolutePath().normalize().startsWith(owned)) {
+        throw new VicinalException(
+            ErrorCode.INVALID_CONFIGURATION,
+            "%s is %s; expected a directory outside the data directory %s"
+                .formatted(Options.AUDIT_DIRECTORY.key(), auditDirectory.get(), data));
+      }
+    }
   }
 
   /**
@@ -333,7 +356,10 @@ public record NodeConfiguration(
             new Keys(
                 settings.value(Options.ENCRYPTION_KEY),
                 settings.value(Options.ENCRYPTION_FORMER_KEY)),
-            new Access(settings.value(Options.ACCESS_ADMIN_KEY_FILE)),
+            new Access(
+                settings.value(Options.ACCESS_ADMIN_KEY_FILE),
+                settings.value(Options.AUDIT_DIRECTORY),
+                settings.value(Options.AUDIT_MAX_SIZE)),
             new Tls(
                 settings.value(Options.TLS_CERTIFICATE),
                 settings.value(Options.TLS_KEY),

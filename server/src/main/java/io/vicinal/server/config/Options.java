@@ -41,7 +41,23 @@ public final class Options {
           "access.admin-key-file",
           ValueType.optionalPath(),
           "",
-          "File with an admin API key of at least 32 characters.");
+          "File with admin API keys of at least 32 characters, one a line.");
+
+  /** Where the audit log is. */
+  public static final Option<Optional<Path>> AUDIT_DIRECTORY =
+      new Option<>(
+          "audit.directory",
+          ValueType.optionalPath(),
+          "",
+          "Directory of the audit log, outside the data directory. Without it there is none.");
+
+  /** How much of the audit log is kept. */
+  public static final Option<Long> AUDIT_MAX_SIZE =
+      new Option<>(
+          "audit.max-size",
+          ValueType.size(),
+          "300MiB",
+          "Disk space of the audit log, at least 1MiB.");
 
   /** What the node shows of itself over TLS. */
   public static final Option<Optional<Path>> TLS_CERTIFICATE =
@@ -261,6 +277,8 @@ public final class Options {
           ENCRYPTION_KEY,
           ENCRYPTION_FORMER_KEY,
           ACCESS_ADMIN_KEY_FILE,
+          AUDIT_DIRECTORY,
+          AUDIT_MAX_SIZE,
           TLS_CERTIFICATE,
           TLS_KEY,
           TLS_CLIENT_AUTHORITIES,

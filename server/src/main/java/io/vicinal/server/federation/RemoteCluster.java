@@ -7,6 +7,7 @@ import io.vicinal.api.internal.TraceContext;
 import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteDatabase;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,12 +36,24 @@ final class RemoteCluster {
   private static final int IDLE_SECONDS = 10;
 
   private final String name;
-  private final List<ConnectionOptions> nodes;
+  private final Supplier<List<ConnectionOptions>> reread;
   private final ThreadPoolExecutor threads;
   private final Map<Integer, CompletableFuture<RemoteDatabase>> connections = new HashMap<>();
   private final AtomicInteger preferred = new AtomicInteger();
 
-  RemoteCluster(String name, List<ConnectionOptions> nodes) {
+  /** Connections with a former key, which calls may still be using. */
+  private final List<CompletableFuture<RemoteDatabase>> retired = new ArrayList<>();
+
+  private volatile List<ConnectionOptions> nodes;
+
+  /**
+   * A cluster that is not connected yet.
+   *
+   * @param reread the same nodes, with the API key that its file has now
+   */
+  RemoteCluster(
+      String name, List<ConnectionOptions> nodes, Supplier<List<ConnectionOptions>> reread) {
+    this.reread = reread;
     this.name = name;
     this.nodes = nodes;
     this.threads =
@@ -82,6 +96,7 @@ final class RemoteCluster {
   private <T> void run(
       Function<RemoteDatabase, T> work, AtomicInteger node, CompletableFuture<T> result) {
     for (int tried = 1; !result.isDone(); tried++) {
+      List<ConnectionOptions> used = nodes;
       try {
         result.complete(work.apply(connection(node.get()).get()));
       } catch (InterruptedException e) {
@@ -95,11 +110,29 @@ final class RemoteCluster {
             && cause instanceof VicinalException known
             && known.category() == ErrorCategory.UNAVAILABLE) {
           node.set(passOver(node.get()));
-        } else {
+        } else if (!hasNewKeyAfter(cause, used)) {
           result.completeExceptionally(cause);
         }
       }
     }
+  }
+
+  /** Whether a call failed for its key, and the file has another one by now. */
+  private synchronized boolean hasNewKeyAfter(Throwable failure, List<ConnectionOptions> used) {
+    if (!(failure instanceof VicinalException known && known.code() == ErrorCode.UNAUTHENTICATED)) {
+      return false;
+    }
+    try {
+      List<ConnectionOptions> latest = reread.get();
+      if (!latest.equals(nodes)) {
+        nodes = latest;
+        retired.addAll(connections.values());
+        connections.clear();
+      }
+    } catch (VicinalException e) {
+      LOG.warn("the API key of cluster '{}' stays as it was: {}", name, e.getMessage());
+    }
+    return !used.equals(nodes);
   }
 
   private int passOver(int node) {
@@ -133,7 +166,8 @@ final class RemoteCluster {
       Thread.currentThread().interrupt();
     }
     synchronized (this) {
-      for (CompletableFuture<RemoteDatabase> connection : connections.values()) {
+      retired.addAll(connections.values());
+      for (CompletableFuture<RemoteDatabase> connection : retired) {
         CompletableFuture<?> unused = connection.thenAccept(this::disconnect);
       }
     }

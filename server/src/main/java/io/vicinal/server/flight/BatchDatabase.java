@@ -21,6 +21,11 @@ public interface BatchDatabase {
     return name;
   }
 
+  /** What holds the call that this database was opened for to its key. */
+  default CallPermit permit() {
+    return CallPermit.UNLIMITED;
+  }
+
   /** Any database, its batches taken apart into records and put together again. */
   static BatchDatabase ofRecords(VectorDatabase database) {
     return new BatchDatabase() {

@@ -4,10 +4,13 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.internal.TraceContext;
 import io.vicinal.arrow.TableView;
 import io.vicinal.protocol.LayoutHeader;
+import io.vicinal.protocol.RateLimitHeaders;
+import io.vicinal.server.audit.ClientRequest;
 import io.vicinal.server.logging.RequestIds;
 import org.apache.arrow.flight.CallHeaders;
 import org.apache.arrow.flight.CallInfo;
 import org.apache.arrow.flight.CallStatus;
+import org.apache.arrow.flight.FlightMethod;
 import org.apache.arrow.flight.FlightProducer.CallContext;
 import org.apache.arrow.flight.FlightServerMiddleware;
 import org.apache.arrow.flight.RequestContext;
@@ -21,14 +24,21 @@ final class CallOrigin implements FlightServerMiddleware {
   private static final Key<CallOrigin> KEY = Key.of(RequestIds.HEADER);
   private static final String AUTHORIZATION = "authorization";
 
+  private final FlightMethod method;
   private final TraceContext trace;
   private final @Nullable String authorization;
   private final boolean readsStorage;
+  private final boolean takesHeartbeats;
 
-  private CallOrigin(TraceContext trace, @Nullable String authorization, boolean readsStorage) {
-    this.readsStorage = readsStorage;
-    this.trace = trace;
-    this.authorization = authorization;
+  private CallOrigin(FlightMethod method, CallHeaders incoming) {
+    this.method = method;
+    this.trace =
+        TraceContext.parse(incoming.get(TraceContext.HEADER))
+            .withRequestId(RequestIds.accept(incoming.get(RequestIds.HEADER)));
+    this.authorization = incoming.get(AUTHORIZATION);
+    this.readsStorage = LayoutHeader.STORAGE.equals(incoming.get(LayoutHeader.NAME));
+    this.takesHeartbeats =
+        method == FlightMethod.DO_PUT && incoming.containsKey(RateLimitHeaders.HEARTBEATS);
   }
 
   /** The id and the trace of a call. */
@@ -36,9 +46,28 @@ final class CallOrigin implements FlightServerMiddleware {
     return context.getMiddleware(KEY).trace;
   }
 
-  /** The credentials that came with a call, if any did. */
-  static @Nullable String authorization(CallContext context) {
-    return context.getMiddleware(KEY).authorization;
+  /** A call as a gate sees it, with the type of its action or the empty string. */
+  static ClientRequest request(CallContext context, String action) {
+    CallOrigin origin = context.getMiddleware(KEY);
+    ClientRequest.Kind kind =
+        switch (origin.method) {
+          case DO_PUT -> ClientRequest.Kind.WRITE_STREAM;
+          case DO_EXCHANGE -> ClientRequest.Kind.SEARCH_STREAM;
+          case DO_ACTION -> ClientRequest.Kind.COMMAND;
+          default -> ClientRequest.Kind.READ;
+        };
+    return new ClientRequest(
+        kind,
+        origin.method.name(),
+        action,
+        origin.trace.requestId(),
+        ClientAddress.current(),
+        origin.authorization);
+  }
+
+  /** See {@link RateLimitHeaders#HEARTBEATS}. */
+  static boolean takesHeartbeats(CallContext context) {
+    return context.getMiddleware(KEY).takesHeartbeats;
   }
 
   /** How the caller wants to see the records of a collection. */
@@ -51,11 +80,7 @@ final class CallOrigin implements FlightServerMiddleware {
   }
 
   static CallOrigin onCallStarted(CallInfo info, CallHeaders incoming, RequestContext context) {
-    return new CallOrigin(
-        TraceContext.parse(incoming.get(TraceContext.HEADER))
-            .withRequestId(RequestIds.accept(incoming.get(RequestIds.HEADER))),
-        incoming.get(AUTHORIZATION),
-        LayoutHeader.STORAGE.equals(incoming.get(LayoutHeader.NAME)));
+    return new CallOrigin(info.method(), incoming);
   }
 
   @Override

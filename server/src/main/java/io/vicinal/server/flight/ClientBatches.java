@@ -34,6 +34,8 @@ final class ClientBatches implements AutoCloseable {
   private final FlightStream stream;
   private final CallContext context;
   private final ScheduledExecutorService watch;
+  private final CallPermit permit;
+  private final BatchPacing pacing;
   private final Thread reader = Thread.currentThread();
   private final StreamDictionaries dictionaries = new StreamDictionaries();
   private final CallMemory memory = CallMemory.current();
@@ -50,10 +52,17 @@ final class ClientBatches implements AutoCloseable {
    *
    * @param watch looks whether the client is still there, where nothing else tells
    */
-  ClientBatches(FlightStream stream, CallContext context, ScheduledExecutorService watch) {
+  ClientBatches(
+      FlightStream stream,
+      CallContext context,
+      ScheduledExecutorService watch,
+      CallPermit permit,
+      BatchPacing pacing) {
     this.stream = stream;
     this.context = context;
     this.watch = watch;
+    this.permit = permit;
+    this.pacing = pacing;
   }
 
   /**
@@ -86,6 +95,7 @@ final class ClientBatches implements AutoCloseable {
     finishBatch();
     boolean more = await(() -> BatchLoads.run(meter, stream::next, this::clear));
     if (more) {
+      permit.requireValid();
       InboundMessages.current()
           .ifPresent(
               messages ->
@@ -93,6 +103,31 @@ final class ClientBatches implements AutoCloseable {
                       loaded(), messages.takeDictionaryUpdates(), messages.maxBytes()));
     }
     return more;
+  }
+
+  /**
+   * Waits for the turn of the present batch of writes; see {@link BatchPacing}.
+   *
+   * @param heartbeat tells a client that has asked for it that the node is still there
+   */
+  void awaitWriteTurn(Runnable heartbeat) {
+    if (CallOrigin.takesHeartbeats(context)) {
+      pacing.awaitTurn(
+          permit,
+          bytes(),
+          Long.MAX_VALUE,
+          () -> {
+            requireOpen();
+            heartbeat.run();
+          });
+    } else {
+      awaitTurn(BatchPacing.SILENT_WAIT);
+    }
+  }
+
+  /** The same in silence, for at most so many nanoseconds. */
+  void awaitTurn(long longestWait) {
+    pacing.awaitTurn(permit, bytes(), longestWait, this::requireOpen);
   }
 
   private void finishBatch() {
@@ -120,9 +155,10 @@ final class ClientBatches implements AutoCloseable {
     return messages + meter.taken() - lastingBytes;
   }
 
-  /** Whether {@link #next} has a batch of at most so many bytes without waiting for the client. */
+  /** Whether {@link #next} has a batch of at most so many bytes that need not wait for anything. */
   boolean hasArrived(long mostBytes) {
-    return InboundMessages.current().filter(messages -> messages.hasBatch(mostBytes)).isPresent();
+    return permit.rateLimit() == 0
+        && InboundMessages.current().filter(messages -> messages.hasBatch(mostBytes)).isPresent();
   }
 
   /** Throws what {@link #descriptor} does, once the node stops or the client is gone. */

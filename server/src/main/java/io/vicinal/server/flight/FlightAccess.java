@@ -2,7 +2,7 @@ package io.vicinal.server.flight;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import org.jspecify.annotations.Nullable;
+import io.vicinal.server.audit.ClientRequest;
 
 /** Gives each caller the database that it may use. Thread safe. */
 @FunctionalInterface
@@ -10,8 +10,7 @@ public interface FlightAccess {
   /**
    * The database for a call.
    *
-   * @param authorization the value of its header of that name, if it has one
    * @throws VicinalException {@link ErrorCode#UNAUTHENTICATED}
    */
-  BatchDatabase open(@Nullable String authorization);
+  BatchDatabase open(ClientRequest request);
 }

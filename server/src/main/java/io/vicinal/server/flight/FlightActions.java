@@ -112,7 +112,10 @@ final class FlightActions {
           call(body, Remedy.WRITE, DeleteDocument.class, DeleteDocument::applyTo);
       case Actions.PATCH_WHERE ->
           call(body, Remedy.WRITE, PatchDocument.class, PatchDocument::applyTo);
-      default -> Json.write(document(type, body));
+      default ->
+          batches
+              .permit()
+              .audited(() -> Json.readTree(body, "body"), () -> Json.write(document(type, body)));
     };
   }
 

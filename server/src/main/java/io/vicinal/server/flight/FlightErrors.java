@@ -4,9 +4,12 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.RateLimitedException;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.admission.AbandonedRequestException;
 import io.vicinal.protocol.ErrorHeader;
+import io.vicinal.protocol.RateLimitHeaders;
+import io.vicinal.server.logging.Redaction;
 import java.util.UUID;
 import org.apache.arrow.flight.CallStatus;
 import org.apache.arrow.flight.ErrorFlightMetadata;
@@ -81,8 +84,11 @@ final class FlightErrors {
   private static FlightRuntimeException of(ErrorCode code, String message, Throwable cause) {
     ErrorFlightMetadata metadata = new ErrorFlightMetadata();
     metadata.insert(ErrorHeader.NAME, ErrorHeader.value(code));
+    RateLimitedException.retryAfter(cause)
+        .ifPresent(
+            pause -> metadata.insert(RateLimitHeaders.RETRY_AFTER_MILLIS, "" + pause.toMillis()));
     return new CallStatus(status(code))
-        .withDescription(message)
+        .withDescription(Redaction.of(message))
         .withCause(cause)
         .withMetadata(metadata)
         .toRuntimeException();

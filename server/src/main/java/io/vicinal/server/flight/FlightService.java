@@ -53,7 +53,7 @@ public final class FlightService implements AutoCloseable {
    */
   public static FlightService start(
       BatchDatabase database, FlightOptions options, BufferAllocator parent) {
-    return start(authorization -> database, options, parent, CallObserver.NONE);
+    return start(request -> database, options, parent, CallObserver.NONE);
   }
 
   /** As below, within the memory budget of the process. */
@@ -117,6 +117,7 @@ public final class FlightService implements AutoCloseable {
         .permitKeepAliveWithoutCalls(true);
     grpc.addStreamTracerFactory(CallMemory.factory(admission, options.maxMessageBytes()));
     grpc.intercept(new CallAdmission(admission, options.maxMessageBytes()));
+    grpc.intercept(new ClientAddress());
     // Flight's own way to have TLS reads the certificate once and for all.
     options.tls().ifPresent(tls -> grpc.sslContext(tls.forFlight()));
   }

@@ -43,6 +43,9 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class NearestStream {
+  /** For the rate limit: new streams are refused before running ones are. */
+  private static final long LONGEST_FIRST_WAIT = BatchPacing.SILENT_WAIT / 2;
+
   private final VectorCollection collection;
   private final SearchOptions options;
   private final @Nullable String filterColumn;
@@ -150,6 +153,7 @@ final class NearestStream {
               rowBytes(neighbors),
               admission::stepBytes);
       for (List<NearestQuery> batch = readBatch(field); batch != null; batch = readBatch(field)) {
+        queries.awaitTurn(answered == 0 ? LONGEST_FIRST_WAIT : BatchPacing.SILENT_WAIT);
         answerBatch(batch, groups, neighbors);
       }
     }
@@ -170,6 +174,7 @@ final class NearestStream {
       }
     }
     SearchRequest request = options.toRequest(collection.schema(), query);
+    queries.awaitTurn(LONGEST_FIRST_WAIT);
     if (!cancelled) {
       SearchResult result = collection.search(request);
       sendAll(List.of(result), neighbors);

@@ -7,6 +7,7 @@ import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.admission.Admission;
 import io.vicinal.protocol.Json;
 import io.vicinal.protocol.PutAcknowledgement;
+import io.vicinal.protocol.StageAcknowledgement;
 import io.vicinal.protocol.TransactionDocument;
 import io.vicinal.server.flight.WaitingBatches.Batch;
 import java.util.List;
@@ -85,6 +86,7 @@ final class PutStream implements Runnable {
         waiting.charge();
         hasMore = batches.next();
         if (hasMore && batches.hasRoot()) {
+          batches.awaitWriteTurn(() -> acknowledge(StageAcknowledgement.HEARTBEAT));
           waiting.add(ofBatch(received, this::conformed));
         }
         received++;
@@ -132,7 +134,7 @@ final class PutStream implements Runnable {
     return Json.readRequest(metadata, TransactionDocument.class, "transaction").toId();
   }
 
-  private void acknowledge(PutAcknowledgement acknowledgement) {
+  private void acknowledge(Record acknowledgement) {
     ArrowBuf metadata = Metadata.of(acknowledgement, allocator);
     try (PutResult result = PutResult.metadata(metadata)) {
       acknowledgements.onNext(result);

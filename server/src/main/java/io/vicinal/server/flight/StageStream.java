@@ -65,6 +65,7 @@ final class StageStream {
   private void stageChanges(Duration keepFor) {
     WriteBatches writes = WriteBatches.of(target.collection().schema());
     while (next()) {
+      awaitTurn();
       Limits.checkRows(batches.root().getRowCount(), limits.maxBatchRows());
       try (VectorSchemaRoot conformed =
           writes.conform(batches.root(), batches.dictionaries(), limits.allocator())) {
@@ -75,6 +76,7 @@ final class StageStream {
 
   /** To verify and replicate a large segment takes longer than clients bear silence. */
   private void stageSegment(Duration keepFor) {
+    awaitTurn();
     Future<?> heartbeats =
         timer.scheduleWithFixedDelay(
             this::beat, HEARTBEAT_SECONDS, HEARTBEAT_SECONDS, TimeUnit.SECONDS);
@@ -122,6 +124,10 @@ final class StageStream {
               .nioBuffer(contents.getStartOffset(row), contents.getValueLength(row));
       upload.append(new String(files.get(row), StandardCharsets.UTF_8), content);
     }
+  }
+
+  private void awaitTurn() {
+    batches.awaitWriteTurn(() -> send(StageAcknowledgement.HEARTBEAT));
   }
 
   private ShardedStaging staging() {

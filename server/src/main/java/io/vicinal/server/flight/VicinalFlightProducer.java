@@ -71,6 +71,7 @@ final class VicinalFlightProducer implements FlightProducer {
 
   private final FlightAccess access;
   private final FlightLimits limits;
+  private final BatchPacing pacing;
   private final WriterFences fences = new WriterFences();
   private final Executor streams;
 
@@ -95,6 +96,7 @@ final class VicinalFlightProducer implements FlightProducer {
       Admission admission) {
     this.access = access;
     this.limits = new FlightLimits(allocator, options.maxBatchRows(), admission);
+    this.pacing = new BatchPacing(admission.largeBytes() / 2);
     this.streams = threads.streams();
 
     this.watch = threads.watch();
@@ -156,12 +158,10 @@ final class VicinalFlightProducer implements FlightProducer {
     BatchDatabase batches = batches(context);
     Supplier<BatchSource> stored = open(batches, wanted);
     TableView view = view(context, batches, wanted);
+    Supplier<BatchSource> shown =
+        () -> new PermittedSource(new TableSource(stored.get(), view), batches.permit());
     int backlog = ScanStream.backlogBytes(limits.admission());
-    ScanStream.send(
-        () -> MeteredSource.open(() -> new TableSource(stored.get(), view), account, backlog),
-        listener,
-        streams,
-        call);
+    ScanStream.send(() -> MeteredSource.open(shown, account, backlog), listener, streams, call);
   }
 
   @Override
@@ -173,7 +173,7 @@ final class VicinalFlightProducer implements FlightProducer {
           call,
           () -> {
             BatchDatabase batches = batches(context);
-            try (ClientBatches sent = clientBatches(stream, context, call)) {
+            try (ClientBatches sent = clientBatches(stream, context, call, batches.permit())) {
               put(batches, sent, acknowledgements);
             }
             return true;
@@ -207,7 +207,7 @@ final class VicinalFlightProducer implements FlightProducer {
         call,
         () -> {
           BatchDatabase batches = batches(context);
-          try (ClientBatches queries = clientBatches(reader, context, call)) {
+          try (ClientBatches queries = clientBatches(reader, context, call, batches.permit())) {
             NearestDocument nearest = FlightCommand.parse(command(queries.descriptor())).nearest();
             if (nearest == null) {
               throw invalid("DoExchange with a scan; expected the key 'nearest'");
@@ -226,7 +226,8 @@ final class VicinalFlightProducer implements FlightProducer {
         context,
         FlightMethod.DO_ACTION,
         () -> {
-          FlightActions actions = new FlightActions(batches(context), limits.allocator());
+          BatchDatabase batches = access.open(CallOrigin.request(context, action.getType()));
+          FlightActions actions = new FlightActions(batches, limits.allocator());
           listener.onNext(new Result(actions.run(action.getType(), action.getBody())));
           listener.onCompleted();
         });
@@ -467,15 +468,15 @@ final class VicinalFlightProducer implements FlightProducer {
   }
 
   private ClientBatches clientBatches(
-      FlightStream stream, CallContext context, RunningCalls.Call call) {
-    ClientBatches sent = new ClientBatches(stream, context, watch);
+      FlightStream stream, CallContext context, RunningCalls.Call call, CallPermit permit) {
+    ClientBatches sent = new ClientBatches(stream, context, watch, permit, pacing);
     call.onStop(sent::stop);
     return sent;
   }
 
   /** The database as whoever calls may use it. */
   private BatchDatabase batches(CallContext context) {
-    return access.open(CallOrigin.authorization(context));
+    return access.open(CallOrigin.request(context, ""));
   }
 
   private RunningCalls.Call begin(CallContext context, FlightMethod method) {

@@ -23,6 +23,16 @@ public final class NodeLogging {
   private static final List<String> CHATTY =
       List.of("org.eclipse.jetty", "io.grpc", "io.netty", "org.apache");
 
+  /** Transports, whose debug lines have the headers and bodies of requests, and so their keys. */
+  private static final List<String> TRANSPORTS =
+      List.of(
+          "org.eclipse.jetty",
+          "io.grpc",
+          "io.netty",
+          "org.apache.ratis.thirdparty",
+          "org.apache.http",
+          "software.amazon");
+
   private NodeLogging() {}
 
   /** Replaces whatever was configured before. */
@@ -44,6 +54,9 @@ public final class NodeLogging {
       appender.addFilter(new PeerFailures(System::nanoTime));
     }
     CHATTY.forEach(name -> context.getLogger(name).setLevel(verbose ? level : quiet(level)));
+    if (verbose) {
+      TRANSPORTS.forEach(name -> context.getLogger(name).setLevel(Level.INFO));
+    }
   }
 
   private static Level quiet(Level level) {

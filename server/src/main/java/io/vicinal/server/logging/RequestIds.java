@@ -16,6 +16,8 @@ public final class RequestIds {
 
   /** The client's id if it is a legal one, otherwise a new one. */
   public static String accept(@Nullable String told) {
-    return told != null && LEGAL.matcher(told).matches() ? told : UUID.randomUUID().toString();
+    return told != null && LEGAL.matcher(told).matches()
+        ? Redaction.of(told)
+        : UUID.randomUUID().toString();
   }
 }

@@ -21,6 +21,7 @@ import io.vicinal.cluster.raft.LogStatus;
 import io.vicinal.cluster.raft.LogStorage;
 import io.vicinal.cluster.search.CacheUse;
 import io.vicinal.cluster.transaction.StagedUse;
+import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.engine.MemoryUse;
 import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.server.health.Readiness;
@@ -149,6 +150,11 @@ public final class NodeMetrics {
   public void observeCopies(
       Supplier<Optional<VectorDatabase>> database, Supplier<Map<String, Instant>> newestBackups) {
     registry.register(new CopyMetrics(database, newestBackups));
+  }
+
+  /** Adds the metrics of access, with the expiry of these keys. */
+  public AccessMetrics observeAccess(Supplier<List<ApiKey>> keys) {
+    return new AccessMetrics(registry, keys);
   }
 
   /** Adds what replicated logs need of the disk. */

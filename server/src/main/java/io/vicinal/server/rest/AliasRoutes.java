@@ -37,8 +37,8 @@ final class AliasRoutes {
 
   private void set(Exchange exchange) {
     exchange.allowParameters();
-    AliasDocument wanted = exchange.body(AliasDocument.class);
     exchange.caller().requireEverything();
+    AliasDocument wanted = exchange.body(AliasDocument.class);
     aliases.get().set(wanted.alias(), wanted.collection());
     exchange.answer(200, wanted);
   }

@@ -36,6 +36,9 @@ final class Exchange {
   private final RequestAccount account;
   private final long mostHeld;
 
+  /** The document in the body once it is read, for the audit log. */
+  private Object received = Map.of();
+
   Exchange(
       HttpCall call,
       Map<String, String> path,
@@ -57,7 +60,12 @@ final class Exchange {
   void run(Route.Action action) {
     try (account) {
       account.abandonWhen(connection::isGone);
-      account.meter().run(() -> action.answer(this));
+      caller.audited(
+          () -> Json.writeTree(received),
+          () -> {
+            account.meter().run(() -> action.answer(this));
+            return true;
+          });
     } finally {
       connection.stopWatching();
       body.discard();
@@ -138,6 +146,8 @@ final class Exchange {
   <T> T body(Class<T> type) {
     T document = body.read(type);
     body.discard();
+    received = document;
+    caller.receivedBody();
     connection.watch();
     return document;
   }

@@ -1,6 +1,7 @@
 package io.vicinal.server.rest;
 
 import io.vicinal.api.internal.TraceContext;
+import io.vicinal.server.logging.Redaction;
 import io.vicinal.server.logging.RequestIds;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -70,6 +71,11 @@ final class HttpCall {
 
   @Nullable String header(String name) {
     return request.getHeaders().get(name);
+  }
+
+  /** A text about this request, without API keys. */
+  String redact(String text) {
+    return Redaction.of(text, header("Authorization"));
   }
 
   int status() {

@@ -1,15 +1,25 @@
 package io.vicinal.server.rest;
 
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.metadata.ApiKeys;
 import io.vicinal.core.access.ApiKey;
+import io.vicinal.core.access.KeyLimits;
 import io.vicinal.core.access.Role;
 import io.vicinal.protocol.CreatedKey;
+import io.vicinal.protocol.Durations;
 import io.vicinal.protocol.KeyDocument;
 import io.vicinal.protocol.KeyList;
 import io.vicinal.protocol.KeyReference;
+import io.vicinal.protocol.KeyRotation;
+import io.vicinal.protocol.KeyUpdate;
 import io.vicinal.protocol.NewKey;
+import io.vicinal.server.logging.Redaction;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The API keys, for those who may do everything. */
 final class KeyRoutes {
@@ -26,6 +36,8 @@ final class KeyRoutes {
     return List.of(
         Route.get(KEYS, this::list),
         Route.post(KEYS, this::create),
+        Route.post(KEYS + "/{" + KEY + "}/rotate", this::rotate),
+        Route.post(KEYS + "/{" + KEY + "}/limits", this::update),
         Route.delete(KEYS + "/{" + KEY + "}", this::revoke));
   }
 
@@ -40,9 +52,51 @@ final class KeyRoutes {
     exchange.caller().requireEverything();
     NewKey wanted = exchange.body(NewKey.class);
     Role role = Role.of(wanted.role());
-    // Asked again: the body may have taken its time, and the caller's key be revoked.
-    String key = keys(exchange).create(wanted.name(), role, wanted.patterns());
+    if (!Redaction.of(wanted.name(), exchange.header("Authorization")).equals(wanted.name())) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "a key whose name is a secret; expected a name such as 'loader'");
+    }
+    KeyLimits limits = changed(KeyLimits.NONE, wanted.expiresIn(), wanted.rateLimit());
+    String key = keys.get().create(wanted.name(), role, wanted.patterns(), limits);
     exchange.answer(201, new CreatedKey(wanted.name(), key));
+  }
+
+  private void rotate(Exchange exchange) {
+    exchange.allowParameters();
+    ApiKeys all = keys(exchange);
+    String name = exchange.pathParameter(KEY);
+    KeyRotation wanted = exchange.body(KeyRotation.class);
+    String key =
+        all.rotate(name, wanted.duration(), limits -> changed(limits, wanted.expiresIn(), null));
+    exchange.answer(200, new CreatedKey(name, key));
+  }
+
+  private void update(Exchange exchange) {
+    exchange.allowParameters();
+    ApiKeys all = keys(exchange);
+    KeyUpdate wanted = exchange.body(KeyUpdate.class);
+    if (wanted.expiresIn() == null && wanted.rateLimit() == null) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "nothing to change; expected expiresIn (--expires-in) or rateLimit (--rate-limit)");
+    }
+    ApiKey key =
+        all.update(
+            exchange.pathParameter(KEY),
+            limits -> changed(limits, wanted.expiresIn(), wanted.rateLimit()));
+    exchange.answer(200, document(key));
+  }
+
+  private static KeyLimits changed(
+      KeyLimits limits, @Nullable String expiresIn, @Nullable Integer rate) {
+    KeyLimits rated = rate == null ? limits : limits.withRate(rate);
+    if (expiresIn == null) {
+      return rated;
+    }
+    return expiresIn.equals(KeyUpdate.NEVER)
+        ? rated.neverExpiring()
+        : rated.expiringIn(Durations.parse("expiresIn", expiresIn), Instant.now());
   }
 
   private void revoke(Exchange exchange) {
@@ -59,6 +113,17 @@ final class KeyRoutes {
 
   private static KeyDocument document(ApiKey key) {
     return new KeyDocument(
-        key.name(), key.role().text(), key.collections(), key.createdAt().toString());
+        key.name(),
+        key.role().text(),
+        key.collections(),
+        key.createdAt().toString(),
+        key.limits().expiresAt().map(Instant::toString).orElse(null),
+        key.limits().rate().stream().boxed().findAny().orElse(null),
+        key.formerSecrets().stream()
+            .map(ApiKey.FormerSecret::expiresAt)
+            .filter(Instant.now()::isBefore)
+            .max(Comparator.naturalOrder())
+            .map(Instant::toString)
+            .orElse(null));
   }
 }

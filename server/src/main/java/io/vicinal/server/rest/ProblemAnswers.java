@@ -1,9 +1,11 @@
 package io.vicinal.server.rest;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.RateLimitedException;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.Json;
 import io.vicinal.protocol.Problem;
+import io.vicinal.protocol.RateLimitHeaders;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +26,9 @@ final class ProblemAnswers {
     if (status == 429 || status == 503) {
       call.answerHeader(RETRY_AFTER, RETRY_SECONDS);
     }
+    RateLimitedException.retryAfter(error)
+        .ifPresent(
+            pause -> call.answerHeader(RateLimitHeaders.RETRY_AFTER_MILLIS, "" + pause.toMillis()));
     if (status == 401) {
       call.answerHeader("WWW-Authenticate", "Bearer");
     }
@@ -51,7 +56,8 @@ final class ProblemAnswers {
   }
 
   private static void write(ErrorCode code, int status, String detail, HttpCall call) {
-    Problem problem = Problem.of(code, status, detail, call.path(), call.id());
+    Problem problem =
+        Problem.of(code, status, call.redact(detail), call.redact(call.path()), call.id());
     call.answer(status, Problem.MEDIA_TYPE, Json.write(problem));
   }
 

@@ -3,6 +3,8 @@ package io.vicinal.server.rest;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.server.access.Caller;
+import io.vicinal.server.audit.ClientRequest;
+import io.vicinal.server.audit.Refusal;
 import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.logging.AccessLog;
 import io.vicinal.server.metrics.NodeMetrics;
@@ -80,11 +82,11 @@ final class RouteHandler extends Handler.Abstract {
   private void answer(HttpCall call) {
     AccessLog.RestRequest asked =
         new AccessLog.RestRequest(
-            call.method(), call.path(), Request.getRemoteAddr(call.request()));
+            call.method(), call.redact(call.path()), Request.getRemoteAddr(call.request()));
     String route = "none";
     metrics.restRequestStarted();
     try {
-      foreignPages.refuse(call);
+      refuseForeignPages(call);
       Router.Match match = router.find(call.method(), call.path());
       route = match.route().path();
       if (route.startsWith("/v1/")) {
@@ -127,9 +129,29 @@ final class RouteHandler extends Handler.Abstract {
   private void run(Router.Match match, HttpCall call) {
     Caller caller =
         match.route().audience() == Route.Audience.PUBLIC
-            ? Caller.ANYBODY
-            : served.gate().identify(call.header("Authorization"));
+            ? Caller.anybody()
+            : served.gate().identify(clientRequest(call));
     new Exchange(call, match.parameters(), caller, maxBodyBytes, served.admission())
         .run(match.route().action());
+  }
+
+  private void refuseForeignPages(HttpCall call) {
+    try {
+      foreignPages.refuse(call);
+    } catch (VicinalException e) {
+      served.gate().refused(clientRequest(call), Refusal.FOREIGN_ORIGIN, e);
+      throw e;
+    }
+  }
+
+  private static ClientRequest clientRequest(HttpCall call) {
+    boolean reads = call.method().equals("GET") || call.method().equals("HEAD");
+    return new ClientRequest(
+        reads ? ClientRequest.Kind.READ : ClientRequest.Kind.COMMAND,
+        call.method(),
+        call.path(),
+        call.id(),
+        () -> Request.getRemoteAddr(call.request()),
+        call.header("Authorization"));
   }
 }

@@ -282,6 +282,11 @@ class AccessTest {
         () -> TestNode.start(folder.resolve("data"), "access.admin-key-file=" + file),
         "access.admin-key-file: " + file,
         "5 characters");
+    Files.writeString(file, "#".repeat(40) + "\n" + key);
+    assertRefused(
+        ErrorCode.INVALID_CONFIGURATION,
+        () -> TestNode.start(folder.resolve("data"), "access.admin-key-file=" + file),
+        "no comments");
   }
 
   @Test

@@ -104,7 +104,7 @@ class FederationTest {
     fill(west, "whole", id -> true);
     this.westService =
         FlightService.start(
-            authorization -> {
+            request -> {
               westAwake.join();
               return BatchDatabase.ofRecords(west);
             },

@@ -25,7 +25,7 @@ class AbandonedCallTest {
   private final BufferAllocator memory = new RootAllocator();
   private final FlightService service =
       FlightService.start(
-          authorization -> BatchDatabase.ofRecords(new ExactDatabase()),
+          request -> BatchDatabase.ofRecords(new ExactDatabase()),
           FlightOptions.loopback(0),
           memory,
           new CallObserver() {

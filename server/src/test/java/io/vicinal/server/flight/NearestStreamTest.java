@@ -44,7 +44,7 @@ class NearestStreamTest {
   private final BufferAllocator memory = new RootAllocator();
   private final FlightService service =
       FlightService.start(
-          authorization -> BatchDatabase.ofRecords(stored),
+          request -> BatchDatabase.ofRecords(stored),
           FlightOptions.loopback(0),
           memory,
           new Calls());

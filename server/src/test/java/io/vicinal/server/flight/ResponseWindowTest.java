@@ -68,7 +68,7 @@ class ResponseWindowTest {
   private final BufferAllocator memory = new RootAllocator();
   private final FlightService service =
       FlightService.start(
-          authorization -> BatchDatabase.ofRecords(watched(VectorDatabase.class, stored)),
+          request -> BatchDatabase.ofRecords(watched(VectorDatabase.class, stored)),
           FlightOptions.loopback(0),
           memory,
           CallObserver.NONE,

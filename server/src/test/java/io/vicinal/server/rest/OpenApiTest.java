@@ -36,6 +36,8 @@ import io.vicinal.protocol.Json;
 import io.vicinal.protocol.KeyDocument;
 import io.vicinal.protocol.KeyList;
 import io.vicinal.protocol.KeyReference;
+import io.vicinal.protocol.KeyRotation;
+import io.vicinal.protocol.KeyUpdate;
 import io.vicinal.protocol.MmrDocument;
 import io.vicinal.protocol.MoveDocument;
 import io.vicinal.protocol.MovesDocument;
@@ -135,6 +137,8 @@ class OpenApiTest {
           Map.entry("KeyList", KeyList.class),
           Map.entry("KeyReference", KeyReference.class),
           Map.entry("NewKey", NewKey.class),
+          Map.entry("KeyRotation", KeyRotation.class),
+          Map.entry("KeyUpdate", KeyUpdate.class),
           Map.entry("CreatedKey", CreatedKey.class),
           Map.entry("SortKey", SortKey.class),
           Map.entry("Patch", PatchDocument.class),
@@ -180,7 +184,7 @@ class OpenApiTest {
         RestService.routes(
                 new NodeConfiguration.Rest("127.0.0.1", 0, 1, 1),
                 new Served(
-                    authorization -> Caller.ANYBODY,
+                    request -> Caller.anybody(),
                     caller -> noDatabase(),
                     OpenApiTest::noBackups,
                     OpenApiTest::noKeys,

@@ -44,7 +44,7 @@ class RestServiceTest {
           new NodeConfiguration.Rest("127.0.0.1", 0, 1024, 10),
           Optional.empty(),
           new Served(
-              authorization -> Caller.ANYBODY,
+              request -> Caller.anybody(),
               caller -> database(),
               RestServiceTest::noBackups,
               RestServiceTest::noKeys,

@@ -2,6 +2,7 @@ package io.vicinal.spark.neighbors;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.RateLimitedException;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.VicinalException;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import org.apache.arrow.vector.IntVector;
@@ -99,24 +101,26 @@ final class NodeChannel implements SearchChannel {
   /** A node's error comes behind its answers, so sending never meets it. */
   @Override
   public Answer receive() {
-    for (int attempt = 1; ; attempt++) {
+    int failures = 0;
+    while (true) {
       try {
         return load();
       } catch (VicinalException e) {
+        Optional<Duration> told = RateLimitedException.retryAfter(e);
         // A node that has gone fails the task, whose next attempt goes to another.
-        if (e.code() != ErrorCode.OVERLOADED || attempt >= retry.attempts()) {
+        if (e.code() != ErrorCode.OVERLOADED
+            || (told.isEmpty() && ++failures >= retry.attempts())) {
           throw e;
         }
         close();
-        pause(attempt, e);
+        pause(told.isPresent() ? told.get() : retry.pauseAfter(failures, jitter.nextDouble()), e);
         reopen();
       }
     }
   }
 
-  private void pause(int attempt, VicinalException refusal) {
-    Duration pause = retry.pauseAfter(attempt, jitter.nextDouble());
-    LOG.warn("attempt {} of a join failed, next in {}: {}", attempt, pause, refusal.getMessage());
+  private void pause(Duration pause, VicinalException refusal) {
+    LOG.warn("an attempt of a join failed, next in {}: {}", pause, refusal.getMessage());
     try {
       Thread.sleep(pause.toMillis());
     } catch (InterruptedException e) {

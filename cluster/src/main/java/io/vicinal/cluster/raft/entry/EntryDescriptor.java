@@ -74,6 +74,9 @@ final class EntryDescriptor {
   /** Of snapshots that are kept at a given position only, and of aliases. */
   static final int WITH_CONSISTENT_SNAPSHOTS = 12;
 
+  /** Of API keys that have limits or are replaced. */
+  static final int WITH_KEY_LIMITS = 15;
+
   private EntryDescriptor() {}
 
   static int lengthOffset(int part) {

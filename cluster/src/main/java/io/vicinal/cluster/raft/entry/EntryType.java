@@ -51,7 +51,9 @@ public enum EntryType {
   /** Lets a shard change again after a split was cancelled: one part, as of {@link #FREEZE}. */
   THAW(21),
   /** Creates, switches or drops an alias: one part, a JSON object; see {@link AliasChange}. */
-  SET_ALIAS(25);
+  SET_ALIAS(25),
+  /** Rotates an API key or changes its limits: one part; see {@link KeyReplacement}. */
+  REPLACE_KEY(27);
 
   private final int code;
 

@@ -85,8 +85,8 @@ public final class MetadataEntries {
   public static LogEntry createKey(ApiKey key) {
     ObjectNode json = JsonPart.create();
     ApiKeyJson.write(key, json);
-    return new LogEntry(
-        EntryDescriptor.WITH_KEYS, EntryType.CREATE_KEY, List.of(JsonPart.encode(json)));
+    int version = key.isPlain() ? EntryDescriptor.WITH_KEYS : EntryDescriptor.WITH_KEY_LIMITS;
+    return new LogEntry(version, EntryType.CREATE_KEY, List.of(JsonPart.encode(json)));
   }
 
   /** An entry that takes the API key of a name away. */

@@ -101,6 +101,10 @@ final class Replica {
     FutureValue.of(log().ready());
   }
 
+  RatisReplicatedLogs logs() {
+    return Objects.requireNonNull(logs);
+  }
+
   int openQuestions() {
     return Objects.requireNonNull(logs).openQuestions();
   }

@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.tls.CertificateFiles;
 import io.vicinal.cluster.tls.ReloadingCredentials;
 import io.vicinal.testkit.TestCertificate;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -19,6 +21,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -103,6 +108,48 @@ class SecureReplicasIT {
     ReloadingCredentials stranger = credentials(TestCertificate.create(folder, "stranger"));
     assertThatThrownBy(() -> firstByte(replica, stranger.identity()))
         .isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void takeEachKindOfRequestFromMembersAlone() {
+    List<PeerRequest.Kind> answered = new CopyOnWriteArrayList<>();
+    replicas.get(0).start(credentials(member));
+    replicas
+        .get(0)
+        .logs()
+        .answer(
+            request -> {
+              answered.add(PeerRequest.decode(request).kind());
+              return CompletableFuture.completedFuture(ByteBuffer.allocate(1));
+            });
+    Replica caller = replicas.get(1);
+
+    caller.start();
+    assertThat(askEachKindAndStop(caller)).as("without a certificate").containsOnly(false);
+    for (TestCertificate wrong :
+        List.of(TestCertificate.create(folder, "client"), authority.signExpired("expired"))) {
+      caller.start(credentials(wrong));
+      assertThat(askEachKindAndStop(caller)).as("%s", wrong).containsOnly(false);
+    }
+    assertThat(answered).isEmpty();
+
+    caller.start(credentials(member));
+    assertThat(askEachKindAndStop(caller)).containsOnly(true);
+    assertThat(answered).containsOnly(PeerRequest.Kind.values());
+  }
+
+  private List<Boolean> askEachKindAndStop(Replica caller) {
+    List<CompletableFuture<ByteBuffer>> asked =
+        Stream.of(PeerRequest.Kind.values())
+            .map(kind -> new PeerRequest(kind, Replica.LOG, ByteBuffer.allocate(0)).encode())
+            .map(request -> caller.logs().peers().ask(replicas.get(0).member.node(), request))
+            .toList();
+    List<Boolean> answered =
+        asked.stream()
+            .map(each -> each.handle((answer, failure) -> failure == null).join())
+            .toList();
+    caller.stop();
+    return answered;
   }
 
   @Test

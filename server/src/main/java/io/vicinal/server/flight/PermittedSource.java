@@ -1,0 +1,22 @@
+package io.vicinal.server.flight;
+
+import org.apache.arrow.vector.VectorSchemaRoot;
+
+/** A scan that ends with its API key. */
+record PermittedSource(BatchSource source, CallPermit permit) implements BatchSource {
+  @Override
+  public VectorSchemaRoot root() {
+    return source.root();
+  }
+
+  @Override
+  public boolean loadNext() {
+    permit.requireValid();
+    return source.loadNext();
+  }
+
+  @Override
+  public void close() {
+    source.close();
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.vicinal.server.audit;
+
+import org.jspecify.annotations.NullMarked;
