@@ -2,6 +2,7 @@
 
 import json
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import numpy as np
@@ -94,6 +95,20 @@ def test_an_overwrite_replaces_all_or_nothing(spark: SparkSession, store: Object
     assert rows_of(load(spark, "lake/replaced")) == ROWS[:10]
     assert first
     assert first.isdisjoint(objects(store, "lake/replaced"))
+
+
+def test_simultaneous_appends_lose_nothing(spark: SparkSession, store: ObjectStore) -> None:
+    def append(number: int) -> None:
+        rows = spark.sql(f"SELECT explode(array(-1L, {number})) id, array(1F, 2F, 3F, 4F) v")
+        rows.write.format("vicinal").options(**OPTIONS).mode("append").save("s3a://lake/raced")
+
+    with ThreadPoolExecutor(4) as writers:
+        list(writers.map(append, range(8)))
+
+    assert sorted(row.id for row in load(spark, "lake/raced").collect()) == list(range(-1, 8))
+    files = sorted(path for path in objects(store, "lake/raced") if "/segments-" not in path)
+    assert [path.split("-")[:2] for path in files] == [
+        ["lake/raced/manifest", str(version)] for version in range(1, 9)]
 
 
 def test_each_dead_letter_is_stored_once(spark: SparkSession, store: ObjectStore) -> None:

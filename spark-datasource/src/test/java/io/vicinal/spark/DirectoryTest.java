@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
+import io.vicinal.api.VicinalException;
 import io.vicinal.spark.directory.DirectoryScan;
 import io.vicinal.spark.directory.SegmentSet;
 import io.vicinal.spark.directory.SegmentShipment;
@@ -16,6 +18,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -141,12 +145,12 @@ final class DirectoryTest {
     writer(points(10)).option("write-tasks", 1).save(directory.toString());
     append(points(2));
     append(points(3));
-    age(0);
+    age(0, 25);
     append(points(0));
     assertThat(version(1).count()).isEqualTo(10);
 
-    age(1);
-    age(2);
+    age(1, 25);
+    age(2, 25);
     append(points(0));
 
     assertThatThrownBy(() -> version(2)).hasMessageContaining("expected one of [3, 4, 5]");
@@ -162,19 +166,46 @@ final class DirectoryTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void anAppendThatIsOvertakenAtItsLastStepBuildsOnTheOther(boolean copies) {
+  void anAppendThatStallsAtItsLastStepIsPublishedByTheNext(boolean copies) {
     writer(points(2)).save(directory.toString());
     UnsteadyFiles.BEFORE_PUBLICATION.set(() -> append(points(6)));
 
-    writer(points(9).where("id >= 4"))
+    unsteady(points(9).where("id >= 4"))
         .mode("append")
-        .option("fs.unsteady.impl", UnsteadyFiles.class.getName())
-        .option("fs.unsteady.impl.disable.cache", true)
         .option(UnsteadyFiles.COPIES, copies)
         .save("unsteady://" + directory);
 
-    assertThat(version(3).collectAsList())
+    assertThat(version(2).count()).isEqualTo(7);
+    assertThat(read().collectAsList())
         .containsExactlyInAnyOrderElementsOf(points(9).collectAsList());
+  }
+
+  @Test
+  void remembersItsRetentionAlsoAcrossAnOverwriteAndAnImmediateCleanUp() throws IOException {
+    writer(points(0)).option("keep-versions-hours", 720).save(directory.toString());
+    writer(points(0)).mode("overwrite").option("keepVersionsHours", 0).save(directory.toString());
+    append(points(0));
+    append(points(0));
+    age(1, 721);
+    age(2, 719);
+
+    append(points(0));
+
+    assertThatThrownBy(() -> version(2)).hasMessageContaining("expected one of [3, 4, 5]");
+  }
+
+  @Test
+  void aCompactionDoesNotUndoAnAppendThatItHasNotRead() {
+    writer(points(2)).save(directory.toString());
+    Dataset<Row> stale = read().where("id >= 0");
+    append(points(3));
+    writer(read()).mode("overwrite").save(directory.toString());
+
+    assertThatThrownBy(() -> writer(stale).mode("overwrite").save(directory + "/"))
+        .hasStackTraceContaining("would lose those that version 2 has appended; load it again");
+    assertThat(read().count()).isEqualTo(3);
+    writer(version(1)).mode("overwrite").save(directory.toString());
+    assertThat(read().count()).isEqualTo(2);
   }
 
   @Test
@@ -207,20 +238,21 @@ final class DirectoryTest {
   @Test
   void deletesTheSegmentsOfOtherAttemptsAndNoneThatMayBePublished() throws IOException {
     String path = "unsteady://" + directory;
-    DataFrameWriter<Row> writer =
-        writer(points(10))
-            .mode("overwrite")
-            .option("write-tasks", 1)
-            .option("fs.unsteady.impl", UnsteadyFiles.class.getName())
-            .option("fs.unsteady.impl.disable.cache", true);
-
-    writer.save(path);
+    unsteady(points(10))
+        .option("write-tasks", 1)
+        .option(UnsteadyFiles.LOSES_ANSWERS, true)
+        .save(path);
     assertThat(names(directory.resolve(names(directory).get(1)))).hasSize(1);
 
-    assertThatThrownBy(() -> writer.option(UnsteadyFiles.LOSES_ANSWERS, true).save(path))
+    UnsteadyFiles.BEFORE_PUBLICATION.set(
+        () -> {
+          throw new VicinalException(ErrorCode.STORAGE_FAILURE, "no connection");
+        });
+    assertThatThrownBy(() -> unsteady(points(12)).mode("append").save(path))
         .hasMessageContaining("has all rows of the job or none");
-    assertThat(names(directory)).hasSize(4);
     assertThat(read().count()).isEqualTo(10);
+    append(points(0));
+    assertThat(read().count()).isEqualTo(12);
   }
 
   @Test
@@ -325,9 +357,16 @@ final class DirectoryTest {
     rows.write().format("vicinal").mode("append").save(directory.toString());
   }
 
-  private void age(int manifest) throws IOException {
-    Files.setLastModifiedTime(
-        directory.resolve(names(directory).get(manifest)), FileTime.fromMillis(0));
+  private static DataFrameWriter<Row> unsteady(Dataset<Row> rows) {
+    return writer(rows)
+        .option("fs.unsteady.impl", UnsteadyFiles.class.getName())
+        .option("fs.unsteady.impl.disable.cache", true);
+  }
+
+  private void age(int manifest, int hours) throws IOException {
+    Path file = directory.resolve(names(directory).get(manifest));
+    Instant written = Files.getLastModifiedTime(file).toInstant();
+    Files.setLastModifiedTime(file, FileTime.from(written.minus(Duration.ofHours(hours))));
   }
 
   /** The distance from (0, 1) to the nearest record, by the index. */

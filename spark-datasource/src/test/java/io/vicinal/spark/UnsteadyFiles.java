@@ -44,7 +44,8 @@ final class UnsteadyFiles extends RawLocalFileSystem {
     byte[] content = Files.readAllBytes(pathToFile(from).toPath());
     Optional.ofNullable(BEFORE_PUBLICATION.getAndSet(null)).ifPresent(Runnable::run);
     if (getConf().getBoolean(COPIES, false)) {
-      Files.write(pathToFile(from).toPath(), content);
+      Files.write(pathToFile(to).toPath(), content);
+      return delete(from, false);
     }
     return super.rename(from, to) && !getConf().getBoolean(LOSES_ANSWERS, false);
   }

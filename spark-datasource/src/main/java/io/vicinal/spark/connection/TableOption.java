@@ -59,8 +59,8 @@ public enum TableOption {
   WRITE_THREADS("write-threads", null),
   /** The segments of directories, in MiB of their files, that an executor keeps open. */
   SEGMENT_CACHE("segment-cache-megabytes", null),
-  /** How many hours a directory keeps a version after the next was written. */
-  KEEP_VERSIONS("keep-versions-hours", "24"),
+  /** How many hours a directory keeps a version after the next was written; it remembers that. */
+  KEEP_VERSIONS("keep-versions-hours", null),
   /** Where a streaming read begins: with all records, with new changes, or after a snapshot. */
   STREAM_START("stream-start", "all"),
   /** About the most rows in a micro-batch of a streaming read. */

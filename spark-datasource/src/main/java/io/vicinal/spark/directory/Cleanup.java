@@ -26,9 +26,16 @@ record Cleanup(HadoopDirectory files) {
     }
   }
 
-  /** Deletes the versions that were superseded at least so long before the latest was published. */
-  void expire(Duration keep) {
-    List<Edition> editions = DirectoryHandle.editions(files);
+  /**
+   * Deletes the versions that were superseded at least so long before a version was published.
+   * Later versions do not count: they may have promised a longer retention.
+   */
+  void expire(long version, Duration keep) {
+    List<Edition> editions =
+        Edition.all(files).stream().filter(edition -> edition.number() <= version).toList();
+    if (editions.stream().noneMatch(edition -> edition.number() == version)) {
+      return;
+    }
     int expired = 0;
     // Both times are the file system's, so the driver's clock does not matter.
     Instant limit = publishedAt(editions.get(editions.size() - 1)).minus(keep);

@@ -6,7 +6,6 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.connection.SerialSpec;
 import java.util.List;
-import java.util.Optional;
 
 /** A directory, as the driver has found it. */
 record DirectoryHandle(HadoopDirectory files, DirectoryManifest manifest) {
@@ -18,7 +17,7 @@ record DirectoryHandle(HadoopDirectory files, DirectoryManifest manifest) {
    */
   static DirectoryHandle find(HadoopDirectory files) {
     Edition edition =
-        latest(files)
+        Edition.latest(files)
             .orElseThrow(
                 () ->
                     new VicinalException(
@@ -30,7 +29,7 @@ record DirectoryHandle(HadoopDirectory files, DirectoryManifest manifest) {
 
   /** Reads the manifest of a version that is still kept. */
   static DirectoryHandle find(HadoopDirectory files, String version) {
-    List<Edition> editions = editions(files);
+    List<Edition> editions = Edition.all(files);
     return editions.stream()
         .filter(edition -> Long.toString(edition.number()).equals(version.strip()))
         .max(Edition::compareTo)
@@ -50,19 +49,6 @@ record DirectoryHandle(HadoopDirectory files, DirectoryManifest manifest) {
     String name = edition.manifest();
     return new DirectoryHandle(
         files, DirectoryManifest.decode(files.read(name), files.location(name)));
-  }
-
-  static Optional<Edition> latest(HadoopDirectory files) {
-    return editions(files).stream().max(Edition::compareTo);
-  }
-
-  /** Those that have a manifest, oldest first. */
-  static List<Edition> editions(HadoopDirectory files) {
-    return files.list(".").stream()
-        .map(Edition::ofManifest)
-        .flatMap(Optional::stream)
-        .sorted()
-        .toList();
   }
 
   CollectionSchema schema() {

@@ -15,8 +15,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What a directory holds: the document of docs/format/directory.md. */
-record DirectoryManifest(CollectionSpec spec, List<ShippedSegment> segments) {
+/**
+ * What a directory holds: the document of docs/format/directory.md.
+ *
+ * @param keepHours how long a superseded version stays
+ * @param lastAppend the last version that appended rows, or 0
+ */
+record DirectoryManifest(
+    CollectionSpec spec, List<ShippedSegment> segments, long keepHours, long lastAppend) {
+  private static final long DEFAULT_KEEP_HOURS = 24;
   private static final FormatVersions VERSIONS = new FormatVersions(1, 2);
 
   /** Nothing that leads out of the directory. */
@@ -24,6 +31,11 @@ record DirectoryManifest(CollectionSpec spec, List<ShippedSegment> segments) {
 
   DirectoryManifest {
     segments = List.copyOf(segments);
+  }
+
+  /** That of a new directory. */
+  DirectoryManifest(CollectionSpec spec, List<ShippedSegment> segments) {
+    this(spec, segments, DEFAULT_KEEP_HOURS, 0);
   }
 
   long rows() {
@@ -46,6 +58,12 @@ record DirectoryManifest(CollectionSpec spec, List<ShippedSegment> segments) {
     // A reader of version 1 would take deleted rows for live ones; it can read all else.
     json.put("formatVersion", deletes().findAny().isPresent() ? 2 : 1);
     SpecJson.write(spec, json.putObject("collection").put("formatVersion", SpecJson.version(spec)));
+    if (keepHours != DEFAULT_KEEP_HOURS) {
+      json.put("keepVersionsHours", keepHours);
+    }
+    if (lastAppend != 0) {
+      json.put("lastAppend", lastAppend);
+    }
     ArrayNode list = json.putArray("segments");
     for (ShippedSegment segment : segments) {
       ObjectNode entry =
@@ -81,7 +99,9 @@ record DirectoryManifest(CollectionSpec spec, List<ShippedSegment> segments) {
     collection.requireVersion(SpecJson.VERSIONS);
     return new DirectoryManifest(
         SpecJson.read(collection.node()),
-        json.list("segments").stream().map(DirectoryManifest::segment).toList());
+        json.list("segments").stream().map(DirectoryManifest::segment).toList(),
+        json.numberOr("keepVersionsHours", DEFAULT_KEEP_HOURS),
+        json.numberOr("lastAppend", 0));
   }
 
   private static ShippedSegment segment(StoredJson json) {

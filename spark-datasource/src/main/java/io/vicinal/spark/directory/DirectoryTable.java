@@ -6,16 +6,21 @@ import io.vicinal.spark.columns.DistanceColumn;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.interop.ColumnTable;
+import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.table.ForeignOptions;
 import io.vicinal.spark.table.TableProperties;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.connector.catalog.Column;
 import org.apache.spark.sql.connector.catalog.MetadataColumn;
 import org.apache.spark.sql.connector.catalog.SupportsMetadataColumns;
 import org.apache.spark.sql.connector.catalog.SupportsRead;
 import org.apache.spark.sql.connector.catalog.TableCapability;
 import org.apache.spark.sql.connector.read.ScanBuilder;
+import org.apache.spark.sql.execution.datasources.v2.DataSourceV2Relation;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import org.jspecify.annotations.Nullable;
 
@@ -24,12 +29,28 @@ import org.jspecify.annotations.Nullable;
  * that it need not exist: Spark makes a table to learn how a write is done. Thread safe.
  */
 public final class DirectoryTable implements ColumnTable, SupportsRead, SupportsMetadataColumns {
+  private static final String VERSION_AS_OF = "versionAsOf";
+
   private final CaseInsensitiveStringMap defaults;
   private @Nullable DirectoryHandle found;
 
   /** The table at the option {@code path}; a read may override the others. */
   public DirectoryTable(CaseInsensitiveStringMap defaults) {
     this.defaults = defaults;
+  }
+
+  /** The versions of a directory that a plan reads because they were the latest when loaded. */
+  static List<DirectoryManifest> readBy(LogicalPlan plan, HadoopDirectory files) {
+    List<DirectoryManifest> read = new ArrayList<>();
+    if (plan instanceof DataSourceV2Relation relation
+        && relation.table() instanceof DirectoryTable table
+        && !table.defaults.containsKey(VERSION_AS_OF)
+        && table.directory().files().root().equals(files.root())) {
+      read.add(table.directory().manifest());
+    }
+    Seqs.toList(plan.children()).forEach(child -> read.addAll(readBy(child, files)));
+    Seqs.toList(plan.subqueries()).forEach(subquery -> read.addAll(readBy(subquery, files)));
+    return read;
   }
 
   @Override
@@ -71,7 +92,7 @@ public final class DirectoryTable implements ColumnTable, SupportsRead, Supports
             "option 'timestampAsOf' for directory " + name() + "; expected 'versionAsOf'");
       }
       HadoopDirectory files = HadoopDirectory.at(name(), defaults.asCaseSensitiveMap());
-      String version = defaults.get("versionAsOf");
+      String version = defaults.get(VERSION_AS_OF);
       found = version == null ? DirectoryHandle.find(files) : DirectoryHandle.find(files, version);
     }
     return found;

@@ -26,12 +26,10 @@ import io.vicinal.spark.table.TableProperties;
 import io.vicinal.spark.write.SegmentJob;
 import io.vicinal.spark.write.WriteSettings;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -41,8 +39,6 @@ import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A job that writes a directory. Tasks put segments into a folder of the job, each under a name of
@@ -53,8 +49,6 @@ public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegme
   /** The option by which Spark 4 passes clusterBy. */
   private static final String CLUSTERING_COLUMNS = "__clustering_columns";
 
-  private static final Logger logger = LoggerFactory.getLogger(DirectoryWrite.class);
-
   /** A specification has one; nothing asks for it. */
   private static final String NAME = "directory";
 
@@ -62,21 +56,15 @@ public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegme
       "an overwrite replaces the whole directory, with rows that may be read from it";
 
   private static final int MAX_KEEP_HOURS = 87_600;
-  private static final int MAX_ATTEMPTS = 32;
 
   private final HadoopDirectory files;
   private final CollectionSpec spec;
-  private final SaveMode mode;
-  private final Duration keepVersions;
-  private final UUID job = UUID.randomUUID();
-  private boolean mayBeVisible;
+  private final DirectoryCommit commit;
 
-  private DirectoryWrite(
-      HadoopDirectory files, CollectionSpec spec, SaveMode mode, Duration keepVersions) {
+  private DirectoryWrite(HadoopDirectory files, CollectionSpec spec, DirectoryCommit commit) {
     this.files = files;
     this.spec = spec;
-    this.mode = mode;
-    this.keepVersions = keepVersions;
+    this.commit = commit;
   }
 
   /**
@@ -91,18 +79,21 @@ public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegme
     WriteSettings settings = WriteSettings.of(options);
     String path = TableOption.PATH.require(options, "hdfs:///glosses");
     HadoopDirectory files = HadoopDirectory.at(path, options.asCaseSensitiveMap());
-    Optional<Edition> base = DirectoryHandle.latest(files);
-    if (!mayFollow(files, mode, base)) {
+    DirectoryCommit commit =
+        new DirectoryCommit(
+            files,
+            mode,
+            TableOption.KEEP_VERSIONS.findBetween(options, 0, MAX_KEEP_HOURS),
+            DirectoryTable.readBy(rows.queryExecution().analyzed(), files));
+    Optional<Edition> base = Edition.latest(files);
+    if (!commit.mayFollow(base)) {
       return;
     }
     checkOptions(options, path);
-    Duration keep =
-        Duration.ofHours(
-            TableOption.KEEP_VERSIONS.findBetween(options, 0, MAX_KEEP_HOURS).orElseThrow());
     Map<String, String> properties = TableProperties.inOptions(options);
     if (base.isPresent() && mode == SaveMode.Append) {
       DirectoryHandle present = DirectoryHandle.of(files, base.get());
-      new DirectoryWrite(files, present.manifest().spec(), mode, keep)
+      new DirectoryWrite(files, present.manifest().spec(), commit)
           .write(AppendedRows.fit(rows, present, properties), settings);
       return;
     }
@@ -112,7 +103,7 @@ public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegme
     StructType columns = NumberArrays.asVectors(rows.schema().asNullable(), properties.keySet());
     CollectionSpec spec = TableDefinition.toSpec(NAME, columns, properties, Dimensions.in(rows));
     spec.checkNew();
-    new DirectoryWrite(files, spec, mode, keep).write(rows, settings);
+    new DirectoryWrite(files, spec, commit).write(rows, settings);
   }
 
   private void write(Dataset<Row> rows, WriteSettings settings) {
@@ -169,84 +160,24 @@ public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegme
     }
   }
 
-  /**
-   * Whether the save mode has it write after an edition, if there is one.
-   *
-   * @throws VicinalException {@link ErrorCode#COLLECTION_EXISTS} if it calls that an error
-   */
-  private static boolean mayFollow(HadoopDirectory files, SaveMode mode, Optional<Edition> base) {
-    return base.isEmpty()
-        || switch (mode) {
-          case Overwrite, Append -> true;
-          case Ignore -> false;
-          case ErrorIfExists ->
-              throw new VicinalException(
-                  ErrorCode.COLLECTION_EXISTS,
-                  ("directory " + files + " has been written;")
-                      + " expected a new path, or mode 'overwrite' or 'append'");
-        };
-  }
-
   @Override
   public SegmentJob.Keeper<ShippedSegment> keeper() {
-    return new Upload(files, Edition.folder(job));
+    return new Upload(files, commit.folder());
   }
 
   @Override
   public void commit(List<ShippedSegment> segments) {
-    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      // Another job may have ended meanwhile.
-      Optional<Edition> base = DirectoryHandle.latest(files);
-      if (!mayFollow(files, mode, base)) {
-        abort();
-        return;
-      }
-      boolean appends = base.isPresent() && mode == SaveMode.Append;
-      DirectoryManifest manifest =
-          new DirectoryManifest(spec, appends ? appended(base.get(), segments) : segments);
-      // Even a manifest that is withdrawn may have been read, or built on.
-      mayBeVisible = true;
-      if (new Publication(files, job).publish(base, manifest)) {
-        tidy(() -> new Cleanup(files).keepOnly(Edition.folder(job), manifest.paths()));
-        tidy(() -> new Cleanup(files).expire(keepVersions));
-        return;
-      }
-    }
-    throw new VicinalException(
-        ErrorCode.CONDITION_FAILED,
-        "other jobs wrote directory %s first, %d times; write again"
-            .formatted(files, MAX_ATTEMPTS));
-  }
-
-  private List<ShippedSegment> appended(Edition base, List<ShippedSegment> segments) {
-    DirectoryHandle present = DirectoryHandle.of(files, base);
-    if (!present.manifest().spec().equals(spec)) {
-      throw new VicinalException(
-          ErrorCode.CONDITION_FAILED,
-          "another job gave directory " + files + " other columns or properties; append again");
-    }
-    return new KeyReplacement(present.source(), job).apply(present.manifest().segments(), segments);
+    commit.run(spec, segments);
   }
 
   @Override
   public void abort() {
-    if (!mayBeVisible) {
-      tidy(() -> files.delete(Edition.folder(job)));
-    }
+    commit.abort();
   }
 
   @Override
   public String toString() {
     return files.toString();
-  }
-
-  /** What only frees space does not change the outcome of the job. */
-  private void tidy(Runnable deletion) {
-    try {
-      deletion.run();
-    } catch (VicinalException e) {
-      logger.warn("files that no reader needs stay in {}", files, e);
-    }
   }
 
   private record Upload(HadoopDirectory files, String jobFolder)

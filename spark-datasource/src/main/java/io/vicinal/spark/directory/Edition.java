@@ -1,22 +1,24 @@
 package io.vicinal.spark.directory;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What one job has published in a directory. Jobs share no name of a file, so none needs a rename
- * that refuses to replace, which few file systems have. The greatest edition is the content.
+ * What one job has published in a directory. The greatest edition is the content.
  *
  * @param number one more than the greatest that the job has seen
- * @param job decides between jobs that have seen the same
+ * @param job decides between jobs of release 0.1.0, which can publish the same number
  */
 record Edition(long number, UUID job) implements Comparable<Edition> {
+  /** How the names of files spell a job. */
+  static final String JOB = "[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}";
+
   private static final Pattern MANIFEST =
-      Pattern.compile(
-          "manifest-([1-9]\\d{0,17})-([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})\\.json");
+      Pattern.compile("manifest-([1-9]\\d{0,17})-(" + JOB + ")\\.json");
   private static final Comparator<Edition> ORDER =
       Comparator.comparingLong(Edition::number).thenComparing(edition -> edition.job().toString());
 
@@ -26,6 +28,39 @@ record Edition(long number, UUID job) implements Comparable<Edition> {
     return name.matches()
         ? Optional.of(new Edition(Long.parseLong(name.group(1)), UUID.fromString(name.group(2))))
         : Optional.empty();
+  }
+
+  /** Those that have a manifest, oldest first. */
+  static List<Edition> all(SharedFiles files) {
+    // One listing may miss both a new manifest and the one that its clean-up deletes.
+    List<Edition> earlier;
+    List<Edition> later = listed(files);
+    do {
+      earlier = later;
+      later = listed(files);
+    } while (!greatest(earlier).equals(greatest(later)));
+    return later;
+  }
+
+  private static List<Edition> listed(SharedFiles files) {
+    return files.list(".").stream()
+        .map(Edition::ofManifest)
+        .flatMap(Optional::stream)
+        .sorted()
+        .toList();
+  }
+
+  static Optional<Edition> latest(SharedFiles files) {
+    return greatest(all(files));
+  }
+
+  static Optional<Edition> greatest(List<Edition> editions) {
+    return editions.stream().max(ORDER);
+  }
+
+  /** The number of the version that follows an edition, or of the first. */
+  static long after(Optional<Edition> base) {
+    return base.map(Edition::number).orElse(0L) + 1;
   }
 
   /** The name of the folder that has all segments of a job. */

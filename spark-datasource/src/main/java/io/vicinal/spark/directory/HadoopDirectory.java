@@ -33,7 +33,7 @@ import org.apache.spark.util.SerializableConfiguration;
  * @param configuration which is too large to be sent with each task
  */
 record HadoopDirectory(Path root, Broadcast<SerializableConfiguration> configuration)
-    implements Serializable {
+    implements SharedFiles, Serializable {
   private static final long serialVersionUID = 1L;
 
   private interface Operation<T> {
@@ -65,8 +65,8 @@ record HadoopDirectory(Path root, Broadcast<SerializableConfiguration> configura
     return new Path(root, name).toString();
   }
 
-  /** The names in a folder, or with {@code "."} in the directory; none if it does not exist. */
-  List<String> list(String folder) {
+  @Override
+  public List<String> list(String folder) {
     return call(
         "list",
         folder,
@@ -114,16 +114,18 @@ record HadoopDirectory(Path root, Broadcast<SerializableConfiguration> configura
     create(name, output -> Files.copy(source, output));
   }
 
-  void write(String name, ByteBuffer content) {
+  @Override
+  public void write(String name, ByteBuffer content) {
     create(name, output -> Channels.newChannel(output).write(content));
   }
 
-  void rename(String from, String to) {
+  @Override
+  public void rename(String from, String to) {
     call("rename", from, (files, path) -> require(files.rename(path, new Path(root, to))));
   }
 
-  /** Deletes a file, or a folder with all it holds; does nothing when there is none. */
-  void delete(String name) {
+  @Override
+  public void delete(String name) {
     call("delete", name, (files, path) -> require(files.delete(path, true) || !files.exists(path)));
   }
 

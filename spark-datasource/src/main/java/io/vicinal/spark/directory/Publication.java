@@ -2,74 +2,90 @@ package io.vicinal.spark.directory;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
-import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Publishes a manifest unless another job has published one first: a compare-and-set that needs
- * neither a lock with a timeout nor a rename that refuses to replace.
+ * Publishes a manifest as a version unless another job gets that number: a compare-and-set.
  *
- * <ol>
- *   <li>The job puts its manifest into the directory as a draft.
- *   <li>It deletes the drafts of all other jobs.
- *   <li>It checks that the greatest edition is still the one that it builds on.
- *   <li>It renames its draft.
- * </ol>
- *
- * <p>Of two jobs, the one that finishes step 1 later finds the other's draft or manifest. Either it
- * deletes the draft, and the other fails at step 4, or it sees the manifest at step 3.
+ * <p>Each job writes a draft, takes part in the {@link Election}, and renames the winner's draft,
+ * whoever that is. So a dead winner blocks nobody, and a rename that lands late, as a copy on S3
+ * can, only repeats what is there.
  */
-record Publication(HadoopDirectory files, UUID job) {
-  private static final Pattern DRAFT = Pattern.compile("draft-[0-9a-f-]{36}\\.json");
+record Publication(SharedFiles files, long version, UUID job) {
+  private static final Logger logger = LoggerFactory.getLogger(Publication.class);
 
   /**
-   * Tries once, and says whether the manifest is published.
+   * Says whether the manifest is published. If not, it never will be.
    *
-   * @throws VicinalException {@link ErrorCode#UNKNOWN_OUTCOME} if it may be; after any other, it is
-   *     not
+   * @throws VicinalException {@link ErrorCode#UNKNOWN_OUTCOME} if it may be, now or by the next job
    */
-  boolean publish(Optional<Edition> base, DirectoryManifest manifest) {
-    String draft = "draft-" + job + ".json";
-    // Not in place: a file that is deleted while it is written fails in many ways.
-    files.write(Edition.folder(job) + "/" + draft, manifest.encode());
-    files.rename(Edition.folder(job) + "/" + draft, draft);
-    files.list(".").stream()
-        .filter(name -> DRAFT.matcher(name).matches() && !name.equals(draft))
-        .forEach(files::delete);
-    if (!DirectoryHandle.latest(files).equals(base)) {
-      files.delete(draft);
-      return false;
-    }
+  boolean publish(ByteBuffer manifest) {
+    files.write(draftOf(job), manifest);
+    Election election = new Election(files, version, job);
+    boolean isPublished;
     try {
-      return rename(draft, new Edition(base.map(Edition::number).orElse(0L) + 1, job));
+      publishWinner(election);
+      isPublished = isPublished();
     } catch (VicinalException e) {
       throw new VicinalException(
           ErrorCode.UNKNOWN_OUTCOME,
-          "directory " + files + " has all rows of the job or none: " + e.getMessage(),
+          "directory %s has all rows of the job or none, and its next write may publish them: %s"
+              .formatted(files, e.getMessage()),
           e);
+    }
+    try {
+      election.clear();
+    } catch (VicinalException e) {
+      logger.warn("claims stay in {} until its next write", files, e);
+    }
+    return isPublished;
+  }
+
+  private void publishWinner(Election election) {
+    try {
+      // Users may delete the folder of a killed job while no job is writing.
+      election.disqualify(candidate -> !hasDraft(candidate));
+      UUID winner = election.decide();
+      if (isVacant()) {
+        files.rename(draftOf(winner), new Edition(version, winner).manifest());
+      }
+    } catch (VicinalException e) {
+      // Otherwise another job was faster, or only the answer was lost.
+      if (isVacant()) {
+        throw e;
+      }
     }
   }
 
-  private boolean rename(String draft, Edition edition) {
-    try {
-      files.rename(draft, edition.manifest());
-    } catch (VicinalException e) {
-      // An object store copies and then deletes; and an answer may be lost on the way.
-      List<String> names = files.list(".");
-      if (names.contains(draft) || names.contains(edition.manifest())) {
-        throw e;
-      }
-      return false;
+  private boolean isVacant() {
+    return Edition.after(Edition.latest(files)) == version;
+  }
+
+  private boolean isPublished() {
+    List<Edition> editions = Edition.all(files);
+    if (editions.stream().anyMatch(edition -> edition.number() == version)) {
+      return editions.contains(new Edition(version, job));
     }
-    // A copy can outlive the deletion of its source, and the first release writes no draft.
-    if (DirectoryHandle.editions(files).stream()
-        .anyMatch(other -> other.number() == edition.number() && !other.equals(edition))) {
-      // The other job may have reported success, so this one withdraws.
-      files.delete(edition.manifest());
-      return false;
+    if (editions.stream().noneMatch(edition -> edition.number() > version)) {
+      throw new VicinalException(ErrorCode.STORAGE_FAILURE, "its manifests were deleted meanwhile");
     }
-    return true;
+    // The version has expired already. Its rename or its clean-up took the winner's draft.
+    return !hasDraft(job);
+  }
+
+  private boolean hasDraft(UUID candidate) {
+    return files.list(Edition.folder(candidate)).contains(draft());
+  }
+
+  private String draftOf(UUID candidate) {
+    return Edition.folder(candidate) + "/" + draft();
+  }
+
+  private String draft() {
+    return "draft-" + version + ".json";
   }
 }

@@ -34,7 +34,9 @@ final class DirectoryManifestTest {
               MANIFEST
                   .segments()
                   .get(0)
-                  .with(new DeletionVector("segments-c/deletes-d", 3, 22, 0xbeef4567))));
+                  .with(new DeletionVector("segments-c/deletes-d", 3, 22, 0xbeef4567))),
+          720,
+          2);
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})

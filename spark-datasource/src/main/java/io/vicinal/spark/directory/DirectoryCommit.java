@@ -1,0 +1,171 @@
+package io.vicinal.spark.directory;
+
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.core.io.DamagedFileException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.apache.spark.sql.SaveMode;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Makes the segments of a job the next version of a directory, whatever other jobs do. */
+final class DirectoryCommit {
+  private static final Logger logger = LoggerFactory.getLogger(DirectoryCommit.class);
+  private static final int MAX_ATTEMPTS = 32;
+
+  private final HadoopDirectory files;
+  private final SaveMode mode;
+  private final Optional<Integer> keepHours;
+  private final List<DirectoryManifest> read;
+  private final UUID job = UUID.randomUUID();
+  private boolean mayBeVisible;
+
+  /**
+   * The commit of a new job.
+   *
+   * @param keepHours the option, if it is set; 0 holds only for this job's clean-up
+   * @param read the versions of the directory that the job's rows come from
+   */
+  DirectoryCommit(
+      HadoopDirectory files,
+      SaveMode mode,
+      Optional<Integer> keepHours,
+      List<DirectoryManifest> read) {
+    this.files = files;
+    this.mode = mode;
+    this.keepHours = keepHours;
+    this.read = read;
+  }
+
+  /** Where the job's tasks put their segments. */
+  String folder() {
+    return Edition.folder(job);
+  }
+
+  /**
+   * Whether the save mode has it write after an edition, if there is one.
+   *
+   * @throws VicinalException {@link ErrorCode#COLLECTION_EXISTS} if it calls that an error
+   */
+  boolean mayFollow(Optional<Edition> base) {
+    return base.isEmpty()
+        || switch (mode) {
+          case Overwrite, Append -> true;
+          case Ignore -> false;
+          case ErrorIfExists ->
+              throw new VicinalException(
+                  ErrorCode.COLLECTION_EXISTS,
+                  ("directory " + files + " has been written;")
+                      + " expected a new path, or mode 'overwrite' or 'append'");
+        };
+  }
+
+  void run(CollectionSpec spec, List<ShippedSegment> segments) {
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      // Another job may have ended meanwhile.
+      List<Edition> editions = Edition.all(files);
+      Optional<Edition> base = Edition.greatest(editions);
+      if (!mayFollow(base)) {
+        abort();
+        return;
+      }
+      DirectoryManifest manifest;
+      try {
+        manifest =
+            base.isPresent() && mode == SaveMode.Append
+                ? appended(base.get(), spec, segments)
+                : replaced(editions, spec, segments);
+      } catch (Exception e) {
+        // Also Spark's own, which are checked. A later job may have cleaned the base up.
+        if (Edition.latest(files).equals(base)) {
+          throw e;
+        }
+        logger.info("another job wrote {} first", files, e);
+        continue;
+      }
+      if (publish(Edition.after(base), manifest)) {
+        return;
+      }
+    }
+    throw new VicinalException(
+        ErrorCode.CONDITION_FAILED,
+        "other jobs wrote directory %s first, %d times; write again"
+            .formatted(files, MAX_ATTEMPTS));
+  }
+
+  private DirectoryManifest appended(
+      Edition base, CollectionSpec spec, List<ShippedSegment> segments) {
+    DirectoryHandle present = DirectoryHandle.of(files, base);
+    DirectoryManifest before = present.manifest();
+    if (!before.spec().equals(spec)) {
+      throw new VicinalException(
+          ErrorCode.CONDITION_FAILED,
+          "another job gave directory " + files + " other columns or properties; append again");
+    }
+    return new DirectoryManifest(
+        spec,
+        new KeyReplacement(present.source(), job).apply(before.segments(), segments),
+        keepHoursAfter(before),
+        segments.isEmpty() ? before.lastAppend() : base.number() + 1);
+  }
+
+  private DirectoryManifest replaced(
+      List<Edition> editions, CollectionSpec spec, List<ShippedSegment> segments) {
+    DirectoryManifest before = lastIntact(editions).orElse(new DirectoryManifest(spec, List.of()));
+    if (read.stream().anyMatch(source -> source.lastAppend() < before.lastAppend())) {
+      throw new VicinalException(
+          ErrorCode.CONDITION_FAILED,
+          ("this overwrite of directory %s with its own rows would lose those that version %d has"
+                  + " appended; load it again, or with 'versionAsOf' to discard them")
+              .formatted(files, before.lastAppend()));
+    }
+    return new DirectoryManifest(spec, segments, keepHoursAfter(before), before.lastAppend());
+  }
+
+  /** An overwrite is how users repair a damaged directory. */
+  private Optional<DirectoryManifest> lastIntact(List<Edition> editions) {
+    for (int i = editions.size() - 1; i >= 0; i--) {
+      try {
+        return Optional.of(DirectoryHandle.of(files, editions.get(i)).manifest());
+      } catch (DamagedFileException e) {
+        logger.warn("the retention of version {} is lost", editions.get(i).number(), e);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private long keepHoursAfter(DirectoryManifest before) {
+    return keepHours.filter(hours -> hours > 0).map(Integer::longValue).orElse(before.keepHours());
+  }
+
+  private boolean publish(long version, DirectoryManifest manifest) {
+    mayBeVisible = true;
+    if (!new Publication(files, version, job).publish(manifest.encode())) {
+      mayBeVisible = false;
+      return false;
+    }
+    Duration keep = keepHours.map(Duration::ofHours).orElse(Duration.ofHours(manifest.keepHours()));
+    tidy(() -> new Cleanup(files).keepOnly(folder(), manifest.paths()));
+    tidy(() -> new Cleanup(files).expire(version, keep));
+    return true;
+  }
+
+  void abort() {
+    if (!mayBeVisible) {
+      tidy(() -> files.delete(folder()));
+    }
+  }
+
+  /** What only frees space does not change the outcome of the job. */
+  private void tidy(Runnable deletion) {
+    try {
+      deletion.run();
+    } catch (VicinalException e) {
+      logger.warn("files that no reader needs stay in {}", files, e);
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package io.vicinal.spark.directory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.testkit.Sample;
+import io.vicinal.testkit.Seed;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Concurrent appends to a {@link SimulatedStore}. A manifest has a bit for each job in it. */
+final class PublicationTest {
+  private static final int JOBS = 4;
+
+  @Test
+  void everyAcknowledgedAppendIsPublishedOnceAndNoFailedJobBlocksTheNext() {
+    ExecutorService threads = Executors.newFixedThreadPool(JOBS);
+    try {
+      for (int i = 0; i < Sample.of(500, 20_000); i++) {
+        new Seed(Seed.ofRun().value() + i).run(random -> new Race(random).run(threads));
+      }
+    } finally {
+      threads.shutdown();
+    }
+  }
+
+  private static final class Race {
+    private final SplittableRandom random;
+    private final SimulatedStore store;
+    private final List<UUID> jobs;
+    private final Map<Long, Edition> published = new HashMap<>();
+
+    /** Acknowledged, or seen by a reader. */
+    private int promised;
+
+    Race(SplittableRandom random) {
+      this.random = random;
+      this.store = new SimulatedStore(random, this::observe);
+      this.jobs = random.longs(JOBS + 1).mapToObj(bits -> new UUID(bits, 0)).toList();
+    }
+
+    void run(Executor threads) {
+      store.race(
+          IntStream.range(0, JOBS).<Runnable>mapToObj(job -> () -> appendOrFail(job)).toList(),
+          threads);
+      if (random.nextBoolean()) {
+        // As a user deletes the folders of killed jobs.
+        jobs.stream().map(Edition::folder).forEach(store::delete);
+      }
+
+      append(JOBS);
+
+      assertThat(content(Edition.latest(store))).isEqualTo(promised);
+      assertThat(store.list(".")).allMatch(name -> name.startsWith("manifest-"));
+    }
+
+    private void observe(String manifest, ByteBuffer content) {
+      Edition edition = Edition.ofManifest(manifest).orElseThrow();
+      assertThat(published.computeIfAbsent(edition.number(), first -> edition)).isEqualTo(edition);
+      promised |= content.getInt(0);
+    }
+
+    private void appendOrFail(int job) {
+      try {
+        append(job);
+      } catch (VicinalException e) {
+        assertThat(e.code()).isIn(ErrorCode.STORAGE_FAILURE, ErrorCode.UNKNOWN_OUTCOME);
+      }
+    }
+
+    private void append(int job) {
+      long version;
+      ByteBuffer manifest;
+      do {
+        Optional<Edition> base = Edition.latest(store);
+        int before = content(base);
+        assertThat(before & (1 << job)).as("a job that was told it had lost").isZero();
+        version = Edition.after(base);
+        manifest = ByteBuffer.allocate(Integer.BYTES).putInt(0, before | (1 << job));
+      } while (!new Publication(store, version, jobs.get(job)).publish(manifest));
+      promised |= 1 << job;
+      if (random.nextBoolean()) {
+        expireBefore(version);
+      }
+    }
+
+    /** In the order of {@link Cleanup}. */
+    private void expireBefore(long version) {
+      for (Edition edition : Edition.all(store)) {
+        if (edition.number() < version) {
+          store.delete(Edition.folder(edition.job()));
+          store.delete(edition.manifest());
+        }
+      }
+    }
+
+    private int content(Optional<Edition> edition) {
+      return edition.map(found -> store.read(found.manifest()).getInt(0)).orElse(0);
+    }
+  }
+}
