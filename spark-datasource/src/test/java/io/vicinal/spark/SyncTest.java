@@ -30,6 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A collection that follows a table, whatever its format. */
@@ -148,6 +149,18 @@ final class SyncTest {
     Dataset<Row> stored = session.table("vec." + name);
     assertThat(stored.columns()).containsExactly("id", "body", "n", "embedding");
     assertThat(stored.where("embedding = vec.embed(body)").collectAsList()).hasSize(3);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"NULL, true", "array(1f), false"})
+  void indexesTheOnlyArrayBesideAnEmbeddingUnlessItsLengthsDiffer(String second, boolean indexed) {
+    commit("id, body, Image", "(1, 'a cat', V), (2, NULL, " + second + ")");
+    sync(Map.of("embed", "body", "vector.embedding.metric", "dot"));
+    commit("id, body, Image", "(1, 'a cat', V), (2, NULL, V)");
+
+    assertThat(sync()).isEqualTo("update +1 -0");
+    assertThat(spark.database().collection(name).schema().findVectorField("Image").isPresent())
+        .isEqualTo(indexed);
   }
 
   @Test

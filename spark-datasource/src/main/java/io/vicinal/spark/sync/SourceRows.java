@@ -6,9 +6,11 @@ import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.columns.ColumnNames;
+import io.vicinal.spark.columns.StoredTypes;
 import io.vicinal.spark.table.Dimensions;
 import io.vicinal.spark.table.TableProperties;
 import io.vicinal.spark.table.WantedTable;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -29,8 +31,14 @@ import org.apache.spark.sql.types.StructType;
  *
  * @param copied the columns that are read
  * @param key their primary key
+ * @param vectors the columns that are vector fields even if no option names them
  */
-record SourceRows(LakeTable table, ColumnMapping mapping, StructType copied, List<String> key) {
+record SourceRows(
+    LakeTable table,
+    ColumnMapping mapping,
+    StructType copied,
+    List<String> key,
+    List<String> vectors) {
   /** The key is that of the options, of the collection, of the source, or else {@code id}. */
   static SourceRows of(LakeTable table, Optional<SyncTarget> target, SyncOptions options) {
     ColumnMapping mapping =
@@ -54,7 +62,24 @@ record SourceRows(LakeTable table, ColumnMapping mapping, StructType copied, Lis
                   + " those of %s that identify a row, or pass the option 'primary-key'")
               .formatted(table.name(), table.name(), names.get(0), names));
     }
-    return new SourceRows(table, mapping, copied, PrimaryKey.resolve(key, names));
+    List<String> vectors = new ArrayList<>();
+    if (mapping.embeds()) {
+      // Once the embedding is named, a table no longer takes its only array for a vector field.
+      vectors.add(mapping.vector());
+      onlyArray(copied)
+          .filter(column -> target.stream().noneMatch(found -> found.hasColumn(column.name())))
+          .filter(column -> Dimensions.isUniform(table.rows(), column.name()))
+          .ifPresent(column -> vectors.add(column.name()));
+    }
+    return new SourceRows(table, mapping, copied, PrimaryKey.resolve(key, names), vectors);
+  }
+
+  private static Optional<StructField> onlyArray(StructType columns) {
+    List<StructField> arrays =
+        Arrays.stream(columns.fields())
+            .filter(column -> StoredTypes.vectorElements(column.dataType()).isPresent())
+            .toList();
+    return arrays.size() == 1 ? Optional.of(arrays.get(0)) : Optional.empty();
   }
 
   List<String> names() {
@@ -94,9 +119,10 @@ record SourceRows(LakeTable table, ColumnMapping mapping, StructType copied, Lis
           PrimaryKey.PROPERTY,
           key.stream().map(ColumnNames::quoted).collect(Collectors.joining(",")));
     }
-    if (mapping.embeds()) {
-      properties.putIfAbsent("vector." + mapping.vector() + ".nullable", "true");
-    }
+    vectors.stream()
+        .map(column -> "vector." + column + ".nullable")
+        .filter(property -> !options.given().containsKey(property))
+        .forEach(property -> properties.put(property, "true"));
     Dimensions dimensions =
         column ->
             names().contains(column)

@@ -30,12 +30,8 @@ public interface Dimensions {
   static Dimensions in(Dataset<Row> rows) {
     int sampled = 16;
     return name -> {
-      Column vector = functions.col(ColumnNames.quoted(name));
-      boolean isArray = rows.schema().apply(name).dataType() instanceof ArrayType;
-      Column size =
-          isArray ? functions.array_size(vector) : mllibSize(functions.unwrap_udt(vector));
       List<Integer> sizes =
-          unobserved(rows).where(vector.isNotNull()).select(size).takeAsList(sampled).stream()
+          sizes(rows, name).takeAsList(sampled).stream()
               .map(row -> row.getInt(0))
               .filter(components -> components > 0)
               .toList();
@@ -44,6 +40,19 @@ public interface Dimensions {
           .map(OptionalInt::of)
           .orElse(OptionalInt.empty());
     };
+  }
+
+  /** Whether a column has vectors, and all of one dimension. Reads the whole column. */
+  static boolean isUniform(Dataset<Row> rows, String name) {
+    List<Row> sizes = sizes(rows, name).distinct().takeAsList(2);
+    return sizes.size() == 1 && sizes.get(0).getInt(0) > 0;
+  }
+
+  private static Dataset<Row> sizes(Dataset<Row> rows, String name) {
+    Column vector = functions.col(ColumnNames.quoted(name));
+    boolean isArray = rows.schema().apply(name).dataType() instanceof ArrayType;
+    Column size = isArray ? functions.array_size(vector) : mllibSize(functions.unwrap_udt(vector));
+    return unobserved(rows).where(vector.isNotNull()).select(size);
   }
 
   /** Only a sparse vector has a size of its own. */
