@@ -82,8 +82,11 @@ final class MemoryLake {
     @Override
     public Changes changes(long since) {
       Dataset<Row> removed = lake.versions.get((int) since).withColumn(SIGN, functions.lit(-1));
-      return new Changes(
-          rows.withColumn(SIGN, functions.lit(1)).unionByName(removed, true), Optional.empty());
+      Dataset<Row> all = removed.unionByName(rows.withColumn(SIGN, functions.lit(1)), true);
+      // By turns, equal rows cancel before the shuffle and after it.
+      return version % 2 == 1
+          ? new Changes(all.limit(0), List.of(all), Optional.empty())
+          : new Changes(all, List.of(), Optional.empty());
     }
 
     @Override

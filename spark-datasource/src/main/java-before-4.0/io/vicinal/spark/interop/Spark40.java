@@ -5,6 +5,7 @@ import io.vicinal.arrow.ArrowSchemas;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import org.apache.spark.rdd.RDD;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -37,6 +38,10 @@ public final class Spark40 {
 
   public static Dataset<Row> rows(SparkSession session, LogicalPlan plan) {
     return Dataset.ofRows(session, plan);
+  }
+
+  public static Dataset<Row> rows(SparkSession session, RDD<InternalRow> rows, StructType columns) {
+    return session.internalCreateDataFrame(rows, columns, false);
   }
 
   public static int parallelism(SparkSession session) {

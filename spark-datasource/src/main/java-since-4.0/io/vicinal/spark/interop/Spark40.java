@@ -4,6 +4,7 @@ import io.vicinal.api.Variant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import org.apache.spark.rdd.RDD;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -34,6 +35,12 @@ public final class Spark40 {
   public static Dataset<Row> rows(SparkSession session, LogicalPlan plan) {
     return org.apache.spark.sql.classic.Dataset.ofRows(
         (org.apache.spark.sql.classic.SparkSession) session, plan);
+  }
+
+  /** The rows of an RDD. */
+  public static Dataset<Row> rows(SparkSession session, RDD<InternalRow> rows, StructType columns) {
+    return ((org.apache.spark.sql.classic.SparkSession) session)
+        .internalCreateDataFrame(rows, columns, false);
   }
 
   /** The default number of tasks of a scan. */

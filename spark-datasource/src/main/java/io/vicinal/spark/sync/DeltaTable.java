@@ -116,7 +116,9 @@ record DeltaTable(SparkSession session, String name, Table table, Reflected snap
             .option("endingVersion", version())
             .table(name);
     return new Changes(
-        feed.withColumn(SIGN, functions.when(isRemoved, -1).otherwise(1)), Optional.empty());
+        feed.withColumn(SIGN, functions.when(isRemoved, -1).otherwise(1)),
+        List.of(),
+        Optional.empty());
   }
 
   /** Delta has many errors for a feed that was off, is truncated, or spans a schema change. */

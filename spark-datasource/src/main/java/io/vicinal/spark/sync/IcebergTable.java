@@ -156,18 +156,20 @@ final class IcebergTable implements LakeTable {
         survivorsAfter.addAll(after.remove(file));
       }
     }
+    FileChanges.Groups files = new FileChanges(all(before), all(after)).grouped();
     return new Changes(
-        signed(all(before), all(after)),
+        signed(files.others()),
+        files.rewrites().stream().map(this::signed).toList(),
         survivorsBefore.isEmpty()
             ? Optional.empty()
-            : Optional.of(signed(survivorsBefore, survivorsAfter)));
+            : Optional.of(signed(new FileChanges(survivorsBefore, survivorsAfter))));
   }
 
-  private Dataset<Row> signed(List<Reflected> removed, List<Reflected> added) {
+  private Dataset<Row> signed(FileChanges files) {
     return scans
-        .read(removed)
+        .read(files.removed())
         .withColumn(SIGN, functions.lit(-1))
-        .union(scans.read(added).withColumn(SIGN, functions.lit(1)));
+        .union(scans.read(files.added()).withColumn(SIGN, functions.lit(1)));
   }
 
   /** The data files of a snapshot, each with the delete files that apply to it. */

@@ -1,5 +1,6 @@
 package io.vicinal.spark.sync;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.spark.sql.Dataset;
@@ -16,9 +17,12 @@ public interface LakeTable extends AutoCloseable {
    * cancels out.
    *
    * @param rows the table's columns and {@link #SIGN}
+   * @param rewrites more of them, in groups that suit one task each: first the rows of some files,
+   *     and then their mostly equal copies
    * @param survivors the same for rows that can only have been deleted, so that their keys suffice
    */
-  record Changes(Dataset<Row> rows, Optional<Dataset<Row>> survivors) {}
+  record Changes(
+      Dataset<Row> rows, List<Dataset<Row>> rewrites, Optional<Dataset<Row>> survivors) {}
 
   /** The qualified name, as SQL takes it. */
   String name();

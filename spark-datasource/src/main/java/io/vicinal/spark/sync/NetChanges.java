@@ -47,14 +47,12 @@ final class NetChanges implements NumberedJob.Task {
   /** Changes by key and digest. A removed row is shuffled without its other columns. */
   static Dataset<Row> sorted(LakeTable.Changes changes, List<String> columns, List<String> key) {
     Column sign = functions.col(LakeTable.SIGN);
-    List<Column> selected = new ArrayList<>();
-    for (String name : columns) {
-      Column value = functions.col(ColumnNames.quoted(name));
-      selected.add(key.contains(name) ? value : functions.when(sign.gt(0), value).as(name));
+    Dataset<Row> rows = digested(changes.rows(), columns, key);
+    if (!changes.rewrites().isEmpty()) {
+      List<Dataset<Row>> groups =
+          changes.rewrites().stream().map(group -> digested(group, columns, key)).toList();
+      rows = rows.union(ChangeCombiner.combine(groups, key));
     }
-    selected.add(RowDigest.of(changes.rows(), columns).as(DIGEST));
-    selected.add(sign.cast(DataTypes.LongType).as(LakeTable.SIGN));
-    Dataset<Row> rows = changes.rows().select(selected.toArray(Column[]::new));
     if (changes.survivors().isPresent()) {
       Dataset<Row> deleted =
           changes
@@ -74,11 +72,31 @@ final class NetChanges implements NumberedJob.Task {
         .sortWithinPartitions(order.toArray(Column[]::new));
   }
 
+  private static Dataset<Row> digested(Dataset<Row> rows, List<String> columns, List<String> key) {
+    Column sign = functions.col(LakeTable.SIGN);
+    List<Column> selected = new ArrayList<>();
+    for (String name : columns) {
+      Column value = functions.col(ColumnNames.quoted(name));
+      selected.add(key.contains(name) ? value : functions.when(sign.gt(0), value).as(name));
+    }
+    selected.add(RowDigest.of(rows, columns).as(DIGEST));
+    selected.add(sign.cast(DataTypes.LongType).as(LakeTable.SIGN));
+    return rows.select(selected.toArray(Column[]::new));
+  }
+
+  static long digestOf(InternalRow row) {
+    return row.getLong(row.numFields() - 2);
+  }
+
+  static long signOf(InternalRow row) {
+    return row.getLong(row.numFields() - 1);
+  }
+
   @Override
   public void accept(InternalRow row) throws IOException {
     Optional<RecordId> nextId = records.idOf(row);
-    long nextDigest = row.getLong(row.numFields() - 2);
-    long sign = row.getLong(row.numFields() - 1);
+    long nextDigest = digestOf(row);
+    long sign = signOf(row);
     if (!nextId.equals(id)) {
       endKey();
     } else if (nextDigest != digest) {
