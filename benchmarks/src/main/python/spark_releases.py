@@ -47,6 +47,11 @@ def parser() -> commandline.Parser:
 def install_oldest() -> Path:
     """The folder of the PySpark that the oldest jar is compiled for."""
     version = ElementTree.parse(kernels.ROOT / "pom.xml").findtext(".//{*}spark35.version")
+    return install_pyspark(str(version))
+
+
+def install_pyspark(version: str) -> Path:
+    """The folder of a PySpark beside that of the virtual environment."""
     folder = Path(kernels.ROOT, "target", f"bench-pyspark-{version}")
     if not folder.exists():
         say(f"installing pyspark {version}")
