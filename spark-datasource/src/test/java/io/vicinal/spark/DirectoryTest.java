@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.spark.sql.DataFrameWriter;
@@ -39,6 +40,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Directories of segments, which no node has a part in. */
 @ExtendWith(SparkFixture.Extension.class)
 final class DirectoryTest {
+  private static final Map<String, String> UNSTEADY =
+      Map.of(
+          "fs.unsteady.impl",
+          UnsteadyFiles.class.getName(),
+          "fs.unsteady.impl.disable.cache",
+          "true");
+
   private final SparkFixture spark;
   private final Path folder;
   private final Path directory;
@@ -181,6 +189,29 @@ final class DirectoryTest {
   }
 
   @Test
+  void anOvertakenAppendKeepsItsOwnDeletionsAndThoseOfTheOther() {
+    writer(points(6)).option("write-tasks", 1).save(directory.toString());
+    UnsteadyFiles.BEFORE_DRAFT.set(() -> append(points(9).where("id IN (0, 1, 7, 8)")));
+
+    unsteady(points(9).where("id IN (1, 2, 6, 7)")).mode("append").save("unsteady://" + directory);
+
+    assertThat(version(3).collectAsList())
+        .containsExactlyInAnyOrderElementsOf(points(9).collectAsList());
+  }
+
+  @Test
+  void aCompactionDoesNotUndoAConcurrentOverwrite() {
+    String path = "unsteady://" + directory;
+    writer(points(2)).save(directory.toString());
+    Dataset<Row> own = spark.session().read().format("vicinal").options(UNSTEADY).load(path);
+    UnsteadyFiles.BEFORE_DRAFT.set(
+        () -> writer(points(0)).mode("overwrite").save(directory.toString()));
+
+    assertThatThrownBy(() -> unsteady(own).mode("overwrite").save(path))
+        .hasStackTraceContaining("would undo another job's write");
+  }
+
+  @Test
   void remembersItsRetentionAlsoAcrossAnOverwriteAndAnImmediateCleanUp() throws IOException {
     writer(points(0)).option("keep-versions-hours", 720).save(directory.toString());
     writer(points(0)).mode("overwrite").option("keepVersionsHours", 0).save(directory.toString());
@@ -202,7 +233,7 @@ final class DirectoryTest {
     writer(read()).mode("overwrite").save(directory.toString());
 
     assertThatThrownBy(() -> writer(stale).mode("overwrite").save(directory + "/"))
-        .hasStackTraceContaining("would lose those that version 2 has appended; load it again");
+        .hasStackTraceContaining("would undo the append of version 2; load it again");
     assertThat(read().count()).isEqualTo(3);
     writer(version(1)).mode("overwrite").save(directory.toString());
     assertThat(read().count()).isEqualTo(2);
@@ -251,8 +282,9 @@ final class DirectoryTest {
     assertThatThrownBy(() -> unsteady(points(12)).mode("append").save(path))
         .hasMessageContaining("has all rows of the job or none");
     assertThat(read().count()).isEqualTo(10);
-    append(points(0));
+    writer(points(0)).mode("append").option("keep-versions-hours", 0).save(directory.toString());
     assertThat(read().count()).isEqualTo(12);
+    assertThat(version(1).count()).isEqualTo(10);
   }
 
   @Test
@@ -358,9 +390,7 @@ final class DirectoryTest {
   }
 
   private static DataFrameWriter<Row> unsteady(Dataset<Row> rows) {
-    return writer(rows)
-        .option("fs.unsteady.impl", UnsteadyFiles.class.getName())
-        .option("fs.unsteady.impl.disable.cache", true);
+    return writer(rows).options(UNSTEADY);
   }
 
   private void age(int manifest, int hours) throws IOException {

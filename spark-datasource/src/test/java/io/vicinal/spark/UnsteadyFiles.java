@@ -23,6 +23,9 @@ final class UnsteadyFiles extends RawLocalFileSystem {
   /** Runs once, just before a manifest gets its name. */
   static final AtomicReference<Runnable> BEFORE_PUBLICATION = new AtomicReference<>();
 
+  /** Runs once, just before a draft is written. */
+  static final AtomicReference<Runnable> BEFORE_DRAFT = new AtomicReference<>();
+
   @Override
   public URI getUri() {
     return URI.create("unsteady:///");
@@ -32,6 +35,8 @@ final class UnsteadyFiles extends RawLocalFileSystem {
   public FSDataOutputStream create(Path file, boolean overwrite) throws IOException {
     if (file.getName().equals("segment.json")) {
       mkdirs(file.getParent().suffix("-killed"));
+    } else if (file.getName().startsWith("draft-")) {
+      Optional.ofNullable(BEFORE_DRAFT.getAndSet(null)).ifPresent(Runnable::run);
     }
     return super.create(file, overwrite);
   }

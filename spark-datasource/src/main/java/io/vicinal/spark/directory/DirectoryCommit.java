@@ -5,9 +5,13 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.io.DamagedFileException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import org.apache.spark.sql.SaveMode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +26,9 @@ final class DirectoryCommit {
   private final Optional<Integer> keepHours;
   private final List<DirectoryManifest> read;
   private final UUID job = UUID.randomUUID();
+  private final Map<String, ShippedSegment> searched = new HashMap<>();
+  private Set<String> pathsAtStart = Set.of();
+  private boolean hasFinishedAnother;
   private boolean mayBeVisible;
 
   /**
@@ -46,6 +53,15 @@ final class DirectoryCommit {
     return Edition.folder(job);
   }
 
+  /** The edition that the job starts from. Fails now if an overwrite could not commit later. */
+  Optional<Edition> begin() {
+    hasFinishedAnother = new Publication(files, Edition.after(Edition.latest(files)), job).settle();
+    if (mode == SaveMode.Overwrite) {
+      pathsAtStart = onLatest(this::overwritten).map(DirectoryManifest::paths).orElse(Set.of());
+    }
+    return Edition.latest(files);
+  }
+
   /**
    * Whether the save mode has it write after an edition, if there is one.
    *
@@ -66,28 +82,12 @@ final class DirectoryCommit {
 
   void run(CollectionSpec spec, List<ShippedSegment> segments) {
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      // Another job may have ended meanwhile.
-      List<Edition> editions = Edition.all(files);
-      Optional<Edition> base = Edition.greatest(editions);
-      if (!mayFollow(base)) {
+      Optional<Draft> draft = onLatest(editions -> draft(editions, spec, segments));
+      if (draft.isEmpty()) {
         abort();
         return;
       }
-      DirectoryManifest manifest;
-      try {
-        manifest =
-            base.isPresent() && mode == SaveMode.Append
-                ? appended(base.get(), spec, segments)
-                : replaced(editions, spec, segments);
-      } catch (Exception e) {
-        // Also Spark's own, which are checked. A later job may have cleaned the base up.
-        if (Edition.latest(files).equals(base)) {
-          throw e;
-        }
-        logger.info("another job wrote {} first", files, e);
-        continue;
-      }
-      if (publish(Edition.after(base), manifest)) {
+      if (publish(draft.get().version(), draft.get().manifest())) {
         return;
       }
     }
@@ -95,6 +95,37 @@ final class DirectoryCommit {
         ErrorCode.CONDITION_FAILED,
         "other jobs wrote directory %s first, %d times; write again"
             .formatted(files, MAX_ATTEMPTS));
+  }
+
+  /** Repeats a step that fails while another job publishes, whose clean-up may be the cause. */
+  private <T> T onLatest(Function<List<Edition>, T> step) {
+    for (int attempt = 1; ; attempt++) {
+      List<Edition> editions = Edition.all(files);
+      try {
+        return step.apply(editions);
+      } catch (Exception e) {
+        // Also Spark's own, which are checked and not declared.
+        if (attempt == MAX_ATTEMPTS || Edition.latest(files).equals(Edition.greatest(editions))) {
+          throw e;
+        }
+        logger.info("another job wrote {} first", files, e);
+      }
+    }
+  }
+
+  private record Draft(long version, DirectoryManifest manifest) {}
+
+  private Optional<Draft> draft(
+      List<Edition> editions, CollectionSpec spec, List<ShippedSegment> segments) {
+    Optional<Edition> base = Edition.greatest(editions);
+    if (!mayFollow(base)) {
+      return Optional.empty();
+    }
+    DirectoryManifest manifest =
+        base.isPresent() && mode == SaveMode.Append
+            ? appended(base.get(), spec, segments)
+            : replaced(editions, spec, segments);
+    return Optional.of(new Draft(Edition.after(base), manifest));
   }
 
   private DirectoryManifest appended(
@@ -108,22 +139,36 @@ final class DirectoryCommit {
     }
     return new DirectoryManifest(
         spec,
-        new KeyReplacement(present.source(), job).apply(before.segments(), segments),
+        new KeyReplacement(present.source(), job).apply(before.segments(), segments, searched),
         keepHoursAfter(before),
         segments.isEmpty() ? before.lastAppend() : base.number() + 1);
   }
 
   private DirectoryManifest replaced(
       List<Edition> editions, CollectionSpec spec, List<ShippedSegment> segments) {
-    DirectoryManifest before = lastIntact(editions).orElse(new DirectoryManifest(spec, List.of()));
-    if (read.stream().anyMatch(source -> source.lastAppend() < before.lastAppend())) {
-      throw new VicinalException(
-          ErrorCode.CONDITION_FAILED,
-          ("this overwrite of directory %s with its own rows would lose those that version %d has"
-                  + " appended; load it again, or with 'versionAsOf' to discard them")
-              .formatted(files, before.lastAppend()));
+    DirectoryManifest before = overwritten(editions).orElse(new DirectoryManifest(spec, List.of()));
+    if (!read.isEmpty() && !before.paths().equals(pathsAtStart)) {
+      throw wouldUndo("another job's write");
     }
     return new DirectoryManifest(spec, segments, keepHoursAfter(before), before.lastAppend());
+  }
+
+  /** Overwrites before the job's start are no conflict: a program may save one DataFrame twice. */
+  private Optional<DirectoryManifest> overwritten(List<Edition> editions) {
+    Optional<DirectoryManifest> before = lastIntact(editions);
+    long lastAppend = before.map(DirectoryManifest::lastAppend).orElse(0L);
+    if (read.stream().anyMatch(source -> source.lastAppend() < lastAppend)) {
+      throw wouldUndo("the append of version " + lastAppend);
+    }
+    return before;
+  }
+
+  private VicinalException wouldUndo(String write) {
+    return new VicinalException(
+        ErrorCode.CONDITION_FAILED,
+        ("overwriting directory %s with its own rows would undo %s; load it again, or with"
+                + " 'versionAsOf' to go back on purpose")
+            .formatted(files, write));
   }
 
   /** An overwrite is how users repair a damaged directory. */
@@ -143,12 +188,16 @@ final class DirectoryCommit {
   }
 
   private boolean publish(long version, DirectoryManifest manifest) {
+    Publication publication = new Publication(files, version, job);
+    publication.prepare(manifest.encode());
     mayBeVisible = true;
-    if (!new Publication(files, version, job).publish(manifest.encode())) {
+    if (!publication.publish()) {
       mayBeVisible = false;
       return false;
     }
-    Duration keep = keepHours.map(Duration::ofHours).orElse(Duration.ofHours(manifest.keepHours()));
+    // The user has not seen what a killed job's commit replaced, and may want it back.
+    boolean keepsNone = keepHours.equals(Optional.of(0)) && !hasFinishedAnother;
+    Duration keep = Duration.ofHours(keepsNone ? 0 : manifest.keepHours());
     tidy(() -> new Cleanup(files).keepOnly(folder(), manifest.paths()));
     tidy(() -> new Cleanup(files).expire(version, keep));
     return true;

@@ -85,7 +85,7 @@ public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegme
             mode,
             TableOption.KEEP_VERSIONS.findBetween(options, 0, MAX_KEEP_HOURS),
             DirectoryTable.readBy(rows.queryExecution().analyzed(), files));
-    Optional<Edition> base = Edition.latest(files);
+    Optional<Edition> base = commit.begin();
     if (!commit.mayFollow(base)) {
       return;
     }

@@ -3,6 +3,7 @@ package io.vicinal.spark.directory;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -33,9 +34,21 @@ record Election(SharedFiles files, long version, UUID job) {
 
   private record Claim(String file, long version, int round, UUID candidate) {}
 
-  /** The winner. It means nothing if the version is published by then: claims may be gone. */
-  UUID decide() {
-    Claim held = claim(1, job);
+  /** Makes the job a candidate. */
+  void stand() {
+    claim(1, job);
+  }
+
+  /**
+   * The winner, if there is a candidate. It means nothing if the version is published by then:
+   * claims may be gone.
+   */
+  Optional<UUID> decide() {
+    return claims(claim -> claim.version() == version).stream().max(LEAD).map(this::race);
+  }
+
+  private UUID race(Claim first) {
+    Claim held = first;
     while (true) {
       List<Claim> claims = claims(claim -> claim.version() == version);
       Claim leader = claims.stream().max(LEAD).orElse(held);
@@ -56,7 +69,7 @@ record Election(SharedFiles files, long version, UUID job) {
             .allMatch(claim -> claim.candidate().equals(held.candidate()));
   }
 
-  /** Deletes the claims for candidates that can never be published. Before {@link #decide}. */
+  /** Deletes the claims for candidates that can never be published. Before all else. */
   void disqualify(Predicate<UUID> isGone) {
     delete(claim -> claim.version() == version && isGone.test(claim.candidate()));
   }

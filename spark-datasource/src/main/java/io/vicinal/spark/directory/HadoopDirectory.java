@@ -19,6 +19,7 @@ import org.apache.hadoop.fs.ChecksumFileSystem;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.fs.PathIOException;
 import org.apache.hadoop.fs.StreamCapabilities;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.broadcast.Broadcast;
@@ -35,6 +36,8 @@ import org.apache.spark.util.SerializableConfiguration;
 record HadoopDirectory(Path root, Broadcast<SerializableConfiguration> configuration)
     implements SharedFiles, Serializable {
   private static final long serialVersionUID = 1L;
+
+  private static final int READ_ATTEMPTS = 4;
 
   private interface Operation<T> {
     T on(FileSystem files, Path path) throws IOException;
@@ -93,8 +96,15 @@ record HadoopDirectory(Path root, Broadcast<SerializableConfiguration> configura
         "read",
         name,
         (files, path) -> {
-          try (InputStream input = files.open(path)) {
-            return ByteBuffer.wrap(input.readAllBytes());
+          for (int attempt = 1; ; attempt++) {
+            try (InputStream input = files.open(path)) {
+              return ByteBuffer.wrap(input.readAllBytes());
+            } catch (PathIOException e) {
+              // S3A fails a read if another job's copy of the same manifest has a new ETag.
+              if (attempt == READ_ATTEMPTS) {
+                throw e;
+              }
+            }
           }
         });
   }

@@ -7,7 +7,10 @@ import io.vicinal.core.segment.Keys;
 import io.vicinal.core.segment.Rows;
 import io.vicinal.core.segment.SegmentFiles;
 import java.io.Serializable;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -47,8 +50,63 @@ record KeyReplacement(SegmentSource source, UUID job) implements Serializable {
     }
   }
 
-  /** The old segments that still have a live row, and then the new ones. On the driver. */
-  List<ShippedSegment> apply(List<ShippedSegment> old, List<ShippedSegment> added) {
+  /**
+   * The old segments that still have a live row, and then the new ones. On the driver.
+   *
+   * @param searched by folder, what the job's earlier attempts have made of segments. This one adds
+   *     the others, so a large append does not start over for each small one that overtakes it
+   */
+  List<ShippedSegment> apply(
+      List<ShippedSegment> old, List<ShippedSegment> added, Map<String, ShippedSegment> searched) {
+    Map<String, ShippedSegment> left = new LinkedHashMap<>();
+    List<ShippedSegment> unseen = new ArrayList<>();
+    List<Matched> matched = new ArrayList<>();
+    for (ShippedSegment segment : old) {
+      left.put(segment.folder(), segment);
+      ShippedSegment earlier = searched.get(segment.folder());
+      if (earlier == null) {
+        unseen.add(segment);
+      } else if (hasOwnDeletes(earlier)) {
+        matched.add(new Matched(earlier, segment));
+      }
+    }
+    for (ShippedSegment segment : search(unseen, added)) {
+      searched.put(segment.folder(), segment);
+      left.put(segment.folder(), segment);
+    }
+    if (!matched.isEmpty()) {
+      context()
+          .parallelize(matched)
+          .map(this::merged)
+          .collect()
+          .forEach(segment -> left.put(segment.folder(), segment));
+    }
+    return Stream.concat(left.values().stream(), added.stream())
+        .filter(segment -> segment.liveRows() > 0)
+        .toList();
+  }
+
+  /** A segment with the deletions of an earlier attempt, and with those of other jobs since. */
+  private record Matched(ShippedSegment earlier, ShippedSegment present) implements Serializable {
+    private static final long serialVersionUID = 1L;
+  }
+
+  private boolean hasOwnDeletes(ShippedSegment segment) {
+    DeletionVector deletes = segment.deletes();
+    return deletes != null && deletes.file().startsWith(Edition.folder(job));
+  }
+
+  private ShippedSegment merged(Matched segment) {
+    RoaringBitmap deleted = source.deleted(segment.earlier());
+    deleted.or(source.deleted(segment.present()));
+    return segment.present().with(DeletionVector.write(source.files(), job, deleted));
+  }
+
+  private static JavaSparkContext context() {
+    return JavaSparkContext.fromSparkContext(SparkSession.active().sparkContext());
+  }
+
+  private List<ShippedSegment> search(List<ShippedSegment> old, List<ShippedSegment> added) {
     List<ShippedSegment> left = old;
     int start = 0;
     long ids = 0;
@@ -60,12 +118,11 @@ record KeyReplacement(SegmentSource source, UUID job) implements Serializable {
         ids = 0;
       }
     }
-    return Stream.concat(left.stream(), added.stream()).toList();
+    return left;
   }
 
   private List<ShippedSegment> round(List<ShippedSegment> old, List<ShippedSegment> added) {
-    JavaSparkContext context =
-        JavaSparkContext.fromSparkContext(SparkSession.active().sparkContext());
+    JavaSparkContext context = context();
     Broadcast<Ids[]> ids =
         context.broadcast(
             context.parallelize(added, added.size()).map(this::ids).collect().toArray(Ids[]::new));
@@ -73,7 +130,6 @@ record KeyReplacement(SegmentSource source, UUID job) implements Serializable {
       return context
           .parallelize(old, old.size())
           .map(segment -> without(segment, ids.value()))
-          .filter(segment -> segment.liveRows() > 0)
           .collect();
     } finally {
       ids.unpersist();

@@ -4,7 +4,9 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,46 +20,63 @@ import org.slf4j.LoggerFactory;
 record Publication(SharedFiles files, long version, UUID job) {
   private static final Logger logger = LoggerFactory.getLogger(Publication.class);
 
+  /** Finishes the commit of a job that has claimed the version, and says whether there was one. */
+  boolean settle() {
+    Optional<UUID> winner = publishWinner(election -> {});
+    winner.ifPresent(
+        other ->
+            logger.warn(
+                "version {} of {} is the unfinished commit of job {}", version, files, other));
+    return winner.isPresent();
+  }
+
+  /** Writes the draft, which no job looks at before {@link #publish}. */
+  void prepare(ByteBuffer manifest) {
+    files.write(draftOf(job), manifest);
+  }
+
   /**
-   * Says whether the manifest is published. If not, it never will be.
+   * Says whether the draft is published. If not, it never will be.
    *
    * @throws VicinalException {@link ErrorCode#UNKNOWN_OUTCOME} if it may be, now or by the next job
    */
-  boolean publish(ByteBuffer manifest) {
-    files.write(draftOf(job), manifest);
-    Election election = new Election(files, version, job);
+  boolean publish() {
     boolean isPublished;
     try {
-      publishWinner(election);
+      publishWinner(Election::stand);
       isPublished = isPublished();
     } catch (VicinalException e) {
       throw new VicinalException(
           ErrorCode.UNKNOWN_OUTCOME,
-          "directory %s has all rows of the job or none, and its next write may publish them: %s"
-              .formatted(files, e.getMessage()),
+          ("directory %s has all rows of the job or none; if none, its next write may finish this"
+                  + " one, unless you delete %s while no job is writing: %s")
+              .formatted(files, Edition.folder(job), e.getMessage()),
           e);
     }
     try {
-      election.clear();
+      new Election(files, version, job).clear();
     } catch (VicinalException e) {
       logger.warn("claims stay in {} until its next write", files, e);
     }
     return isPublished;
   }
 
-  private void publishWinner(Election election) {
+  /** Returns the job whose draft this call has renamed. */
+  private Optional<UUID> publishWinner(Consumer<Election> candidacy) {
+    Election election = new Election(files, version, job);
     try {
       // Users may delete the folder of a killed job while no job is writing.
       election.disqualify(candidate -> !hasDraft(candidate));
-      UUID winner = election.decide();
-      if (isVacant()) {
-        files.rename(draftOf(winner), new Edition(version, winner).manifest());
-      }
+      candidacy.accept(election);
+      Optional<UUID> winner = election.decide().filter(any -> isVacant());
+      winner.ifPresent(won -> files.rename(draftOf(won), new Edition(version, won).manifest()));
+      return winner;
     } catch (VicinalException e) {
-      // Otherwise another job was faster, or only the answer was lost.
       if (isVacant()) {
         throw e;
       }
+      // Another job was faster, or only the answer was lost.
+      return Optional.empty();
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.spark.SparkEnv;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.rdd.RDD;
 import org.apache.spark.sql.Dataset;
@@ -24,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * it misses, {@link NetChanges} cancels. Rows end with a digest and a sign. For one task.
  */
 final class ChangeCombiner {
-  private static final long MAX_HELD_BYTES = 64 << 20;
+  /** What all tasks of an executor may hold; Spark leaves 0.4 to objects like these. */
+  private static final double HEAP_SHARE = 0.125;
 
   /** The objects around the bytes of a held row. */
   private static final int ENTRY_BYTES = 120;
@@ -32,11 +34,14 @@ final class ChangeCombiner {
   private final StructType columns;
   private final int[] key;
   private final Map<Long, InternalRow> removed = new HashMap<>();
-  private long heldBytes;
+  private long room;
 
   private ChangeCombiner(StructType columns, int[] key) {
     this.columns = columns;
     this.key = key;
+    Runtime jvm = Runtime.getRuntime();
+    int tasks = SparkEnv.get().conf().getInt("spark.executor.cores", jvm.availableProcessors());
+    this.room = (long) (HEAP_SHARE * jvm.maxMemory() / tasks);
   }
 
   /** What is left of some groups of changes, each of which one task reads. */
@@ -91,11 +96,11 @@ final class ChangeCombiner {
       }
       removed.remove(digest);
     } else {
-      if (held != null || heldBytes >= MAX_HELD_BYTES) {
+      if (held != null || room <= 0) {
         return true;
       }
       removed.put(digest, row.copy());
-      heldBytes += ENTRY_BYTES + ((UnsafeRow) row).getSizeInBytes();
+      room -= ENTRY_BYTES + ((UnsafeRow) row).getSizeInBytes();
     }
     return false;
   }

@@ -64,10 +64,12 @@ record SourceRows(
     }
     List<String> vectors = new ArrayList<>();
     if (mapping.embeds()) {
-      // Once the embedding is named, a table no longer takes its only array for a vector field.
       vectors.add(mapping.vector());
+    }
+    // Once the embedding is named, a table no longer takes its only array for a vector field.
+    // Not later: a second vector field would break the searches that name none.
+    if (mapping.embeds() && target.isEmpty()) {
       onlyArray(copied)
-          .filter(column -> target.stream().noneMatch(found -> found.hasColumn(column.name())))
           .filter(column -> Dimensions.isUniform(table.rows(), column.name()))
           .ifPresent(column -> vectors.add(column.name()));
     }

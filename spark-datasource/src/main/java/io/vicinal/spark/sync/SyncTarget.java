@@ -50,10 +50,6 @@ record SyncTarget(
     return state.sourceId().equals(source.id()) || state.source().equalsIgnoreCase(source.name());
   }
 
-  boolean hasColumn(String name) {
-    return collection.schema().layout().order().stream().anyMatch(name::equalsIgnoreCase);
-  }
-
   boolean isEmpty() {
     return collection.open().statistics().records() == 0;
   }

@@ -80,18 +80,21 @@ final class PublicationTest {
     }
 
     private void append(int job) {
-      long version;
-      ByteBuffer manifest;
+      if (random.nextBoolean()) {
+        new Publication(store, Edition.after(Edition.latest(store)), jobs.get(job)).settle();
+      }
+      Publication publication;
       do {
         Optional<Edition> base = Edition.latest(store);
         int before = content(base);
         assertThat(before & (1 << job)).as("a job that was told it had lost").isZero();
-        version = Edition.after(base);
-        manifest = ByteBuffer.allocate(Integer.BYTES).putInt(0, before | (1 << job));
-      } while (!new Publication(store, version, jobs.get(job)).publish(manifest));
+        publication = new Publication(store, Edition.after(base), jobs.get(job));
+        publication.prepare(ByteBuffer.allocate(Integer.BYTES).putInt(0, before | (1 << job)));
+      } while (!publication.publish());
       promised |= 1 << job;
-      if (random.nextBoolean()) {
-        expireBefore(version);
+      // Only one: the format assumes that no two successive listings each span a clean-up.
+      if (job == 0) {
+        expireBefore(publication.version());
       }
     }
 

@@ -3,10 +3,12 @@ package io.vicinal.spark.directory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -18,11 +20,13 @@ import java.util.function.BiConsumer;
 
 /**
  * An object store in memory whose clients run one at a time, in an order that a seed decides. A
- * rename is a read, a write and a delete, a listing is no snapshot, and any step may fail.
+ * rename is a read, a write and a delete, a listing is no snapshot, and any step may fail. A write
+ * that has failed may land later.
  */
 final class SimulatedStore implements SharedFiles {
   private final Map<String, ByteBuffer> objects = new TreeMap<>();
   private final List<Semaphore> clients = new ArrayList<>();
+  private final Queue<Runnable> delayed = new ArrayDeque<>();
   private final SplittableRandom random;
   private final BiConsumer<String, ByteBuffer> onCopy;
   private final int stepsPerTurn;
@@ -72,6 +76,9 @@ final class SimulatedStore implements SharedFiles {
       handOver();
       own.acquireUninterruptibly();
     }
+    if (!delayed.isEmpty() && random.nextInt(30) == 0) {
+      delayed.remove().run();
+    }
     if (random.nextInt(300) == 0) {
       throw new VicinalException(ErrorCode.STORAGE_FAILURE, "no answer");
     }
@@ -100,15 +107,26 @@ final class SimulatedStore implements SharedFiles {
 
   @Override
   public void write(String name, ByteBuffer content) {
+    send(() -> objects.put(name, content));
+  }
+
+  private void send(Runnable write) {
     step();
-    objects.put(name, content);
+    if (!clients.isEmpty() && random.nextInt(30) == 0) {
+      delayed.add(write);
+      throw new VicinalException(ErrorCode.STORAGE_FAILURE, "timeout");
+    }
+    write.run();
   }
 
   @Override
   public void rename(String from, String to) {
     ByteBuffer content = read(from);
-    write(to, content);
-    onCopy.accept(to, content);
+    send(
+        () -> {
+          objects.put(to, content);
+          onCopy.accept(to, content);
+        });
     delete(from);
   }
 
