@@ -85,7 +85,7 @@ def test_an_overwrite_replaces_all_or_nothing(spark: SparkSession, store: Object
     save(spark, ROWS, "lake/replaced")
     first = objects(store, "lake/replaced")
 
-    with pytest.raises(Exception, match="exist"):
+    with pytest.raises(Exception, match="has been written"):
         save(spark, ROWS[:1], "lake/replaced")
     with pytest.raises(Exception, match="dimension"):
         save(spark, [*ROWS[:9], (-1, [1.0], None)], "lake/replaced", "overwrite")
