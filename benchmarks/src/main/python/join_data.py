@@ -23,12 +23,15 @@ def vectors(name: str, rows: int, dimension: int) -> Any:
     random = numpy.random.default_rng(SEED)
     if name == "uniform":
         return random.random((rows, dimension), "f4")
-    if name == "latent":
+    if name in ("latent", "rectified"):
         axes = random.standard_normal((LATENT_DIMENSION, dimension), "f4")
-        return random.standard_normal((rows, LATENT_DIMENSION), "f4") @ axes
+        linear = random.standard_normal((rows, LATENT_DIMENSION), "f4") @ axes
+        # A projection on few axes loses nothing of the linear set, unlike real vectors.
+        return linear if name == "latent" else numpy.maximum(linear, 0)
     file = Path(name)
     if not file.is_file() or file.suffix not in (".fvecs", ".bvecs", ".parquet"):
-        raise Refused(f"--data has '{name}'; expected latent, uniform or a file of vectors", 2)
+        expected = "rectified, latent, uniform or a file of vectors"
+        raise Refused(f"--data has '{name}'; expected {expected}", 2)
     if file.suffix == ".parquet":
         read = numpy.stack(pyarrow.parquet.read_table(file)["embedding"].to_numpy())
     else:

@@ -37,8 +37,8 @@ def add_options(add: Callable[..., object]) -> None:
         type=commandline.names,
         metavar="SET,…",
         help="instead of the ways: APPROX against EXACT on plain Parquet files, printed only.\n"
-        "A set is latent, uniform, or a .fvecs, .bvecs or .parquet file (column embedding);\n"
-        "a file with fewer than twice --rows is joined with itself",
+        "A set is rectified, latent, uniform, or a .fvecs, .bvecs or .parquet file (column\n"
+        "embedding); a file with fewer than twice --rows is joined with itself",
     )
     add(
         "--recall-targets",
@@ -74,8 +74,10 @@ class Joins:
         self.spark, self.sides = spark, sides
         self.jvm = spark_session.process(spark).pid
         for name, vectors in (("queries", sides.queries), ("targets", sides.targets)):
-            spark_session.write_vectors(folder / f"{name}.parquet", vectors)
-            spark.read.parquet(str(folder / f"{name}.parquet")).createOrReplaceTempView(name)
+            file = folder / ("queries.parquet" if vectors is sides.queries else "targets.parquet")
+            if file.stem == name:
+                spark_session.write_vectors(file, vectors)
+            spark.read.parquet(str(file)).createOrReplaceTempView(name)
 
     def warm_up(self) -> None:
         for mode in ("EXACT", "APPROX") * 2:

@@ -25,12 +25,12 @@ final class VectorTileKernels implements TileKernels {
   /** 18 KiB of a panel at most. An odd number of cache lines spreads rows over a cache's sets. */
   private static final int SLICE = QUERIES > 16 ? 144 : 272;
 
-  /** For each lane its bit, as a number that floats add up exactly. */
-  private static final float[] BITS = new float[LANES];
+  /** For each query its bit, as the bits of a float. */
+  private static final float[] BITS = new float[QUERIES];
 
   static {
-    for (int lane = 0; lane < LANES; lane++) {
-      BITS[lane] = Math.scalb(1f, lane);
+    for (int lane = 0; lane < QUERIES; lane++) {
+      BITS[lane] = Float.intBitsToFloat(1 << lane);
     }
   }
 
@@ -228,17 +228,13 @@ final class VectorTileKernels implements TileKernels {
   @Override
   public int reaching(float[] sums, int row, float bias, float[] limits) {
     int at = row * QUERIES;
-    return bits(sums, at, bias, limits, 0) | bits(sums, at + LANES, bias, limits, LANES) << LANES;
-  }
-
-  /** Java 17 has no intrinsic for {@code VectorMask.toLong}. */
-  private static int bits(float[] sums, int at, float bias, float[] limits, int first) {
-    return (int)
-        FloatVector.zero(SPECIES)
-            .blend(
-                vector(BITS, 0),
-                vector(sums, at).add(bias).compare(VectorOperators.GE, vector(limits, first)))
-            .reduceLanes(VectorOperators.ADD);
+    // Java 17 has no intrinsic for VectorMask.toLong, and adds the lanes of floats one by one.
+    FloatVector a = vector(sums, at).add(bias);
+    FloatVector b = vector(sums, at + LANES).add(bias);
+    FloatVector none = FloatVector.zero(SPECIES);
+    a = none.blend(vector(BITS, 0), a.compare(VectorOperators.GE, vector(limits, 0)));
+    b = none.blend(vector(BITS, LANES), b.compare(VectorOperators.GE, vector(limits, LANES)));
+    return a.reinterpretAsInts().or(b.reinterpretAsInts()).reduceLanes(VectorOperators.OR);
   }
 
   private static FloatVector vector(float[] array, int index) {

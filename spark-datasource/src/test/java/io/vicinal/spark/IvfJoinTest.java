@@ -30,6 +30,7 @@ import org.apache.spark.util.LongAccumulator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -69,7 +70,7 @@ final class IvfJoinTest {
   @ParameterizedTest
   @EnumSource(Metric.class)
   void meetsTheRecallTargetWithFewComparisons(Metric metric) {
-    Dataset<Row> found = check(join().by(metric), metric, "true", truth(metric, "true"));
+    Dataset<Row> found = check(join().by(metric), "knn_ivf", metric, "true", truth(metric, "true"));
 
     assertThat(SparkFixture.plan(found)).contains("recall target 0.95", "at run time: ivf, for");
     assertThat(NearestTables.metric(found, "numDistanceComputations"))
@@ -86,16 +87,120 @@ final class IvfJoinTest {
     Map<Long, List<Row>> truth = truth(Metric.EUCLIDEAN, condition);
     for (int megabytes : SHARD_MEGABYTES) {
       session.conf().set(NearestSettings.BROADCAST, megabytes);
-      Dataset<Row> found = check(join().where(condition), Metric.EUCLIDEAN, condition, truth);
+      Dataset<Row> found =
+          check(join().where(condition), "knn_ivf", Metric.EUCLIDEAN, condition, truth);
 
       assertThat(NearestTables.metric(found, "numRescans")).isBetween(6L, 30L);
       assertThat(NearestTables.metric(found, "numPartialRows") > 0).isEqualTo(megabytes == 1);
     }
   }
 
+  @Test
+  void searchesGraphsUnderAConditionIfTheyFit() {
+    String condition = "t.id <> q.id AND q.id <> 7 AND (q.id % 30 > 0 OR t.id < 4)";
+    Map<Long, List<Row>> truth = truth(Metric.COSINE, condition);
+    KnnJoin join = join().by(Metric.COSINE).where(condition);
+
+    assertThat(SparkFixture.plan(check(join, "knn_hnsw", Metric.COSINE, condition, truth)))
+        .contains("at run time: hnsw, for", "graphs with ef");
+    session.conf().set(NearestSettings.BLOCK, 1);
+    assertThat(SparkFixture.plan(check(join, "knn_hnsw", Metric.COSINE, condition, truth)))
+        .contains("a graph needs more executor memory or blockMegabytes");
+    assertThat(SparkFixture.plan(join.perGroup("tenant").join().hint("knn_hnsw")))
+        .contains("the hint KNN_HNSW does not apply");
+  }
+
+  /** The first targets are small, and the neighbours of the last queries take 36 MB. */
   @ParameterizedTest
-  @ValueSource(doubles = {0.03, 0.12})
-  void findsThePairsWithinADistance(double within) {
+  @ValueSource(strings = {"knn_scan", "knn_ivf"})
+  void staysWithinItsMemoryWhereNeighborsAreLargerThanExpected(String hint) {
+    session.conf().set(NearestSettings.BLOCK, 4);
+    session.conf().set(NearestSettings.TASKS, 1);
+    String text = "repeat(string(t.id), if(t.id BETWEEN 1000 AND 1299, 30000, 1))";
+    Dataset<Row> targets =
+        session.sql("SELECT id, array(float(id)) AS v, " + text + " AS text FROM range(3000) t");
+    Dataset<Row> queries = session.sql("SELECT id, array(float(id)) AS v FROM range(2, 1300, 5)");
+    Dataset<Row> found =
+        join(queries.as("q"), targets.as("t"))
+            .join()
+            .hint(hint)
+            .selectExpr("t.id", "abs(t.id - q.id) = d AND d <= 2 AND text = " + text);
+
+    assertThat(found.collectAsList())
+        .hasSize(1300)
+        .doesNotHaveDuplicates()
+        .allMatch(row -> row.getBoolean(1));
+    assertThat(NearestTables.metric(found, "peakMemory"))
+        .as("4 MiB and a row")
+        .isBetween(2L << 20, 4300L << 10);
+  }
+
+  /** Targets that pass by and nearly fill the memory must not be taken for neighbours. */
+  @Test
+  void readsTheTargetsOnceForEachOfFewBlocks() {
+    session.conf().set(NearestSettings.BLOCK, 3);
+    session.conf().set(NearestSettings.TASKS, 1);
+    LongAccumulator read = session.sparkContext().longAccumulator();
+    Dataset<Row> targets = session.table("t").coalesce(1);
+    JavaRDD<Row> counted =
+        targets
+            .javaRDD()
+            .mapPartitions(
+                rows -> {
+                  read.add(1);
+                  return rows;
+                });
+    Dataset<Row> joined =
+        join(
+                session.table("t").select("v").as("q"),
+                session.createDataFrame(counted, targets.schema()).as("t"))
+            .leftOuter()
+            .join()
+            .hint("knn_partitioned_scan");
+
+    assertThat(joined.selectExpr("max(length(padding))").head().getInt(0)).isEqualTo(900);
+    assertThat(read.value()).isBetween(2L, 8L);
+  }
+
+  @Test
+  void comparesReducedVectorsInASelfJoinThatIsShuffledOnce() {
+    session.conf().set(NearestSettings.BLOCK, 1);
+    String repeated = "flatten(array_repeat(v, 21)) AS v";
+    Dataset<Row> rows = session.table("t").selectExpr("id", repeated).localCheckpoint();
+    KnnJoin join = join(rows.as("q"), rows.as("t")).where("q.id % 300 > 0 OR t.id < 3").leftOuter();
+    Dataset<Row> found = byLists(join.recallTarget(0.99)).select("q.id", "d");
+    List<Row> truth = join.exact().join().select("q.id", "d").collectAsList();
+    List<Row> pairs = found.collectAsList();
+    Set<Row> missed = new HashSet<>(truth);
+    pairs.forEach(missed::remove);
+
+    assertThat(pairs).hasSameSizeAs(truth);
+    assertThat(missed).hasSizeLessThan(truth.size() / 50);
+    assertThat(SparkFixture.plan(found)).contains("compared in 16 dimensions", "ReusedExchange");
+    assertThat(NearestTables.metric(found, "numRescans")).isPositive();
+  }
+
+  @Test
+  void explainsItsPlanBeforeItRuns() {
+    String rows = "SELECT array(float(id)) AS v FROM range(%d)";
+    Dataset<Row> targets = session.sql(rows.formatted(300_000));
+    Dataset<Row> small = session.sql(rows.formatted(45_000));
+    Dataset<Row> planned = byLists(join());
+    planned.queryExecution().toRdd();
+
+    assertThat(SparkFixture.plan(join(small, small).join()))
+        .contains("expected: exact scan, for training does not pay");
+    assertThat(SparkFixture.plan(join(targets, targets).join()))
+        .contains("expected: ivf, at", "assuming 300000 x 300000 rows");
+    assertThat(SparkFixture.plan(join(session.sql(rows.formatted(90_000_000)), targets).join()))
+        .contains("expected: hnsw, at");
+    assertThat(SparkFixture.plan(planned)).contains("at run time: ivf, for");
+    assertThat(NearestTables.metric(planned, "numQueries")).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0.03, ivf", "0.12, ivf", "0.03, hnsw"})
+  void findsThePairsWithinADistance(double within, String plan) {
     session.conf().set(NearestSettings.BROADCAST, within < 0.1 ? 1024 : 1);
     String near = distance(Metric.EUCLIDEAN) + " <= " + within;
     List<Row> truth =
@@ -103,7 +208,11 @@ final class IvfJoinTest {
             .sql("SELECT q.id, t.id, padding FROM q JOIN t ON " + near + " WHERE q.id % 11 > 0")
             .collectAsList();
     Dataset<Row> found =
-        byLists(join().k(500).within(within))
+        join()
+            .k(plan.equals("ivf") ? 500 : K)
+            .within(within)
+            .join()
+            .hint("knn_" + plan)
             .where("q.id % 11 > 0")
             .select("q.id", "t.id", "padding");
 
@@ -111,7 +220,7 @@ final class IvfJoinTest {
         .doesNotHaveDuplicates()
         .isSubsetOf(truth)
         .hasSizeGreaterThan(truth.size() * 94 / 100);
-    assertThat(SparkFixture.plan(found)).contains("at run time: ivf");
+    assertThat(SparkFixture.plan(found)).contains("at run time: " + plan);
   }
 
   @Test
@@ -301,9 +410,12 @@ final class IvfJoinTest {
 
   /** Runs an outer join. All but the choice of a few neighbours must be as in the truth. */
   private Dataset<Row> check(
-      KnnJoin join, Metric metric, String condition, Map<Long, List<Row>> truth) {
+      KnnJoin join, String hint, Metric metric, String condition, Map<Long, List<Row>> truth) {
     Dataset<Row> joined =
-        byLists(join.leftOuter()).selectExpr("q.id", distance(metric), "d", condition, "padding");
+        join.leftOuter()
+            .join()
+            .hint(hint)
+            .selectExpr("q.id", distance(metric), "d", condition, "padding");
     Map<Long, List<Row>> found = byQuery(joined);
     assertThat(found).hasSize(QUERIES);
     long hits = 0;

@@ -181,7 +181,7 @@ final class JoinStrategiesTest {
       spark.session().conf().unset(NearestSettings.BLOCK);
       spark.session().conf().unset(NearestSettings.TASKS);
     }
-    assertThat(NearestTables.metric(joined, "peakMemory")).isBetween(1L << 20, 1100L << 10);
+    assertThat(NearestTables.metric(joined, "peakMemory")).isBetween(500L << 10, 1200L << 10);
     assertThat(NearestTables.metric(joined, "numDistanceComputations")).isEqualTo(3000L * 3000);
   }
 

@@ -64,12 +64,12 @@ final class CentroidScores {
     return new CentroidScores(centroids, new float[centroids[0].length], 0);
   }
 
-  /** For each vector its best centroids, in any order: so many, or all. */
+  /** For each vector its best centroids, the very best first: so many, or all. */
   int[][] best(List<float[]> vectors, int count) {
     return choose(vectors, new Selection(penalties.length, count)::least);
   }
 
-  /** As {@link #best}, the best first. */
+  /** As {@link #best}, all in order. */
   int[][] ranked(List<float[]> vectors, int count) {
     return choose(vectors, new Selection(penalties.length, count)::sorted);
   }

@@ -61,12 +61,12 @@ public final class CoarseQuantizer implements Serializable {
     return byDistance().best(prepared(metric, targets), 1);
   }
 
-  /** For each query its most promising lists, in any order: so many, or all. */
+  /** For each query its most promising lists, the very best first: so many, or all. */
   public int[][] probe(List<float[]> queries, int probes) {
     return forQueries().best(prepared(metric, queries), probes);
   }
 
-  /** As {@link #probe}, the best first. */
+  /** As {@link #probe}, all in order. */
   public int[][] rank(List<float[]> queries, int probes) {
     return forQueries().ranked(prepared(metric, queries), probes);
   }
@@ -89,7 +89,7 @@ public final class CoarseQuantizer implements Serializable {
     return byProduct;
   }
 
-  private static List<float[]> prepared(Metric metric, List<float[]> vectors) {
+  static List<float[]> prepared(Metric metric, List<float[]> vectors) {
     MetricDistance distance = MetricDistance.of(metric);
     if (!distance.scales()) {
       return vectors;

@@ -1,5 +1,7 @@
 package io.vicinal.core.ivf;
 
+import java.io.Serializable;
+
 /**
  * The sizes and the CPU seconds of an IVF join. The constants are rounded from {@code bin/bench
  * join}; only their ratios decide a plan.
@@ -8,7 +10,7 @@ package io.vicinal.core.ivf;
  * @param targets rows of the target side
  * @param dimension of the vectors
  */
-public record IvfCosts(double queries, double targets, int dimension) {
+public record IvfCosts(double queries, double targets, int dimension) implements Serializable {
   /** Sampled targets for each list, if memory allows. */
   public static final int SAMPLED_PER_LIST = 40;
 
@@ -18,6 +20,7 @@ public record IvfCosts(double queries, double targets, int dimension) {
   /** More are not calibrated. */
   public static final int MOST_PROBES = 2048;
 
+  private static final long serialVersionUID = 1L;
   private static final int LEAST_SAMPLED_PER_LIST = 8;
   private static final int LEAST_LIST_ROWS = 128;
   private static final int LEAST_LISTS = 8;
@@ -27,15 +30,20 @@ public record IvfCosts(double queries, double targets, int dimension) {
 
   private static final double PAIR = 2e-10;
   private static final double PAIR_COMPONENT = 1.1e-11;
+  private static final double RESCORE = 4.5e-8;
+  private static final double RESCORE_COMPONENT = 1.5e-10;
   private static final double SHUFFLE_ROW = 2e-6;
   private static final double SHUFFLE_COMPONENT = 2e-8;
   private static final double PLANNING_JOBS = 0.3;
 
+  /** A radius shrinks during a scan: so many times more targets pass it than the final one. */
+  private static final int RESCORED_FACTOR = 5;
+
   /** Fetching a query for a list costs as much as so many pairs. */
   private static final int PROBE_PAIRS = 200;
 
-  /** The share of the exact scan's time that is lost at most where lists turn out useless. */
-  private static final double STAKE = 0.15;
+  /** The share of a plan's time that is lost at most on the trial of a better one. */
+  static final double STAKE = 0.15;
 
   /** The number of lists that balances ranking centroids against scanning lists; 0 for too few. */
   public int lists() {
@@ -71,7 +79,16 @@ public record IvfCosts(double queries, double targets, int dimension) {
 
   /** Of comparing so many pairs. */
   public double compare(double pairs) {
-    return pairs * (PAIR + PAIR_COMPONENT * dimension);
+    return compare(pairs, dimension);
+  }
+
+  double compare(double pairs, int components) {
+    return pairs * (PAIR + PAIR_COMPONENT * components);
+  }
+
+  /** Of one query with so many false positives within the distance of its last neighbour. */
+  double rescore(double falsePositives) {
+    return RESCORED_FACTOR * falsePositives * (RESCORE + RESCORE_COMPONENT * dimension);
   }
 
   /** Of writing so many rows to a shuffle and reading them. */

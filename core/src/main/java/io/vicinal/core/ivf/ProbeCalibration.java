@@ -10,11 +10,6 @@ import java.util.OptionalInt;
  * scanned exactly, so a neighbour is found if and only if its list is probed. For one thread.
  */
 public final class ProbeCalibration {
-  /** With fewer queries, the standard error says too little. */
-  private static final int LEAST_QUERIES = 100;
-
-  private static final double STANDARD_ERRORS = 2;
-
   /** For each query and neighbour, the probes that it takes to find it. */
   private final List<int[]> needed = new ArrayList<>();
 
@@ -42,24 +37,19 @@ public final class ProbeCalibration {
     return Integer.MAX_VALUE;
   }
 
-  /** Whether enough queries were added to trust the recall. */
-  public boolean isConclusive() {
-    return needed.size() >= LEAST_QUERIES;
-  }
-
   /**
    * The fewest probes whose recall is two standard errors above a target; empty if none are, or if
    * the sample is not conclusive.
    */
   public OptionalInt probesFor(double target) {
-    if (!isConclusive() || lowerBound(mostProbes) < target) {
+    if (!recall(mostProbes).reaches(target)) {
       return OptionalInt.empty();
     }
     int tooFew = 0;
     int enough = mostProbes;
     while (enough - tooFew > 1) {
       int middle = (tooFew + enough) / 2;
-      if (lowerBound(middle) < target) {
+      if (!recall(middle).reaches(target)) {
         tooFew = middle;
       } else {
         enough = middle;
@@ -68,14 +58,11 @@ public final class ProbeCalibration {
     return OptionalInt.of(enough);
   }
 
-  /** The true neighbours of all queries. */
-  public int neighbors() {
-    return found(Integer.MAX_VALUE);
-  }
-
-  /** How many of them so many probes find. */
-  public int found(int probes) {
-    return needed.stream().mapToInt(query -> found(query, probes)).sum();
+  /** What so many probes find. */
+  public SampledRecall recall(int probes) {
+    SampledRecall recall = new SampledRecall();
+    needed.forEach(query -> recall.add(found(query, probes), query.length));
+    return recall;
   }
 
   private static int found(int[] query, int probes) {
@@ -84,16 +71,5 @@ public final class ProbeCalibration {
       found += enough <= probes ? 1 : 0;
     }
     return found;
-  }
-
-  /** The misses of one query are correlated, so the error is that of a ratio over queries. */
-  private double lowerBound(int probes) {
-    double recall = (double) found(probes) / neighbors();
-    double squares = 0;
-    for (int[] query : needed) {
-      double residual = found(query, probes) - recall * query.length;
-      squares += residual * residual;
-    }
-    return recall - STANDARD_ERRORS * Math.sqrt(squares) / neighbors();
   }
 }

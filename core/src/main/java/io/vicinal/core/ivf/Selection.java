@@ -28,13 +28,14 @@ final class Selection {
     this.candidates = new long[size];
   }
 
-  /** In any order. */
+  /** The least first, the others in any order. */
   int[] least(float[] ranks) {
     select(ranks);
+    Quickselect.select(candidates, 0, count, 0);
     return places();
   }
 
-  /** The least first. */
+  /** In ascending order. */
   int[] sorted(float[] ranks) {
     select(ranks);
     Arrays.sort(candidates, 0, count);
@@ -71,6 +72,13 @@ final class Selection {
       for (int i = 0; i < length; i++) {
         minima[i] = Math.min(minima[i], next[i]);
       }
+    }
+    if (count == 1) {
+      int least = Integer.MAX_VALUE;
+      for (float minimum : minima) {
+        least = Math.min(least, FloatOrder.sortable(minimum));
+      }
+      return FloatOrder.number(least);
     }
     for (int group = 0; group < minima.length; group++) {
       candidates[group] = candidate(minima[group], group);

@@ -15,7 +15,7 @@ import java.util.Random;
  * <p>Implementation note: the work is inner products, for which there are kernels, and sums of
  * axes, which are compiled to vectors where each axis has an array of its own.
  */
-final class PrincipalAxes {
+public final class PrincipalAxes {
   /** After that many rounds the span holds what it can of the variance, but for a per mille. */
   private static final int ROUNDS = 8;
 
@@ -43,7 +43,7 @@ final class PrincipalAxes {
    * @param count how many axes, at most {@code dimension}
    * @return axis after axis, each of {@code dimension} components
    */
-  static float[] of(float[] centred, int dimension, int count, long seed) {
+  public static float[] of(float[] centred, int dimension, int count, long seed) {
     PrincipalAxes result = new PrincipalAxes(dimension, count);
     float[][] covariance = result.covariance(centred);
     Random random = new Random(seed);

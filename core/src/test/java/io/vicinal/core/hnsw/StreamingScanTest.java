@@ -9,9 +9,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class StreamingScanTest {
   private static final int QUERIES = 137;
@@ -22,15 +23,12 @@ final class StreamingScanTest {
   /** Keeps the distances of the k nearest rows within a distance. */
   @SuppressWarnings("ArrayRecordComponent") // It is never compared.
   private record Nearest(
-      float[] given, float[] vector, int k, float within, PriorityQueue<Float> kept)
-      implements StreamingScan.Query {
-    @Override
-    public float farthest() {
+      float[] given, float[] vector, int k, float within, PriorityQueue<Float> kept) {
+    float farthest() {
       return kept.size() < k ? within : kept.element();
     }
 
-    @Override
-    public void offer(int place, float distance) {
+    void offer(float distance) {
       if (distance <= within) {
         kept.add(distance);
       }
@@ -40,25 +38,51 @@ final class StreamingScanTest {
     }
   }
 
+  private record Numbered(List<Nearest> all) implements StreamingScan.Queries {
+    @Override
+    public float[] vector(int query) {
+      return all.get(query).vector();
+    }
+
+    @Override
+    public float farthest(int query) {
+      return all.get(query).farthest();
+    }
+
+    @Override
+    public void offer(int query, int place, float distance) {
+      all.get(query).offer(distance);
+    }
+  }
+
+  /** Vectors of 16 components lose nothing but rounding by a reduction, the hardest case. */
   @ParameterizedTest
-  @EnumSource(Metric.class)
-  void offersEveryRowThatComparingPairsFinds(Metric metric) {
+  @CsvSource({
+    "EUCLIDEAN, 300, 0", "COSINE, 300, 0", "DOT, 300, 0", "MANHATTAN, 300, 0",
+    "EUCLIDEAN, 16, 16", "COSINE, 16, 16", "EUCLIDEAN, 200, 48", "COSINE, 60, 48"
+  })
+  void offersEveryRowThatComparingPairsFinds(Metric metric, int mostDimension, int reduced) {
     for (float offset : new float[] {0, 1e4f, 0x1p56f}) {
-      int dimension = 1 + random.nextInt(300);
+      int dimension = 1 + random.nextInt(mostDimension);
       List<float[]> rows = Stream.generate(() -> vector(dimension, offset)).limit(ROWS).toList();
+      List<float[]> sample =
+          rows.stream().map(row -> prepared(MetricDistance.of(metric), row)).toList();
+      Reduction reduction = reduced == 0 ? null : Reduction.train(sample, reduced);
+      StreamingScan scan = new StreamingScan(metric, dimension, 10, reduction);
       List<Nearest> queries =
-          Stream.generate(() -> query(metric, vector(dimension, offset), rows))
+          Stream.generate(() -> query(scan, metric, vector(dimension, offset), rows))
               .limit(QUERIES)
               .toList();
 
-      StreamingScan scan = new StreamingScan(metric, dimension, 10);
+      scan.reduce(queries.stream().map(Nearest::vector).toList());
+      int[] all = IntStream.range(0, QUERIES).toArray();
       for (float[] row : rows) {
         scan.add(scan.prepare(row.clone()));
         if (scan.isFull()) {
-          scan.compare(queries);
+          scan.compare(new Numbered(queries), all);
         }
       }
-      scan.compare(queries);
+      scan.compare(new Numbered(queries), all);
 
       for (Nearest query : queries) {
         assertThat(query.kept().stream().sorted())
@@ -73,14 +97,14 @@ final class StreamingScanTest {
   }
 
   /** Every other one wants no row beyond one of its nearest. */
-  private Nearest query(Metric metric, float[] vector, List<float[]> rows) {
+  private Nearest query(StreamingScan scan, Metric metric, float[] vector, List<float[]> rows) {
     float within =
         random.nextBoolean()
             ? Float.POSITIVE_INFINITY
             : distances(metric, vector, rows).get(random.nextInt(20));
     return new Nearest(
         vector,
-        prepared(MetricDistance.of(metric), vector),
+        scan.prepare(vector.clone()),
         1 + random.nextInt(20),
         within,
         new PriorityQueue<>(Comparator.reverseOrder()));

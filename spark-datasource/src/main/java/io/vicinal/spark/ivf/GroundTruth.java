@@ -1,7 +1,10 @@
 package io.vicinal.spark.ivf;
 
+import io.vicinal.api.Metric;
 import io.vicinal.core.distance.FloatOrder;
+import io.vicinal.core.hnsw.HnswResult;
 import io.vicinal.core.ivf.ProbeCalibration;
+import io.vicinal.core.ivf.SampledRecall;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.neighbors.CellRdd;
 import io.vicinal.spark.neighbors.JoinMetrics;
@@ -9,6 +12,7 @@ import io.vicinal.spark.neighbors.JoinParts;
 import io.vicinal.spark.neighbors.JoinTask;
 import io.vicinal.spark.neighbors.NearestSpec;
 import io.vicinal.spark.neighbors.TargetScan;
+import java.io.Serializable;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
@@ -28,18 +32,34 @@ import org.apache.spark.sql.types.DataTypes;
  * condition. Only the distance and the list of a neighbour are kept, in one long that sorts by
  * distance.
  */
-final class GroundTruth {
-  /** The cosine distance of a vector from itself is rounding, up to this. */
-  private static final float COSINE_ROUNDING = 1e-6f;
+final class GroundTruth implements Serializable {
+  private static final long serialVersionUID = 1L;
+
+  /** The error of a cosine distance, and the relative error of another. */
+  private static final float ROUNDING = 1e-6f;
 
   private final NearestSpec spec;
 
   /** For each query its k + 1 nearest at any distance, nearest first. */
   private final long[][] nearest;
 
+  /**
+   * For each query the neighbours that count toward the recall.
+   *
+   * <p>The query itself and its copies do not: they are easy to find, and would hide the misses.
+   * Where few queries have another neighbour, as with a small greatest distance, each query's
+   * nearest other target counts too: it is farther, and so harder to find.
+   */
+  private final long[][] counted;
+
   private GroundTruth(NearestSpec spec, long[][] nearest) {
     this.spec = spec;
     this.nearest = nearest;
+    this.counted = new long[nearest.length][];
+    Arrays.setAll(counted, query -> counted(query, 0));
+    if (!isConclusive()) {
+      Arrays.setAll(counted, query -> counted(query, 1));
+    }
   }
 
   /** Runs a job. */
@@ -113,41 +133,64 @@ final class GroundTruth {
     return IvfJoin.rescans(spec) && nearest[query].length < spec.k();
   }
 
-  /**
-   * Compares the truth with the order in which each query probes lists.
-   *
-   * <p>The query itself and its copies do not count: they are always found, and would hide the
-   * misses. Where few queries have another neighbour, as with a small greatest distance, each
-   * query's nearest other target counts too: it is farther, and so harder to find.
-   */
-  ProbeCalibration calibrate(int[][] orders) {
-    ProbeCalibration within = calibrate(orders, 0);
-    return within.isConclusive() ? within : calibrate(orders, 1);
+  /** Whether enough queries have neighbours to measure a recall. */
+  boolean isConclusive() {
+    return Arrays.stream(counted).filter(own -> own.length > 0).count()
+        >= SampledRecall.LEAST_QUERIES;
   }
 
-  private ProbeCalibration calibrate(int[][] orders, int atAnyDistance) {
+  /** The distance beyond which a query wants no target in the end. */
+  float radius(int query) {
+    return nearest[query].length < spec.k()
+        ? spec.maxDistance()
+        : Math.min(spec.maxDistance(), distance(nearest[query][spec.k() - 1]));
+  }
+
+  /** Compares the truth with the order in which each query probes lists. */
+  ProbeCalibration calibrate(int[][] orders) {
     ProbeCalibration calibration = new ProbeCalibration();
-    for (int query = 0; query < nearest.length; query++) {
-      long[] own = Arrays.stream(nearest[query]).filter(found -> !isCopy(found)).toArray();
-      int wanted = spec.k() - (nearest[query].length - own.length);
-      if (!needsRescan(query)) {
-        calibration.add(
-            orders[query],
-            IntStream.range(0, own.length)
-                .filter(
-                    i ->
-                        i < atAnyDistance || (i < wanted && distance(own[i]) <= spec.maxDistance()))
-                .map(i -> (int) own[i])
-                .toArray());
-      }
+    for (int query = 0; query < counted.length; query++) {
+      calibration.add(
+          orders[query], Arrays.stream(counted[query]).mapToInt(found -> (int) found).toArray());
     }
     return calibration;
   }
 
-  private boolean isCopy(long neighbor) {
+  /** Adds to a recall the targets of a search that are as near as the query's true neighbours. */
+  void score(int query, HnswResult result, SampledRecall recall) {
+    long[] own = counted[query];
+    if (own.length > 0) {
+      float last = distance(own[own.length - 1]);
+      float limit = last + ROUNDING * (spec.metric() == Metric.COSINE ? 1 : Math.abs(last));
+      long found =
+          IntStream.range(0, result.size())
+              .filter(i -> result.distance(i) <= limit && !isCopy(result.distance(i)))
+              .count();
+      recall.add((int) Math.min(found, own.length), own.length);
+    }
+  }
+
+  /** As {@link #score}, for copies of the query: lists always find them, but a graph may not. */
+  void scoreCopies(int query, HnswResult result, SampledRecall recall) {
+    long copies =
+        Arrays.stream(nearest[query]).limit(spec.k()).filter(one -> isCopy(distance(one))).count();
+    long found = IntStream.range(0, result.size()).filter(i -> isCopy(result.distance(i))).count();
+    recall.add((int) Math.min(found, copies), (int) copies);
+  }
+
+  private long[] counted(int query, int atAnyDistance) {
+    long[] own = Arrays.stream(nearest[query]).filter(found -> !isCopy(distance(found))).toArray();
+    int wanted = spec.k() - (nearest[query].length - own.length);
+    return IntStream.range(0, needsRescan(query) ? 0 : own.length)
+        .filter(i -> i < atAnyDistance || (i < wanted && distance(own[i]) <= spec.maxDistance()))
+        .mapToLong(i -> own[i])
+        .toArray();
+  }
+
+  private boolean isCopy(float distance) {
     return switch (spec.metric()) {
-      case EUCLIDEAN, MANHATTAN -> distance(neighbor) == 0;
-      case COSINE -> distance(neighbor) <= COSINE_ROUNDING;
+      case EUCLIDEAN, MANHATTAN -> distance == 0;
+      case COSINE -> distance <= ROUNDING;
       case DOT -> false;
     };
   }

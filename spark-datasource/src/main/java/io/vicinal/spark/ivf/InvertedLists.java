@@ -113,7 +113,7 @@ final class InvertedLists implements Serializable {
     return find(queries, (quantizer, vectors) -> quantizer.probe(vectors, probes));
   }
 
-  /** As {@link #probe}, the best first. */
+  /** As {@link #probe}, in the order of their promise. */
   int[][] rank(List<KeyedRow> queries, int probes) {
     return find(queries, (quantizer, vectors) -> quantizer.rank(vectors, probes));
   }

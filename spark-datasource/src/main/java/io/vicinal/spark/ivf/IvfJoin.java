@@ -92,7 +92,8 @@ final class IvfJoin implements Serializable {
     return firstTasks[layout.shards()];
   }
 
-  private Iterator<InternalRow> joinInPlace(Cell cell) {
+  /** The joined rows of a cell that has all targets. */
+  Iterator<InternalRow> joinInPlace(Cell cell) {
     Iterator<InternalRow> queries =
         new FlatIterator<>(
             route(cell.queries(), Round.PROBE),

@@ -1,15 +1,13 @@
 package io.vicinal.spark.ivf;
 
+import io.vicinal.core.ivf.GraphCosts;
 import io.vicinal.core.ivf.IvfCosts;
-import io.vicinal.core.ivf.ProbeCalibration;
 import io.vicinal.spark.neighbors.CellRdd;
 import io.vicinal.spark.neighbors.JoinTask;
 import io.vicinal.spark.neighbors.TargetScan;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
-import java.util.OptionalInt;
 import org.apache.spark.rdd.RDD;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
@@ -17,7 +15,7 @@ import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
 /**
  * Plans an approximate join from its rows, on the driver. Three jobs sample the queries, sample the
  * targets, and find the true neighbours of the sampled queries. After each, the exact scan takes
- * over if it is the better choice.
+ * over if it is the better choice; the last word is the {@link Calibration}'s.
  */
 public final class IvfPlanner {
   /** The driver holds so many neighbours of each sampled query. */
@@ -26,8 +24,8 @@ public final class IvfPlanner {
   /** Training pays soonest for long vectors, so this stands in while the dimension is unknown. */
   private static final int LARGE_DIMENSION = 4096;
 
-  /** So many cost little beside ranking the centroids, and find pairs across a cell's border. */
-  private static final int LEAST_PROBES = 3;
+  /** What real embeddings need for recall 0.95, until the sample tells. */
+  private static final int USUAL_PROBES = 40;
 
   private final JoinTask task;
   private final ShuffledSide queries;
@@ -45,7 +43,7 @@ public final class IvfPlanner {
   /** A planner for a task whose source is a {@link TargetScan}. */
   public IvfPlanner(
       JoinTask task, ShuffledSide queries, ShuffledSide targets, IvfSettings settings) {
-    this.task = task.ofTargets((long) targets.rowBytes());
+    this.task = task;
     this.queries = queries;
     this.targets = targets;
     this.settings = settings;
@@ -54,6 +52,37 @@ public final class IvfPlanner {
   /** Whether lists may pay for sides of so many rows. */
   public static boolean mayPay(double queries, double targets) {
     return new IvfCosts(queries, targets, LARGE_DIMENSION).isWorthTraining();
+  }
+
+  /** The plan that estimates suggest before any job has run, and why. */
+  public static String forecast(GraphCosts graphs, boolean hasKeys) {
+    IvfCosts costs = graphs.sides();
+    double exact = costs.compare(costs.queries() * costs.targets());
+    String assumed =
+        String.format(
+            Locale.ROOT,
+            "%.1f s for all pairs, assuming %.0f x %.0f rows of %d dimensions",
+            exact,
+            costs.queries(),
+            costs.targets(),
+            costs.dimension());
+    if (!costs.isWorthTraining()) {
+      return "exact scan, for training does not pay beside " + assumed;
+    }
+    int lists = costs.lists();
+    int probes = Math.min(USUAL_PROBES, lists);
+    double ivf = costs.queries() * costs.probe(lists, probes, costs.targets() * probes / lists);
+    boolean graph = !hasKeys && graphs.isWorthTrying(Math.min(ivf, exact));
+    String scan = ivf < exact ? "ivf" : "exact scan";
+    return String.format(
+        Locale.ROOT,
+        "%s, at %.1f s for %d of %d lists, %.1f s or more for graphs and %s",
+        graph ? "hnsw" : scan,
+        ivf,
+        probes,
+        lists,
+        graphs.atBest(),
+        assumed);
   }
 
   /** Runs the jobs, and notes the measured recall in the task's metrics. */
@@ -82,10 +111,12 @@ public final class IvfPlanner {
         work.add(key.getValue(), lists.allOf(key.getKey()), each);
       }
     }
+    Candidate exact = new Candidate("exact scan", exactSeconds, 0, 0, scan(listed.rows()));
     Outcome outcome =
         lists.clusters() == 0
-            ? new Outcome(join(listed, work, 1), "exact scan, for no join key has enough targets")
-            : calibrate(asked.clustered(lists), listed, costs, work, exactSeconds);
+            ? new Outcome(byKeys(listed, work), "exact scan, for no join key has enough targets")
+            : new Calibration(task, queries.rows(), asked.clustered(lists), listed, costs, settings)
+                .choose(exact, work, sample);
     boolean capped = costs.lists((int) (costs.targets() / sample.weight())) < costs.lists();
     String advice = "; more spark.driver.memory and maxResultSize would allow more lists";
     return new Outcome(outcome.rows(), outcome.reason() + (capped ? advice : ""));
@@ -103,82 +134,31 @@ public final class IvfPlanner {
     return settings.forced() ? costs.lists() > 0 : costs.isWorthTraining();
   }
 
-  private Outcome calibrate(
-      QuerySample sample,
-      ListedTargets listed,
-      IvfCosts costs,
-      Workload work,
-      double exactSeconds) {
-    InvertedLists lists = listed.layout().lists();
-    GroundTruth truth = GroundTruth.of(task, sample, listed);
-    int[][] orders = lists.rank(sample.queries(), IvfCosts.MOST_PROBES);
-    ProbeCalibration calibration = truth.calibrate(orders);
-    OptionalInt enough = calibration.probesFor(settings.recallTarget());
-    if (enough.isEmpty()) {
-      return exact(listed.rows(), "the sample does not show that lists reach the recall target");
-    }
-    int probes = Math.max(LEAST_PROBES, enough.getAsInt());
-    for (int query = 0; query < orders.length; query++) {
-      int[] all = lists.allOf(sample.queries().get(query).key());
-      int[] probed =
-          truth.needsRescan(query)
-              ? all
-              : Arrays.copyOf(orders[query], Math.min(probes, all.length));
-      double rows = Arrays.stream(probed).mapToDouble(lists::size).sum();
-      work.add(sample.weight(), probed, costs.probe(all.length, probed.length, rows));
-    }
-    String measured =
-        String.format(
-            Locale.ROOT,
-            "%d of %d lists give recall %.3f on %d sampled queries,"
-                + " at %.1f s against %.1f s for all pairs",
-            probes,
-            lists.clusters(),
-            (double) calibration.found(probes) / calibration.neighbors(),
-            orders.length,
-            work.seconds(),
-            exactSeconds);
-    if (work.seconds() >= exactSeconds && !settings.forced()) {
-      return exact(listed.rows(), measured);
-    }
-    task.metrics().recalled(calibration.found(probes), calibration.neighbors());
-    int shards = listed.layout().shards();
-    String visits =
-        String.format(
-            Locale.ROOT,
-            "; a query visits %.1f of %d shards",
-            work.visits() / costs.queries(),
-            shards);
-    return new Outcome(
-        join(listed, work, probes), "ivf, for " + measured + (shards > 1 ? visits : ""));
-  }
-
-  private RDD<InternalRow> join(ListedTargets listed, Workload work, int probes) {
-    return new IvfJoin(task, listed.layout(), probes, work.splits(settings.tasks()))
+  private RDD<InternalRow> byKeys(ListedTargets listed, Workload work) {
+    return new IvfJoin(task, listed.layout(), 1, work.splits(settings.tasks()))
         .rows(queries.rows(), listed.rows());
   }
 
   private Outcome tooSmall() {
-    return exact(
-        task.keys().isEmpty()
-            ? targets.rows()
-            : ListedTargets.of(task, targets, InvertedLists.hashed(), settings).rows(),
-        "training does not pay for "
+    return new Outcome(
+        scan(
+            task.keys().isEmpty()
+                ? targets.rows()
+                : ListedTargets.of(task, targets, InvertedLists.hashed(), settings).rows()),
+        "exact scan, for training does not pay for "
             + queries.count()
             + " queries and "
             + targets.count()
             + " targets");
   }
 
-  private Outcome exact(RDD<InternalRow> inRunsOfKeys, String reason) {
+  private RDD<InternalRow> scan(RDD<InternalRow> inRunsOfKeys) {
     RDD<InternalRow> rows = queries.rows();
-    return new Outcome(
-        CellRdd.grid(
-            rows,
-            rows.getNumPartitions(),
-            inRunsOfKeys,
-            1,
-            task.scanning(TargetScan.Scope.ALL)::joined),
-        "exact scan, for " + reason);
+    return CellRdd.grid(
+        rows,
+        rows.getNumPartitions(),
+        inRunsOfKeys,
+        1,
+        task.scanning(TargetScan.Scope.ALL)::joined);
   }
 }

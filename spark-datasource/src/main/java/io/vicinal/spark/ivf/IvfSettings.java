@@ -6,6 +6,17 @@ package io.vicinal.spark.ivf;
  * @param recallTarget the share of the true neighbours to find
  * @param tasks how many tasks run at a time
  * @param shardBytes about the most targets that one task reads
- * @param forced whether lists are probed even where the exact scan would be cheaper
+ * @param hint the plan to take, if it meets the recall target, even where another is cheaper
  */
-public record IvfSettings(double recallTarget, int tasks, long shardBytes, boolean forced) {}
+public record IvfSettings(double recallTarget, int tasks, long shardBytes, Hint hint) {
+  /** A plan that is asked for. */
+  public enum Hint {
+    NONE,
+    LISTS,
+    HNSW
+  }
+
+  boolean forced() {
+    return hint != Hint.NONE;
+  }
+}

@@ -1,5 +1,9 @@
 package io.vicinal.spark.ivf;
 
+import io.vicinal.spark.neighbors.Cell;
+import io.vicinal.spark.neighbors.CellRdd;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.rdd.RDD;
 import org.apache.spark.sql.catalyst.InternalRow;
@@ -7,6 +11,7 @@ import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
 import org.apache.spark.sql.catalyst.plans.logical.Statistics;
 import org.apache.spark.sql.execution.SparkPlan;
 import org.apache.spark.sql.execution.adaptive.QueryStageExec;
+import org.apache.spark.sql.internal.SQLConf;
 
 /** One side of a join, read from a shuffle, so that each pass sees the same rows. */
 public record ShuffledSide(RDD<InternalRow> rows, long count, long bytes) {
@@ -27,9 +32,23 @@ public record ShuffledSide(RDD<InternalRow> rows, long count, long bytes) {
     return new ShuffledSide(rows, size[0], size[1]);
   }
 
-  /** A Bernoulli sample. */
+  /**
+   * A Bernoulli sample. Spark deals rows out to partitions in the order of their hashes, unless it
+   * is told not to, so a few partitions stand for all.
+   */
   JavaRDD<InternalRow> sample(double fraction, long seed) {
-    return rows.toJavaRDD().sample(false, fraction, seed);
+    int all = rows.getNumPartitions();
+    int read =
+        SQLConf.get().sortBeforeRepartition()
+            ? (int) Math.min(all, Math.ceil(2 * fraction * all))
+            : all;
+    List<CellRdd.Share> first =
+        IntStream.range(0, read)
+            .mapToObj(i -> new CellRdd.Share(new CellRdd.Span(i, i + 1), new CellRdd.Span(0, 1)))
+            .toList();
+    return new CellRdd(rows, CellRdd.noRows(rows.context(), 1), first, Cell::queries)
+        .toJavaRDD()
+        .sample(false, Math.min(1, fraction * all / read), seed);
   }
 
   double rowBytes() {

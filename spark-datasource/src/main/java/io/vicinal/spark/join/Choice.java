@@ -1,7 +1,10 @@
 package io.vicinal.spark.join;
 
 import io.vicinal.api.SearchMode;
+import io.vicinal.core.ivf.GraphCosts;
 import io.vicinal.spark.ivf.IvfPlanner;
+import io.vicinal.spark.ivf.IvfSettings;
+import io.vicinal.spark.neighbors.JoinKeys;
 import io.vicinal.spark.neighbors.NearestSpec;
 import java.io.Serializable;
 import java.util.Locale;
@@ -11,12 +14,14 @@ import java.util.Locale;
  *
  * @param reason for people who read a plan
  * @param hinted whether a hint asked for the strategy
+ * @param forecast what a calibrated strategy is expected to choose, and why
  */
-record Choice(JoinStrategy strategy, String reason, boolean hinted) implements Serializable {
+record Choice(JoinStrategy strategy, String reason, boolean hinted, String forecast)
+    implements Serializable {
   private static final long serialVersionUID = 1L;
 
   private Choice(JoinStrategy strategy, String reason) {
-    this(strategy, reason, false);
+    this(strategy, reason, false, "");
   }
 
   /** The strategy that a hint asks for if it can run the join, or else the cheapest. */
@@ -27,25 +32,38 @@ record Choice(JoinStrategy strategy, String reason, boolean hinted) implements S
     }
     JoinStrategy hinted = join.hint().get();
     boolean applies =
-        hinted == JoinStrategy.IVF
-            ? allowsLists(join)
+        hinted.isCalibrated()
+            ? allowsLists(join) && (hinted == JoinStrategy.IVF || !hasKeys(join))
             : hinted.isScan()
                 || (access instanceof IndexAccess.Open open
                     && open.index().strategies(join.conf()).contains(hinted));
     return applies
-        ? new Choice(hinted, "by the hint " + hinted.hint(), true)
+        ? new Choice(
+            hinted,
+            "by the hint " + hinted.hint(),
+            true,
+            hinted + ", if it meets the recall target")
         : new Choice(
-            cheapest.strategy, "the hint " + hinted.hint() + " does not apply; " + cheapest.reason);
+            cheapest.strategy,
+            "the hint " + hinted.hint() + " does not apply; " + cheapest.reason,
+            false,
+            cheapest.forecast);
   }
 
   private static Choice cheapest(NearestJoin join, IndexAccess access, JoinCosts costs, int tasks) {
     JoinStrategy scan =
         costs.hasFewQueries(tasks) ? JoinStrategy.PARTITIONED_SCAN : JoinStrategy.SCAN;
     if (access instanceof IndexAccess.Closed closed) {
-      boolean large = scan == JoinStrategy.SCAN ? JoinCosts.mayBeLarge(join) : costs.isLarge();
+      boolean large =
+          scan == JoinStrategy.SCAN
+              ? JoinCosts.mayBeLarge(join)
+              : costs.estimated().isWorthTraining();
       boolean lists = large && allowsLists(join);
       return new Choice(
-          lists ? JoinStrategy.IVF : scan, "no index, for " + closed.reason() + "; " + costs);
+          lists ? JoinStrategy.IVF : scan,
+          "no index, for " + closed.reason() + "; " + costs,
+          false,
+          lists ? forecast(join, costs, tasks) : "");
     }
     TargetIndex index = ((IndexAccess.Open) access).index();
     double searching = costs.search(index, join.parts().spec().mode());
@@ -57,6 +75,23 @@ record Choice(JoinStrategy strategy, String reason, boolean hinted) implements S
             searching,
             costs.scan(),
             costs));
+  }
+
+  private static String forecast(NearestJoin join, JoinCosts costs, int tasks) {
+    return IvfPlanner.forecast(
+        new GraphCosts(costs.estimated(), join.parts().spec().k(), tasks), hasKeys(join));
+  }
+
+  private static boolean hasKeys(NearestJoin join) {
+    return !JoinKeys.of(join.parts().condition(), join.queryColumns()).isEmpty();
+  }
+
+  /** For a calibrated strategy. */
+  IvfSettings.Hint hint() {
+    if (!hinted) {
+      return IvfSettings.Hint.NONE;
+    }
+    return strategy == JoinStrategy.HNSW ? IvfSettings.Hint.HNSW : IvfSettings.Hint.LISTS;
   }
 
   private static boolean allowsLists(NearestJoin join) {

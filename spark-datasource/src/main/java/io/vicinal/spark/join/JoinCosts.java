@@ -69,9 +69,9 @@ record JoinCosts(OptionalDouble queries, OptionalDouble targets, int dimension) 
         dimension);
   }
 
-  /** Whether the estimated sides have enough rows for an IVF join. */
-  boolean isLarge() {
-    return new IvfCosts(queries.orElse(MANY), targets.orElse(MANY), dimension).isWorthTraining();
+  /** Those of an IVF join of the estimated sides. */
+  IvfCosts estimated() {
+    return new IvfCosts(queries.orElse(MANY), targets.orElse(MANY), dimension);
   }
 
   /** Of reading the targets into Spark, and comparing all pairs there. */

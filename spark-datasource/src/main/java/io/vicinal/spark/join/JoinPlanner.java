@@ -59,7 +59,7 @@ final class JoinPlanner {
 
   SparkPlan plan() {
     logger.info("k-NN join {}: {}", join.parts(), choice);
-    if (choice.strategy() == JoinStrategy.IVF) {
+    if (choice.strategy().isCalibrated()) {
       return ivf();
     }
     NearestJoinExec cells =

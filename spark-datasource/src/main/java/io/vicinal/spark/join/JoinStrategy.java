@@ -17,7 +17,9 @@ enum JoinStrategy {
   /** The targets stay in their partitions, all queries come to each, and the results are merged. */
   PARTITIONED_SCAN,
   /** The targets are clustered into lists, and each query is compared with the nearest lists. */
-  IVF;
+  IVF,
+  /** Each task builds a graph of the targets. Unless it is hinted, IVF may turn into this. */
+  HNSW;
 
   /** The strategy that a hint names, if it is one of ours. */
   static Optional<JoinStrategy> ofHint(String name) {
@@ -30,7 +32,12 @@ enum JoinStrategy {
 
   /** Whether Spark reads the targets, and no stored index is searched. */
   boolean isScan() {
-    return this == IVF || this == SCAN || this == PARTITIONED_SCAN;
+    return isCalibrated() || this == SCAN || this == PARTITIONED_SCAN;
+  }
+
+  /** Whether the plan is settled from samples, when the join runs. */
+  boolean isCalibrated() {
+    return this == IVF || this == HNSW;
   }
 
   /** Whether a task sees a part of the targets only. */

@@ -87,7 +87,7 @@ public final class NearestJoinExec extends PhysicalNode {
             targets.map(SparkPlan::output).map(Seqs::copyOf).orElse(Seqs.of()),
             source,
             joinMetrics());
-    if (choice.strategy() == JoinStrategy.IVF) {
+    if (choice.strategy().isCalibrated()) {
       return planFromRows(task, targets.orElseThrow()).rows();
     }
     // Without a partition of targets there would be no task to keep the queries of an outer join.
@@ -110,7 +110,7 @@ public final class NearestJoinExec extends PhysicalNode {
               Objects.requireNonNull(parts.spec().recallTarget()),
               NearestSettings.tasks(session()),
               NearestSettings.broadcastBytes(conf()),
-              choice.hinted());
+              choice.hint());
       planned =
           new IvfPlanner(task, ShuffledSide.of(queries()), ShuffledSide.of(targets), settings)
               .plan();
@@ -126,7 +126,7 @@ public final class NearestJoinExec extends PhysicalNode {
   }
 
   private boolean keepsQueriesInPlace() {
-    return partial.isEmpty() && choice.strategy() != JoinStrategy.IVF;
+    return partial.isEmpty() && !choice.strategy().isCalibrated();
   }
 
   private SparkPlan queries() {
@@ -197,13 +197,14 @@ public final class NearestJoinExec extends PhysicalNode {
   @Override
   public String simpleString(int maxFields) {
     String text = nodeName() + " " + parts + ", " + source + ", " + choice;
-    if (choice.strategy() != JoinStrategy.IVF) {
+    if (!choice.strategy().isCalibrated()) {
       return text;
     }
     IvfPlanner.Outcome planned = outcome;
     return text
-        + ", at run time: "
-        + (planned == null ? "lists or the exact scan, by a sample" : planned.reason());
+        + (planned == null
+            ? ", expected: " + choice.forecast() + "; samples decide when it runs"
+            : ", at run time: " + planned.reason());
   }
 
   @Override

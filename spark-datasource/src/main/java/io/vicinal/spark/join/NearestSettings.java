@@ -60,7 +60,7 @@ public final class NearestSettings {
 
   static int blockMegabytes(SQLConf session, JoinStrategy strategy) {
     // A query of an IVF join meets few targets, so it takes more queries to pay for reading all.
-    return positive(session, BLOCK, strategy == JoinStrategy.IVF ? 512 : 64);
+    return positive(session, BLOCK, strategy.isCalibrated() ? 512 : 64);
   }
 
   static long broadcastBytes(SQLConf session) {

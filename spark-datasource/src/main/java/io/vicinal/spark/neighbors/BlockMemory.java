@@ -10,12 +10,12 @@ import org.apache.spark.memory.MemoryMode;
 import org.apache.spark.util.TaskCompletionListener;
 
 /**
- * The execution memory that a task holds for its block of queries. A block cannot spill; it ends
- * where Spark grants no more. For the task's thread.
+ * The execution memory that a task holds for its block of queries, or its graph. Neither can spill:
+ * they stay within what Spark grants. For the task's thread.
  */
 final class BlockMemory extends MemoryConsumer {
   /** A block gets this much even if Spark grants nothing, so that the join goes on. */
-  private static final long STEP = 1 << 20;
+  static final long LEAST = 1 << 20;
 
   private final long most;
 
@@ -48,12 +48,16 @@ final class BlockMemory extends MemoryConsumer {
     return execution / Math.max(1, cores / task.cpus());
   }
 
-  /** Whether a block of so many bytes may take another query. */
-  boolean hasRoomBeyond(long bytes) {
-    if (bytes >= getUsed() && bytes < most) {
-      acquireMemory(bytes - getUsed() + STEP);
+  /** Asks Spark for so many bytes in all, and tells whether the task may use them. */
+  boolean reserve(long bytes) {
+    if (bytes > getUsed() && getUsed() < most) {
+      acquireMemory(Math.min(most, bytes + LEAST) - getUsed());
     }
-    return bytes < Math.max(STEP, Math.min(most, getUsed()));
+    return bytes <= reserved();
+  }
+
+  long reserved() {
+    return Math.max(LEAST, getUsed());
   }
 
   void release() {

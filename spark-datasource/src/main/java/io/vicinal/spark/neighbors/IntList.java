@@ -22,6 +22,16 @@ final class IntList {
     return size;
   }
 
+  /** Of ascending, distinct values, a copy of those from {@code from} to {@code to − 1}. */
+  int[] between(int from, int to) {
+    return Arrays.copyOfRange(values, countBelow(from), countBelow(to));
+  }
+
+  private int countBelow(int value) {
+    int found = Arrays.binarySearch(values, 0, size, value);
+    return found < 0 ? -found - 1 : found;
+  }
+
   void clear() {
     size = 0;
   }

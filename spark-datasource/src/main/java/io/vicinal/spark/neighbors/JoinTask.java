@@ -1,5 +1,6 @@
 package io.vicinal.spark.neighbors;
 
+import io.vicinal.core.hnsw.Reduction;
 import java.io.Serializable;
 import java.util.Iterator;
 import org.apache.spark.sql.catalyst.InternalRow;
@@ -35,10 +36,9 @@ public record JoinTask(
     return new JoinTask(parts, queries, targets, ((TargetScan) source).over(scope), metrics);
   }
 
-  /** This task, whose source is a scan, of targets with a known mean size. */
-  public JoinTask ofTargets(long meanBytes) {
-    return new JoinTask(
-        parts, queries, targets, ((TargetScan) source).ofTargets(meanBytes), metrics);
+  /** This task, whose source is a scan, on reduced vectors. */
+  public JoinTask reducing(Reduction reduction) {
+    return new JoinTask(parts, queries, targets, ((TargetScan) source).on(reduction), metrics);
   }
 
   /** The joined rows of a cell that has all targets. */

@@ -1,95 +1,133 @@
 package io.vicinal.spark.neighbors;
 
 import io.vicinal.core.distance.FloatOrder;
+import io.vicinal.core.distance.Quickselect;
 import java.util.Arrays;
-import org.apache.spark.sql.catalyst.InternalRow;
+import java.util.BitSet;
 
 /**
- * The k nearest of the targets that it was given. For one thread.
+ * For each query of a block, the k nearest of the targets that it was given. For one thread.
  *
- * <p>Implementation note: a heap with the farthest on top, in one array. A scan comes back to a
- * query after thousands of others, and an object for each target would be a cache miss each.
+ * <p>Implementation note: heaps with the farthest on top, all in one array. A scan comes back to a
+ * query after thousands of others, and each object on the way would be a cache miss.
  */
 final class NearestTargets {
-  private static final int FIRST_ROOM = 16;
-
   private final int k;
-  private final RowPool rows;
+  private final float maxDistance;
 
   /** Each a distance and the number of its row, which sort by distance. */
-  private long[] heap;
+  private final long[] heaps;
 
-  private int size;
+  private final int[] sizes;
+  private final float[] farthest;
 
-  NearestTargets(int k, RowPool rows) {
-    this.k = k;
-    this.heap = new long[Math.min(k, FIRST_ROOM)];
-    this.rows = rows;
+  NearestTargets(int queries, NearestSpec spec) {
+    this.k = spec.k();
+    this.maxDistance = spec.maxDistance();
+    this.heaps = new long[queries * k];
+    this.sizes = new int[queries];
+    this.farthest = new float[queries];
+    clear(0, queries);
   }
 
-  int size() {
-    return size;
+  int size(int query) {
+    return sizes[query];
   }
 
-  void clear() {
-    while (size > 0) {
-      rows.release((int) heap[--size]);
-    }
+  boolean isFull(int query) {
+    return sizes[query] == k;
   }
 
-  boolean isFull() {
-    return size == k;
+  /** Forgets the targets of the queries {@code from} to {@code to − 1}. */
+  void clear(int from, int to) {
+    Arrays.fill(sizes, from, to, 0);
+    Arrays.fill(farthest, from, to, maxDistance);
+  }
+
+  /** The distance beyond which a query wants no target. */
+  float farthest(int query) {
+    return farthest[query];
+  }
+
+  /** Reads both ends of a heap. */
+  int prefetch(int query) {
+    return sizes[query] + row(query, 0) + row(query, k - 1);
+  }
+
+  boolean wants(int query, float distance) {
+    return distance < farthest[query] || (distance == farthest[query] && !isFull(query));
   }
 
   /** That of the farthest in place 0; once {@linkplain #sort sorted}, that of the nearest. */
-  float distance(int place) {
-    return FloatOrder.number((int) (heap[place] >> Integer.SIZE));
+  float distance(int query, int place) {
+    return FloatOrder.number((int) (heaps[query * k + place] >> Integer.SIZE));
   }
 
-  InternalRow row(int place) {
-    return rows.row((int) heap[place]);
+  int row(int query, int place) {
+    return (int) heaps[query * k + place];
   }
 
-  /** Adds a target, in the place of the farthest if it {@link #isFull}. */
-  void add(float distance, int row) {
-    if (size == heap.length && !isFull()) {
-      heap = Arrays.copyOf(heap, Math.min(k, 2 * size));
-    }
+  /** Adds a target that a query {@link #wants}. */
+  void add(int query, float distance, int row) {
     long entry = (long) FloatOrder.sortable(distance) << Integer.SIZE | row;
-    rows.hold(row);
-    if (isFull()) {
-      rows.release((int) heap[0]);
-      replaceTop(entry);
+    if (isFull(query)) {
+      replaceTop(query * k, entry);
     } else {
-      append(entry);
+      append(query * k, sizes[query]++, entry);
+    }
+    if (isFull(query)) {
+      farthest[query] = distance(query, 0);
     }
   }
 
   /** Puts the nearest first; nothing is added after that. */
-  void sort() {
-    Arrays.sort(heap, 0, size);
+  void sort(int query) {
+    Arrays.sort(heaps, query * k, query * k + sizes[query]);
   }
 
-  private void append(long entry) {
-    int at = size++;
-    for (; at > 0 && heap[(at - 1) / 2] < entry; at = (at - 1) / 2) {
-      heap[at] = heap[(at - 1) / 2];
-    }
-    heap[at] = entry;
-  }
-
-  private void replaceTop(long entry) {
-    int at = 0;
-    for (int child = 1; child < size; child = 2 * at + 1) {
-      if (child + 1 < size && heap[child + 1] > heap[child]) {
-        child++;
+  /** The rows that some query has. */
+  BitSet rows() {
+    BitSet rows = new BitSet();
+    for (int query = 0; query < sizes.length; query++) {
+      for (int place = 0; place < sizes[query]; place++) {
+        rows.set(row(query, place));
       }
-      if (heap[child] <= entry) {
+    }
+    return rows;
+  }
+
+  /** Gives the rows new numbers, which are in the order of the old ones. */
+  void renumber(int[] numbers) {
+    for (int query = 0; query < sizes.length; query++) {
+      for (int place = 0; place < sizes[query]; place++) {
+        int row = row(query, place);
+        heaps[query * k + place] += numbers[row] - row;
+      }
+    }
+  }
+
+  private void append(int top, int size, long entry) {
+    int at = size;
+    for (; at > 0 && heaps[top + (at - 1) / 2] < entry; at = (at - 1) / 2) {
+      heaps[top + at] = heaps[top + (at - 1) / 2];
+    }
+    heaps[top + at] = entry;
+  }
+
+  private void replaceTop(int top, long entry) {
+    int at = 0;
+    for (int child = 1; child < k; child = 2 * at + 1) {
+      // Without a branch, which would be mispredicted half of the time.
+      child +=
+          Quickselect.isLess(
+              heaps[top + child] >> Integer.SIZE,
+              heaps[top + Math.min(child + 1, k - 1)] >> Integer.SIZE);
+      if (heaps[top + child] <= entry) {
         break;
       }
-      heap[at] = heap[child];
+      heaps[top + at] = heaps[top + child];
       at = child;
     }
-    heap[at] = entry;
+    heaps[top + at] = entry;
   }
 }

@@ -1,72 +1,103 @@
 package io.vicinal.spark.neighbors;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
+import org.jspecify.annotations.Nullable;
 
-/** As many queries as fit into the memory of a task, by the targets that they are compared with. */
+/**
+ * As many queries as fit into the memory of a task, numbered from 0, by the targets that they are
+ * compared with. It is filled, sealed, and then read. For one thread.
+ */
 final class QueryBlock {
-  /** Of the objects around the arrays of a query, or of a neighbour. */
-  private static final int QUERY_OVERHEAD = 400;
+  private static final float[] NO_VECTOR = {};
+  private static final int[] NO_LISTS = {};
 
-  private static final int NEIGHBOR_OVERHEAD = 70;
-  private static final int PROBE_BYTES = 8;
+  private static final int QUERY_OVERHEAD = 80;
+  private static final int KEY_OVERHEAD = 160;
 
-  private final List<ScannedQuery> all = new ArrayList<>();
-  private final List<ScannedQuery> probing = new ArrayList<>();
-  private final Map<UnsafeRow, List<ScannedQuery>> byKey = new HashMap<>();
+  /** An int in an array that is two thirds full. */
+  private static final int PROBE_BYTES = 6;
 
-  /** For each list, the places in {@link #probing} of its queries. */
+  private static final int MOST_NEIGHBORS = 1 << 28;
+
+  private final int k;
+  private final RowPool rows;
+  private final List<float[]> added = new ArrayList<>();
+  private final List<int[]> probed = new ArrayList<>();
+  private final Map<UnsafeRow, IntList> byKey = new HashMap<>();
   private final List<IntList> byList = new ArrayList<>();
-
-  private final long neighborBytes;
+  private float[][] vectors = {};
+  private int[] rowNumbers = {};
+  private int unlisted;
   private long bytes;
 
-  /** An empty block of queries that each keep k targets of about so many bytes. */
-  QueryBlock(int k, long targetBytes) {
-    this.neighborBytes = k * (targetBytes + NEIGHBOR_OVERHEAD);
+  QueryBlock(int columns, int k) {
+    this.k = k;
+    this.rows = new RowPool(columns);
   }
 
-  /** Adds a query, which is compared with nothing so far. */
-  void add(ScannedQuery query) {
-    all.add(query);
-    bytes += query.row().getSizeInBytes() + QUERY_OVERHEAD;
-    if (query.vector().length > 0) {
-      bytes += (long) Float.BYTES * query.vector().length + neighborBytes;
+  /** Copies a query that matches nothing. */
+  void add(UnsafeRow row) {
+    add(row, NO_VECTOR, NO_LISTS);
+  }
+
+  /** Copies a query for all targets of a key, which stays the caller's. */
+  void add(UnsafeRow row, float[] vector, UnsafeRow key) {
+    if (!byKey.containsKey(key)) {
+      bytes += KEY_OVERHEAD + key.getSizeInBytes();
+    }
+    byKey.computeIfAbsent(key.copy(), first -> new IntList()).add(unlisted);
+    add(row, vector, NO_LISTS);
+  }
+
+  /** Copies a query for the targets of some lists. */
+  void add(UnsafeRow row, float[] vector, int[] lists) {
+    rows.add(row);
+    added.add(vector);
+    probed.add(lists);
+    unlisted += lists.length == 0 ? 1 : 0;
+    bytes += QUERY_OVERHEAD + (long) Float.BYTES * vector.length;
+    bytes += (long) PROBE_BYTES * lists.length + (long) Long.BYTES * k;
+  }
+
+  /**
+   * Numbers the queries: first those without lists, in their order, and then the others by their
+   * first list. The vectors that a list meets then lie together, which saves cache misses.
+   */
+  void seal() {
+    long[] order = new long[size()];
+    for (int i = 0; i < order.length; i++) {
+      int[] lists = probed.get(i);
+      order[i] = (lists.length == 0 ? 0 : lists[0] + 1L) << Integer.SIZE | i;
+    }
+    Arrays.sort(order);
+    vectors = new float[order.length][];
+    rowNumbers = new int[order.length];
+    for (int query = 0; query < order.length; query++) {
+      int row = (int) order[query];
+      rowNumbers[query] = row;
+      vectors[query] = added.set(row, NO_VECTOR).clone();
+      post(query, probed.set(row, NO_LISTS));
     }
   }
 
-  /** Has a query compared with all targets of a key, which stays the caller's. */
-  void scanKey(ScannedQuery query, UnsafeRow key) {
-    byKey.computeIfAbsent(key.copy(), first -> new ArrayList<>()).add(query);
-  }
-
-  /** Has a query compared with the targets of some lists. */
-  void probe(ScannedQuery query, int[] lists) {
-    probing.add(query);
-    bytes += (long) PROBE_BYTES * lists.length;
+  private void post(int query, int[] lists) {
     for (int list : lists) {
       while (byList.size() <= list) {
         byList.add(new IntList());
       }
-      byList.get(list).add(probing.size() - 1);
+      byList.get(list).add(query);
     }
   }
 
-  /** The queries for the targets of a key in a list. */
-  List<ScannedQuery> queriesOf(UnsafeRow key, int list) {
+  /** The queries for the targets of a key in a list, in ascending order; null for none. */
+  @Nullable IntList queriesOf(UnsafeRow key, int list) {
     // The queries of one key either all probe lists, or none does.
-    if (list >= byList.size() || byList.get(list).size() == 0) {
-      return byKey.getOrDefault(key, List.of());
-    }
-    IntList places = byList.get(list);
-    List<ScannedQuery> queries = new ArrayList<>(places.size());
-    for (int i = 0; i < places.size(); i++) {
-      queries.add(probing.get(places.at(i)));
-    }
-    return queries;
+    return list < byList.size() && byList.get(list).size() > 0 ? byList.get(list) : byKey.get(key);
   }
 
   /** Whether any query is to be compared with targets. */
@@ -74,20 +105,35 @@ final class QueryBlock {
     return !byKey.isEmpty() || !byList.isEmpty();
   }
 
-  /** Forgets what the queries were compared with, and returns those that probed lists. */
-  List<ScannedQuery> endPass() {
-    byKey.clear();
-    byList.clear();
-    return probing;
+  boolean probes(int query) {
+    return query >= unlisted;
   }
 
-  /** The memory that it takes, about, once all its queries have their neighbours. */
+  /** Valid until the next call. */
+  UnsafeRow row(int query) {
+    return rows.row(rowNumbers[query]);
+  }
+
+  float[] vector(int query) {
+    return vectors[query];
+  }
+
+  /** Of the queries that have one. */
+  List<float[]> vectors() {
+    return Arrays.stream(vectors).filter(vector -> vector.length > 0).toList();
+  }
+
+  int size() {
+    return rows.size();
+  }
+
+  /** Whether the array of {@link NearestTargets} would get too long with more queries. */
+  boolean isFull() {
+    return size() >= MOST_NEIGHBORS / k;
+  }
+
+  /** The memory that it takes, with the distances of its neighbours but without their rows. */
   long bytes() {
-    return bytes;
-  }
-
-  /** All queries, in their order. */
-  List<ScannedQuery> all() {
-    return all;
+    return bytes + rows.bytes();
   }
 }

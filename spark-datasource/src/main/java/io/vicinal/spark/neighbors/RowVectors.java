@@ -3,6 +3,7 @@ package io.vicinal.spark.neighbors;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Metric;
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.distance.Kernels;
 import io.vicinal.spark.functions.Components;
 import io.vicinal.spark.functions.VectorType;
 import io.vicinal.spark.interop.Seqs;
@@ -65,8 +66,10 @@ final class RowVectors {
       throw invalid(row, "dimension " + found + "; expected " + dimension);
     }
     float[] components = Components.of(value, type, metric);
-    if (components == null) {
-      return null;
+    // The sum of squares is the quick test; finite components may overflow it.
+    if (components == null
+        || Float.isFinite(Kernels.best().dot(components, 0, components, 0, found))) {
+      return components;
     }
     for (int i = 0; i < components.length; i++) {
       if (!Float.isFinite(components[i])) {

@@ -1,16 +1,15 @@
 package io.vicinal.spark.neighbors;
 
+import io.vicinal.core.hnsw.Reduction;
 import io.vicinal.core.hnsw.StreamingScan;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import org.apache.spark.sql.catalyst.InternalRow;
-import org.apache.spark.sql.catalyst.expressions.JoinedRow;
-import org.apache.spark.sql.catalyst.expressions.SpecificInternalRow;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
-import org.apache.spark.sql.types.DataTypes;
-import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,151 +18,187 @@ import org.jspecify.annotations.Nullable;
  * neighbours; they should come in runs of equal {@link JoinKeys} and lists.
  */
 final class ScanCursor implements NeighborCursor {
-  /** So many targets tell how large one is. */
+  /** So many targets tell how large one is, until a block has measured its neighbours. */
   private static final int SAMPLE = 64;
+
+  /** Room for long runs of large targets, which a small block would not have. */
+  private static final int RUN_BYTES = 4 << 20;
 
   private final JoinTask task;
   private final Cell cell;
   private final TargetScan.Scope scope;
-  private final long meanTargetBytes;
   private final BlockMemory memory;
   private final SideReader querySide;
   private final SideReader targetSide;
   private final TargetRows targets;
-  private final InternalRow distance =
-      new SpecificInternalRow(new StructType().add("distance", DataTypes.FloatType));
-  private final JoinedRow neighbor = new JoinedRow();
+  private final NeighborRow neighbor = new NeighborRow();
+  private final @Nullable Reduction reduction;
   private int dimension = RowVectors.ANY_DIMENSION;
-  private Iterator<ScannedQuery> answered = Collections.emptyIterator();
-  private NearestTargets neighbors = new NearestTargets(1, new RowPool());
-  private int taken;
   private @Nullable StreamingScan scan;
+  private BlockNeighbors found;
+  private int query = -1;
+  private int taken;
 
-  ScanCursor(
-      JoinTask task, Cell cell, TargetScan.Scope scope, long meanTargetBytes, BlockMemory memory) {
+  ScanCursor(JoinTask task, Cell cell, TargetScan source) {
     this.task = task;
     this.cell = cell;
-    this.scope = scope;
-    this.meanTargetBytes = meanTargetBytes;
-    this.memory = memory;
+    this.scope = source.scope();
+    this.reduction = source.reduction();
+    this.memory = source.memory();
     this.querySide = SideReader.ofQueries(task);
     this.targetSide = SideReader.ofTargets(task);
     this.targets = new TargetRows(task);
+    this.found = neighborsOf(emptyBlock());
   }
 
   @Override
   public @Nullable InternalRow nextQuery() {
-    if (!answered.hasNext()) {
-      // The last block is let go before the next is filled.
-      answered = Collections.emptyIterator();
-      targets.pool().clear();
-      memory.release();
-      if (!cell.queries().hasNext()) {
+    query++;
+    if (query >= found.block().size()) {
+      if (!answerNextBlock()) {
         return null;
       }
-      answered = answerBlock().iterator();
+      query = 0;
+    } else if (query == found.to()) {
+      answerNextWindow(List.of(), cell.targets().get());
     }
-    ScannedQuery query = answered.next();
-    neighbors = query.neighbors();
+    found.nearest().sort(query);
     taken = 0;
-    return query.row();
+    return found.block().row(query);
   }
 
   @Override
   public @Nullable InternalRow nextNeighbor() {
-    if (taken == neighbors.size()) {
+    NearestTargets nearest = found.nearest();
+    if (taken == nearest.size(query)) {
       return null;
     }
-    distance.setFloat(0, neighbors.distance(taken));
-    return neighbor.apply(distance, neighbors.row(taken++));
+    int place = taken++;
+    return neighbor.of(nearest.distance(query, place), targets.row(nearest.row(query, place)));
   }
 
-  private List<ScannedQuery> answerBlock() {
+  private boolean answerNextBlock() {
+    long neighborBytes = found.block().needsTargets() ? found.bytesPerQuery() : 0;
+    // The last block is let go before the next is filled.
+    found = neighborsOf(emptyBlock());
+    targets.retain(new BitSet());
+    memory.release();
+    if (!cell.queries().hasNext()) {
+      return false;
+    }
     Iterator<InternalRow> rest = cell.targets().get();
     List<InternalRow> sample = new ArrayList<>();
-    while (sample.size() < SAMPLE && rest.hasNext()) {
-      sample.add(rest.next().copy());
+    long sampleBytes = 0;
+    while (sample.size() < SAMPLE && sampleBytes < BlockMemory.LEAST && rest.hasNext()) {
+      InternalRow target = rest.next().copy();
+      sample.add(target);
+      sampleBytes += targets.bytesOf(target);
     }
-    QueryBlock block = fill(neighborBytes(sample));
-    task.metrics().held(block.bytes());
-    if (block.needsTargets()) {
-      new Pass(block).run(sample, rest);
+    long guessed = task.parts().spec().k() * sampleBytes / Math.max(1, sample.size());
+    found = neighborsOf(fill(neighborBytes > 0 ? neighborBytes : guessed));
+    answerNextWindow(sample, rest);
+    return true;
+  }
+
+  private QueryBlock emptyBlock() {
+    return new QueryBlock(task.queries().size(), task.parts().spec().k());
+  }
+
+  private BlockNeighbors neighborsOf(QueryBlock block) {
+    return new BlockNeighbors(block, task.parts().spec(), targets, memory);
+  }
+
+  /** Leaves room for so many bytes of neighbours for each query. */
+  private QueryBlock fill(long neighborBytes) {
+    QueryBlock block = emptyBlock();
+    do {
+      add(cell.queries().next(), block);
+    } while (memory.reserve(bytesFor(block, neighborBytes))
+        && !block.isFull()
+        && cell.queries().hasNext());
+    block.seal();
+    if (scan != null) {
+      scan.reduce(block.vectors());
+    }
+    memory.reserve(bytesFor(block, neighborBytes) + RUN_BYTES);
+    return block;
+  }
+
+  /** Rows of uneven size get a third of the memory, however small they are expected to be. */
+  private long bytesFor(QueryBlock block, long neighborBytes) {
+    long expected = (long) (BlockNeighbors.HEADROOM * neighborBytes * block.size());
+    return block.bytes() + Math.max(expected, targets.areUneven() ? block.bytes() / 2 : 0);
+  }
+
+  private void add(InternalRow read, QueryBlock block) {
+    UnsafeRow row = querySide.binary(read);
+    float[] vector = querySide.vector(row, dimension);
+    if (vector == null) {
+      block.add(row);
+      return;
+    }
+    dimension = vector.length;
+    float[] prepared = scan().prepare(vector);
+    int listsColumn = row.numFields();
+    if (scope == TargetScan.Scope.ALL || read.isNullAt(listsColumn)) {
+      block.add(row, prepared, querySide.key(row));
+    } else {
+      block.add(row, prepared, read.getArray(listsColumn).toIntArray());
+    }
+    task.metrics().queries().add(1);
+  }
+
+  private void answerNextWindow(List<InternalRow> first, Iterator<InternalRow> rest) {
+    found.nextWindow();
+    if (found.block().needsTargets()) {
+      new Pass(found.block()::queriesOf).run(first, rest);
     }
     if (scope == TargetScan.Scope.LISTS_THEN_ALL) {
-      rescanIncomplete(block);
+      rescanIncomplete();
     }
-    return block.all();
   }
 
-  /** Sorted targets may begin with small ones: what they lack of the mean is taken to be kept. */
-  private long neighborBytes(List<InternalRow> sample) {
-    double kept = sample.stream().mapToInt(targets::bytesOf).average().orElse(0);
-    double whole =
-        sample.stream()
-            .mapToInt(row -> targetSide.binary(row).getSizeInBytes())
-            .average()
-            .orElse(0);
-    return (long) (kept + Math.max(0, meanTargetBytes - whole));
-  }
-
-  private void rescanIncomplete(QueryBlock block) {
-    for (ScannedQuery query : block.endPass()) {
-      if (!query.isComplete()) {
-        query.restart();
-        block.scanKey(query, querySide.key(query.row()));
+  private void rescanIncomplete() {
+    QueryBlock block = found.block();
+    Map<UnsafeRow, IntList> byKey = new HashMap<>();
+    for (int i = found.from(); i < found.to(); i++) {
+      if (block.probes(i) && !found.nearest().isFull(i)) {
+        found.nearest().clear(i, i + 1);
+        byKey.computeIfAbsent(querySide.key(block.row(i)).copy(), key -> new IntList()).add(i);
         task.metrics().rescans().add(1);
       }
     }
-    if (block.needsTargets()) {
-      new Pass(block).run(List.of(), cell.targets().get());
+    if (!byKey.isEmpty()) {
+      new Pass((key, list) -> byKey.get(key)).run(List.of(), cell.targets().get());
     }
-  }
-
-  private QueryBlock fill(long targetBytes) {
-    NearestSpec spec = task.parts().spec();
-    int listsColumn = task.queries().size();
-    QueryBlock block = new QueryBlock(spec.k(), targetBytes);
-    while (memory.hasRoomBeyond(block.bytes()) && cell.queries().hasNext()) {
-      InternalRow read = cell.queries().next();
-      UnsafeRow row = querySide.binary(read).copy();
-      float[] vector = querySide.vector(row, dimension);
-      if (vector == null) {
-        block.add(new ScannedQuery(row, new float[0], spec, targets));
-        continue;
-      }
-      dimension = vector.length;
-      ScannedQuery query = new ScannedQuery(row, scan().prepare(vector), spec, targets);
-      block.add(query);
-      if (scope == TargetScan.Scope.ALL || read.isNullAt(listsColumn)) {
-        block.scanKey(query, querySide.key(row));
-      } else {
-        block.probe(query, read.getArray(listsColumn).toIntArray());
-      }
-      task.metrics().queries().add(1);
-    }
-    return block;
   }
 
   /** For use once a query has told the dimension. */
   private StreamingScan scan() {
     if (scan == null) {
-      scan = new StreamingScan(task.parts().spec().metric(), dimension, task.parts().spec().k());
+      NearestSpec spec = task.parts().spec();
+      scan = new StreamingScan(spec.metric(), dimension, spec.k(), reduction);
     }
     return scan;
   }
 
-  /** The way of the targets past one block. */
+  /** As {@link QueryBlock#queriesOf}. */
+  private interface Routing {
+    @Nullable IntList queriesOf(UnsafeRow key, int list);
+  }
+
+  /** The way of the targets past one window. */
   private final class Pass {
-    private final QueryBlock block;
+    private final Routing routing;
     private final int listColumn = task.targets().size();
 
     // Of the targets that wait for their comparison.
     private @Nullable UnsafeRow key;
     private int list;
-    private List<ScannedQuery> queries = List.of();
+    private @Nullable IntList queries;
 
-    Pass(QueryBlock block) {
-      this.block = block;
+    Pass(Routing routing) {
+      this.routing = routing;
     }
 
     void run(List<InternalRow> first, Iterator<InternalRow> rest) {
@@ -179,9 +214,9 @@ final class ScanCursor implements NeighborCursor {
         compare();
         key = ownKey.copy();
         list = ownList;
-        queries = block.queriesOf(key, list);
+        queries = routing.queriesOf(key, list);
       }
-      float[] vector = queries.isEmpty() ? null : targetSide.vector(target, dimension);
+      float[] vector = queries == null ? null : targetSide.vector(target, dimension);
       if (vector == null) {
         return;
       }
@@ -192,14 +227,19 @@ final class ScanCursor implements NeighborCursor {
         targets.add(target);
         scan().add(prepared);
       }
-      if (scan().isFull() || targets.isFull()) {
+      if (scan().isFull() || found.isOutOfRoom()) {
         compare();
       }
     }
 
     private void compare() {
-      task.metrics().distances().add(scan().compare(queries));
-      targets.clear();
+      if (queries != null) {
+        int[] inWindow = queries.between(found.from(), found.to());
+        task.metrics().distances().add(scan().compare(found, inWindow));
+        targets.endRun();
+        task.metrics().held(found.block().bytes() + targets.bytes());
+        found.fitMemory();
+      }
     }
   }
 }

@@ -3,6 +3,7 @@ package io.vicinal.spark.neighbors;
 import io.vicinal.spark.interop.Conjunctions;
 import io.vicinal.spark.interop.Seqs;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
@@ -14,24 +15,21 @@ import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The targets that a scan is comparing, with those of their columns that the join brings or that
- * its condition needs. Consecutive targets with equal vectors share a place in the scan, so that
- * duplicates cost one distance. For one thread.
+ * The targets that a task holds, by number, with those of their columns that the join brings or
+ * that its condition needs. Those that a scan is comparing are the <em>run</em>. Consecutive
+ * targets with equal vectors share a place in the scan, so that duplicates cost one distance. For
+ * one thread.
  */
 final class TargetRows {
-  private static final int MOST_BYTES = 4 << 20;
-  private static final int ROW_OVERHEAD = 64;
-
+  private final boolean uneven;
   private final UnsafeProjection kept;
   private final @Nullable BasePredicate condition;
   private final JoinedRow pair = new JoinedRow();
-  private final RowPool pool = new RowPool();
-  private final IntList numbers = new IntList();
 
-  /** For each place, the index of its first number. */
+  /** For each place of the run, the number of its first row. */
   private final IntList starts = new IntList();
 
-  private long bytes;
+  private RowPool pool;
 
   TargetRows(JoinTask task) {
     JoinParts parts = task.parts();
@@ -40,6 +38,8 @@ final class TargetRows {
         .filter(parts.condition().references()::contains)
         .forEach(columns::add);
     this.kept = Projections.of(columns, task.targets());
+    this.uneven = !columns.stream().map(Attribute::dataType).allMatch(UnsafeRow::isFixedLength);
+    this.pool = new RowPool(columns.size());
     this.condition =
         Conjunctions.split(parts.condition()).isEmpty()
             ? null
@@ -49,39 +49,36 @@ final class TargetRows {
 
   /** The bytes that are kept of a row of the target side. */
   int bytesOf(InternalRow row) {
-    return kept.apply(row).getSizeInBytes();
+    return kept.apply(row).getSizeInBytes() + RowPool.ROW_OVERHEAD;
   }
 
   /** Keeps a row of the target side in the next place. */
   void add(InternalRow row) {
-    starts.add(numbers.size());
+    starts.add(pool.size());
     addDuplicate(row);
   }
 
   /** Keeps one more row in the last place. */
   void addDuplicate(InternalRow row) {
-    UnsafeRow copy = kept.apply(row).copy();
-    numbers.add(pool.add(copy));
-    bytes += copy.getSizeInBytes() + ROW_OVERHEAD;
+    pool.add(kept.apply(row));
   }
 
-  /** Has these targets, and earlier ones that are neighbours. */
-  RowPool pool() {
-    return pool;
+  /** Valid until the next call. */
+  InternalRow row(int number) {
+    return pool.row(number);
   }
 
-  /** The index of the first target of a place. */
+  /** The number of the first target of a place. */
   int start(int place) {
     return starts.at(place);
   }
 
   int end(int place) {
-    return place + 1 < starts.size() ? starts.at(place + 1) : numbers.size();
+    return place + 1 < starts.size() ? starts.at(place + 1) : pool.size();
   }
 
-  /** The number in the pool of the target with an index. */
-  int number(int index) {
-    return numbers.at(index);
+  boolean hasCondition() {
+    return condition != null;
   }
 
   /** Whether the target with a number may be a neighbour of the query. */
@@ -89,17 +86,29 @@ final class TargetRows {
     return condition == null || condition.eval(pair.apply(query, pool.row(number)));
   }
 
-  boolean isFull() {
-    return bytes >= MOST_BYTES;
+  long bytes() {
+    return pool.bytes();
   }
 
-  /** Lets go of the rows; those that are neighbours live on. */
-  void clear() {
-    for (int i = 0; i < numbers.size(); i++) {
-      pool.release(numbers.at(i));
-    }
-    numbers.clear();
+  long bytes(BitSet rows) {
+    return pool.bytes(rows);
+  }
+
+  /** Whether rows may differ in size. */
+  boolean areUneven() {
+    return uneven;
+  }
+
+  /** The next row takes place 0. */
+  void endRun() {
     starts.clear();
-    bytes = 0;
+  }
+
+  /** Drops all rows but some, between two runs. Returns their new numbers by their old ones. */
+  int[] retain(BitSet live) {
+    int[] renumbered = new int[live.length()];
+    pool = pool.compact(live, renumbered);
+    endRun();
+    return renumbered;
   }
 }

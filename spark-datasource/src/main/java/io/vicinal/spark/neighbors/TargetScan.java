@@ -1,5 +1,6 @@
 package io.vicinal.spark.neighbors;
 
+import io.vicinal.core.hnsw.Reduction;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +10,7 @@ public final class TargetScan extends NeighborSource {
 
   private final int blockMegabytes;
   private final Scope scope;
-  private final long targetBytes;
+  private final @Nullable Reduction reduction;
 
   /** Which targets of its key a query is compared with. */
   public enum Scope {
@@ -26,29 +27,40 @@ public final class TargetScan extends NeighborSource {
 
   /** A scan whose tasks hold up to so many MiB of queries and their neighbours at a time. */
   public TargetScan(int blockMegabytes, Scope scope) {
-    this(blockMegabytes, scope, 0);
+    this(blockMegabytes, scope, null);
   }
 
-  private TargetScan(int blockMegabytes, Scope scope, long targetBytes) {
+  private TargetScan(int blockMegabytes, Scope scope, @Nullable Reduction reduction) {
     this.blockMegabytes = blockMegabytes;
     this.scope = scope;
-    this.targetBytes = targetBytes;
+    this.reduction = reduction;
   }
 
   /** This scan with another scope. */
   public TargetScan over(Scope other) {
-    return new TargetScan(blockMegabytes, other, targetBytes);
+    return new TargetScan(blockMegabytes, other, reduction);
   }
 
-  /** This scan of targets whose mean size is known. */
-  public TargetScan ofTargets(long meanBytes) {
-    return new TargetScan(blockMegabytes, scope, meanBytes);
+  TargetScan on(Reduction other) {
+    return new TargetScan(blockMegabytes, scope, other);
+  }
+
+  Scope scope() {
+    return scope;
+  }
+
+  @Nullable Reduction reduction() {
+    return reduction;
+  }
+
+  /** For the task that is running. */
+  BlockMemory memory() {
+    return BlockMemory.ofTask((long) blockMegabytes << 20);
   }
 
   @Override
   NeighborCursor open(JoinTask task, Cell cell) {
-    return new ScanCursor(
-        task, cell, scope, targetBytes, BlockMemory.ofTask((long) blockMegabytes << 20));
+    return new ScanCursor(task, cell, this);
   }
 
   @Override
@@ -56,12 +68,12 @@ public final class TargetScan extends NeighborSource {
     return other instanceof TargetScan that
         && blockMegabytes == that.blockMegabytes
         && scope == that.scope
-        && targetBytes == that.targetBytes;
+        && Objects.equals(reduction, that.reduction);
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(blockMegabytes, scope.name(), targetBytes);
+    return Objects.hash(blockMegabytes, scope.name(), reduction);
   }
 
   @Override
