@@ -3,6 +3,7 @@ package io.vicinal.spark.ivf;
 import io.vicinal.core.ivf.GraphCosts;
 import io.vicinal.core.ivf.IvfCosts;
 import io.vicinal.spark.neighbors.CellRdd;
+import io.vicinal.spark.neighbors.JoinKeys;
 import io.vicinal.spark.neighbors.JoinTask;
 import io.vicinal.spark.neighbors.TargetScan;
 import java.util.Collections;
@@ -55,7 +56,7 @@ public final class IvfPlanner {
   }
 
   /** The plan that estimates suggest before any job has run, and why. */
-  public static String forecast(GraphCosts graphs, boolean hasKeys) {
+  public static String forecast(GraphCosts graphs, JoinKeys keys) {
     IvfCosts costs = graphs.sides();
     double exact = costs.compare(costs.queries() * costs.targets());
     String assumed =
@@ -72,7 +73,7 @@ public final class IvfPlanner {
     int lists = costs.lists();
     int probes = Math.min(USUAL_PROBES, lists);
     double ivf = costs.queries() * costs.probe(lists, probes, costs.targets() * probes / lists);
-    boolean graph = !hasKeys && graphs.isWorthTrying(Math.min(ivf, exact));
+    boolean graph = keys.isEmpty() && graphs.isWorthTrying(Math.min(ivf, exact));
     String scan = ivf < exact ? "ivf" : "exact scan";
     return String.format(
         Locale.ROOT,

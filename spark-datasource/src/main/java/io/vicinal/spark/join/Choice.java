@@ -33,7 +33,7 @@ record Choice(JoinStrategy strategy, String reason, boolean hinted, String forec
     JoinStrategy hinted = join.hint().get();
     boolean applies =
         hinted.isCalibrated()
-            ? allowsLists(join) && (hinted == JoinStrategy.IVF || !hasKeys(join))
+            ? allowsLists(join) && (hinted == JoinStrategy.IVF || keys(join).isEmpty())
             : hinted.isScan()
                 || (access instanceof IndexAccess.Open open
                     && open.index().strategies(join.conf()).contains(hinted));
@@ -79,11 +79,11 @@ record Choice(JoinStrategy strategy, String reason, boolean hinted, String forec
 
   private static String forecast(NearestJoin join, JoinCosts costs, int tasks) {
     return IvfPlanner.forecast(
-        new GraphCosts(costs.estimated(), join.parts().spec().k(), tasks), hasKeys(join));
+        new GraphCosts(costs.estimated(), join.parts().spec().k(), tasks), keys(join));
   }
 
-  private static boolean hasKeys(NearestJoin join) {
-    return !JoinKeys.of(join.parts().condition(), join.queryColumns()).isEmpty();
+  private static JoinKeys keys(NearestJoin join) {
+    return JoinKeys.of(join.parts().condition(), join.queryColumns());
   }
 
   /** For a calibrated strategy. */
