@@ -1,7 +1,5 @@
 package io.vicinal.cluster.tls;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import java.io.ByteArrayInputStream;
@@ -11,27 +9,19 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
-import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** What is in the files of a node: a certificate with its key, and authorities if it has any. */
 record Credentials(
     List<X509Certificate> certificate,
     PrivateKey key,
     Optional<List<X509Certificate>> authorities) {
-  private static final Pattern KEY =
-      Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)-----END PRIVATE KEY-----");
-
   /**
    * Reads the files.
    *
@@ -50,7 +40,7 @@ record Credentials(
             "key",
             files.key(),
             bytes -> keyOf(certificate.get(0), bytes),
-            "the private key of " + files.certificate() + " in PEM, in PKCS #8");
+            "the private key of " + files.certificate() + " in PEM");
     Optional<List<X509Certificate>> authorities =
         files
             .authorities()
@@ -94,15 +84,8 @@ record Credentials(
   /** Refuses the key of another certificate, with which every handshake would fail. */
   private static PrivateKey keyOf(X509Certificate certificate, byte[] pem)
       throws GeneralSecurityException {
-    Matcher found = KEY.matcher(new String(pem, US_ASCII));
-    if (!found.find()) {
-      throw new InvalidKeyException("it has no private key in PKCS #8");
-    }
     String algorithm = certificate.getPublicKey().getAlgorithm();
-    PrivateKey key =
-        KeyFactory.getInstance(algorithm)
-            .generatePrivate(
-                new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(found.group(1))));
+    PrivateKey key = PrivateKeyPem.decode(pem, certificate.getPublicKey());
     String signature =
         switch (algorithm) {
           case "RSA" -> "SHA256withRSA";

@@ -66,7 +66,7 @@ class ReloadingCredentialsTest {
     refuses(absent, node.key(), "certificate is absent.pem, but there is no such file");
     refuses(node.key(), node.key(), "expected certificates in PEM");
     refuses(node.certificate(), absent, "key is absent.pem, but there is no such file");
-    refuses(node.certificate(), node.certificate(), "but it has no private key in PKCS #8");
+    refuses(node.certificate(), node.certificate(), "but it has no unencrypted private key");
     refuses(node.certificate(), next.key(), "but it is not that of the certificate");
     Path empty = Files.writeString(files.authorities().orElseThrow(), "");
     refuses(files, "authorities is " + empty + ", but it has no certificate");
