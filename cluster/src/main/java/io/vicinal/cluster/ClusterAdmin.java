@@ -47,6 +47,11 @@ public final class ClusterAdmin {
                     "this is a standalone node; expected a cluster node"));
   }
 
+  /** Returns when this node knows every acknowledged change of nodes and shards. */
+  public void catchUp() {
+    parts.lifecycle().catchUp();
+  }
+
   /** The writers of a collection, and the staged batches of it that this node holds. */
   public WritersDocument writers(String collection) {
     Writers writers = new ShardedCollection(parts.lifecycle().find(collection)).writers();

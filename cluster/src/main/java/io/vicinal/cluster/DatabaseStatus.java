@@ -92,6 +92,19 @@ public final class DatabaseStatus {
     return spread;
   }
 
+  /** As {@link #shardNodes}, for all collections of a cluster. */
+  public Map<String, List<ShardNodes>> placement() {
+    List<String> every = ClusterNode.names(nodes());
+    Map<String, List<ShardNodes>> all = new TreeMap<>();
+    metadata.entries().forEach(entry -> all.put(entry.spec().name(), entry.naming(every).nodes()));
+    return all;
+  }
+
+  /** The members of the metadata's Raft group, sorted. They follow {@link #nodes} with a delay. */
+  public List<String> voters() {
+    return metadata.members().stream().sorted().toList();
+  }
+
   /** The nodes of the cluster; none for a standalone node. */
   public List<ClusterNode> nodes() {
     return parts.context().nodes().all();

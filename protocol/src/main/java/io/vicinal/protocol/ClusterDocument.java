@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param shards where those are that some of the nodes have; absent if every node has every shard
  * @param splits those under way; absent if there is none
  * @param versions of the formats; absent for a node alone
+ * @param voters the members of the metadata's Raft group; only in a linearizable read
  */
 public record ClusterDocument(
     @Nullable String name,
@@ -21,19 +22,21 @@ public record ClusterDocument(
     List<LogDocument> logs,
     @Nullable List<ShardDocument> shards,
     @Nullable List<SplitDocument> splits,
-    @Nullable VersionsDocument versions) {
+    @Nullable VersionsDocument versions,
+    @Nullable List<String> voters) {
   /** Copies the lists. */
   public ClusterDocument {
     nodes = Required.elements(nodes, "nodes");
     logs = Required.elements(logs, "logs");
     shards = shards == null ? null : Required.elements(shards, "shards");
     splits = splits == null ? null : Required.elements(splits, "splits");
+    voters = voters == null ? null : Required.elements(voters, "voters");
   }
 
   /** Nodes of which each has every shard. */
   public ClusterDocument(
       @Nullable String name, List<MemberDocument> nodes, List<LogDocument> logs) {
-    this(name, nodes, logs, null, null, null);
+    this(name, nodes, logs, null, null, null, null);
   }
 
   /**

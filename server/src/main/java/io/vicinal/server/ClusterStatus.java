@@ -1,5 +1,6 @@
 package io.vicinal.server;
 
+import io.vicinal.api.ReadLevel;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.raft.LogStatus;
 import io.vicinal.cluster.upgrade.ClusterVersions;
@@ -23,7 +24,13 @@ import org.jspecify.annotations.Nullable;
 final class ClusterStatus {
   private ClusterStatus() {}
 
-  static ClusterDocument of(NodeConfiguration.Cluster cluster, ShardedDatabase database) {
+  static ClusterDocument of(
+      NodeConfiguration.Cluster cluster, ShardedDatabase database, ReadLevel level) {
+    // The default has no more keys than the command line of the first release accepts.
+    boolean latest = level == ReadLevel.LINEARIZABLE && !cluster.members().isEmpty();
+    if (latest) {
+      database.admin().catchUp();
+    }
     Map<String, Duration> silences = database.status().silences();
     ClusterVersions versions = database.status().versions();
     return new ClusterDocument(
@@ -32,11 +39,12 @@ final class ClusterStatus {
             .map(node -> document(node, cluster.node(), silences))
             .toList(),
         database.status().logs().stream().map(ClusterStatus::document).toList(),
-        shards(database.status().shardNodes()),
+        shards(latest ? database.status().placement() : database.status().shardNodes()),
         splits(database.admin().pendingSplits()),
         cluster.members().isEmpty()
             ? null
-            : new VersionsDocument(versions.agreed(), versions.nodes()));
+            : new VersionsDocument(versions.agreed(), versions.nodes()),
+        latest ? database.status().voters() : null);
   }
 
   private static @Nullable List<SplitDocument> splits(Map<String, Integer> pending) {

@@ -1,6 +1,7 @@
 package io.vicinal.server;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.ReadLevel;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.ClusterAdmin;
@@ -475,9 +476,9 @@ public final class Node implements AutoCloseable {
     return open;
   }
 
-  private ClusterDocument clusterStatus() {
+  private ClusterDocument clusterStatus(ReadLevel level) {
     readiness.requireRecovered();
-    return ClusterStatus.of(configuration.cluster(), started(database));
+    return ClusterStatus.of(configuration.cluster(), started(database), level);
   }
 
   private ClusterAdmin admin() {

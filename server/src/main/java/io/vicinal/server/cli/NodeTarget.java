@@ -65,8 +65,9 @@ public final class NodeTarget {
     return usage(() -> NodeClient.of(node, apiKey()));
   }
 
+  /** The first line, since a pod gets the whole admin key file in its variable. */
   private Optional<String> apiKey() {
-    return Optional.ofNullable(apiKey).map(String::strip).filter(key -> !key.isEmpty());
+    return Optional.ofNullable(apiKey).flatMap(key -> key.strip().lines().findFirst());
   }
 
   /** Connects to the same node over Arrow Flight, for whole collections (decision 0041). */

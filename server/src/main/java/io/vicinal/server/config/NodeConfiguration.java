@@ -280,6 +280,16 @@ public record NodeConfiguration(
     public static final Cluster NONE =
         new Cluster("", "", List.of(), 0, "", Optional.empty(), Optional.empty());
 
+    /** Finds a node by the first label of its host, which is all that a pod knows of itself. */
+    public Cluster {
+      String given = node;
+      List<LogMember> onHost =
+          members.stream().filter(member -> (member.host() + ".").startsWith(given + ".")).toList();
+      if (onHost.size() == 1 && members.stream().noneMatch(each -> each.node().equals(given))) {
+        node = onHost.get(0).node();
+      }
+    }
+
     private void requireProtected(Tls tls) {
       if (authorities.isPresent() && tls.certificate().isEmpty()) {
         throw new VicinalException(

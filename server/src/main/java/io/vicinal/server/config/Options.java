@@ -69,7 +69,8 @@ public final class Options {
 
   /** Its private key. */
   public static final Option<Optional<Path>> TLS_KEY =
-      new Option<>("tls.key", ValueType.optionalPath(), "", "Its private key, in PEM (PKCS #8).");
+      new Option<>(
+          "tls.key", ValueType.optionalPath(), "", "Its private key, in PEM, not encrypted.");
 
   /** Whose certificates clients show. */
   public static final Option<Optional<Path>> TLS_CLIENT_AUTHORITIES =
@@ -174,7 +175,11 @@ public final class Options {
 
   /** Which of the members this is. */
   public static final Option<String> CLUSTER_NODE =
-      new Option<>("cluster.node", ValueType.word(), "", "Name of this node in cluster.members.");
+      new Option<>(
+          "cluster.node",
+          ValueType.word(),
+          "",
+          "Name of this node in cluster.members, or the first label of its host there.");
 
   /** Who keeps the records together. */
   public static final Option<List<LogMember>> CLUSTER_MEMBERS =

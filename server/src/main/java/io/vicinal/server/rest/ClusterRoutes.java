@@ -1,6 +1,7 @@
 package io.vicinal.server.rest;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.ReadLevel;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.ClusterAdmin;
 import io.vicinal.cluster.raft.LogMember;
@@ -16,6 +17,7 @@ import io.vicinal.protocol.SplitDocument;
 import io.vicinal.server.config.MemberList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The nodes that work together, and which of them have which shards. */
@@ -25,10 +27,10 @@ final class ClusterRoutes {
   private static final String PARAMETER = "node";
   private static final String NODE = NODES + "/{" + PARAMETER + "}";
 
-  private final Supplier<ClusterDocument> status;
+  private final Function<ReadLevel, ClusterDocument> status;
   private final Supplier<ClusterAdmin> changes;
 
-  ClusterRoutes(Supplier<ClusterDocument> status, Supplier<ClusterAdmin> changes) {
+  ClusterRoutes(Function<ReadLevel, ClusterDocument> status, Supplier<ClusterAdmin> changes) {
     this.status = status;
     this.changes = changes;
   }
@@ -48,9 +50,8 @@ final class ClusterRoutes {
 
   /** It names all collections, as the metrics do. */
   private void show(Exchange exchange) {
-    exchange.allowParameters();
     exchange.caller().require(Role.READ, ApiKey.ALL);
-    exchange.answer(200, status.get());
+    exchange.answer(200, status.apply(Consistency.ofCluster(exchange)));
   }
 
   private void move(Exchange exchange) {

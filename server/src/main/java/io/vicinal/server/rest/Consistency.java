@@ -34,6 +34,14 @@ final class Consistency {
     return of(exchange, LEVEL, STALENESS, AFTER, TIMEOUT);
   }
 
+  /** The level at which the cluster's status is read; refuses other parameters. */
+  static ReadLevel ofCluster(Exchange exchange) {
+    exchange.allowParameters(LEVEL);
+    return value(exchange, LEVEL, "any|linearizable", "'any' or 'linearizable'")
+        .map(name -> TypeNames.parse(ReadLevel.class, name))
+        .orElse(ReadLevel.ANY);
+  }
+
   private static UnaryOperator<VectorCollection> of(Exchange exchange, String... names) {
     exchange.allowParameters(names);
     if (Arrays.stream(names).noneMatch(exchange::hasParameter)) {

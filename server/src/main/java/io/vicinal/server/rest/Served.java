@@ -1,5 +1,6 @@
 package io.vicinal.server.rest;
 
+import io.vicinal.api.ReadLevel;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.cluster.ClusterAdmin;
 import io.vicinal.cluster.admission.Admission;
@@ -29,7 +30,7 @@ public record Served(
     Function<Caller, VectorDatabase> database,
     Supplier<BackupService> backups,
     Supplier<ApiKeys> keys,
-    Supplier<ClusterDocument> cluster,
+    Function<ReadLevel, ClusterDocument> cluster,
     Supplier<ClusterAdmin> admin,
     IntSupplier flightPort,
     Admission admission) {}

@@ -19,6 +19,7 @@ import io.vicinal.protocol.ClusterDocument.ShardDocument;
 import io.vicinal.protocol.SplitDocument;
 import io.vicinal.protocol.VersionsDocument;
 import io.vicinal.server.TestNode;
+import io.vicinal.testkit.TestPorts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,24 @@ class ClusterCommandTest {
       assertThat(lines.out()).contains("log of collection 'books', shard 0  leader");
       assertThat(Outcome.of("cluster", "status", "--json", at).out())
           .contains("\"nodes\" : [ ]", "\"name\" : \"the cluster's metadata\"");
+    }
+  }
+
+  @Test
+  void aLinearizableStatusTellsVotersFromNodesThatWereOnlyAdded(@TempDir Path data) {
+    String members = "cluster.members=a=127.0.0.1:" + TestPorts.reserve();
+    String latest = "/v1/cluster?consistency=linearizable";
+    try (TestNode node = TestNode.start(data, members, "cluster.node=a")) {
+      String at = "--node=" + node.node().restUri();
+      Outcome.of("collections", "create", "books", at, "--vector=v:3:dot");
+      assertThat(node.get(latest).json().at("/shards/0/nodes")).hasToString("[\"a\"]");
+      Outcome.of("cluster", "add", "b=127.0.0.1:" + TestPorts.reserve(), at);
+
+      assertThat(node.get(latest).json().get("nodes")).hasSize(2);
+      assertThat(node.get(latest).json().get("voters")).hasToString("[\"a\"]");
+      assertThat(node.get("/v1/cluster").json().has("voters")).isFalse();
+      assertThat(node.get("/v1/cluster?consistency=leader").json().get("detail").asText())
+          .contains("expected 'any' or 'linearizable'");
     }
   }
 
@@ -105,7 +124,8 @@ class ClusterCommandTest {
             List.of(new LogDocument("x", "a", 7, 6, null), new LogDocument("y", null, 7, 5, "no")),
             List.of(new ShardDocument("books", 1, List.of("b", "c"), List.of("a"), null)),
             List.of(new SplitDocument("films", 4)),
-            new VersionsDocument(8, Map.of("a", 12, "b", 8)));
+            new VersionsDocument(8, Map.of("a", 12, "b", 8)),
+            null);
 
     assertThat(ClusterCommand.lines(cluster))
         .containsExactly(

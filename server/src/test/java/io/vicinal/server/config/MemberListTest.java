@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How the nodes of a cluster are named in a configuration. */
@@ -43,6 +44,20 @@ class MemberListTest {
         ErrorCode.INVALID_CONFIGURATION,
         () -> configuration("cluster.members=" + text),
         "cluster.members is '" + text + "'; expected NAME=HOST:PORT");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"db-1, b", "db-2, db-2", "db, db", "twice, twice"})
+  void aNodeIsFoundByItsNameOrElseByItsHost(String given, String found) {
+    NodeConfiguration node =
+        configuration(
+            "cluster.node=" + given,
+            "cluster.members=a=db-10.x:1,b=db-1.x:1,c=db-2.x:1,db-2=twice:1,e=twice:2",
+            "cluster.authorities=ca.pem",
+            "tls.certificate=node.pem",
+            "tls.key=key.pem");
+
+    assertThat(node.cluster().node()).isEqualTo(found);
   }
 
   @Test

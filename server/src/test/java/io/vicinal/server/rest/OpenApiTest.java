@@ -188,7 +188,7 @@ class OpenApiTest {
                     caller -> noDatabase(),
                     OpenApiTest::noBackups,
                     OpenApiTest::noKeys,
-                    () -> new ClusterDocument(null, List.of(), List.of()),
+                    level -> new ClusterDocument(null, List.of(), List.of()),
                     OpenApiTest::noCluster,
                     () -> 1,
                     new Admission(MemoryBudget.shared())),

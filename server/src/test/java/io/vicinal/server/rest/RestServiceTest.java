@@ -48,7 +48,7 @@ class RestServiceTest {
               caller -> database(),
               RestServiceTest::noBackups,
               RestServiceTest::noKeys,
-              () -> new ClusterDocument(null, List.of(), List.of()),
+              level -> new ClusterDocument(null, List.of(), List.of()),
               RestServiceTest::noCluster,
               () -> 1,
               new Admission(MemoryBudget.shared())),
