@@ -43,6 +43,7 @@
     <module>flink-connector/1.20</module>
     <module>embedding</module>
     <module>spark-datasource/3.5</module>
+    <module>deploy/operator</module>
     <module>benchmarks</module>
     <module>examples</module>
     <module>architecture-tests</module>
@@ -64,6 +65,7 @@
     <d3.version>7.9.0</d3.version>
     <errorprone.version>2.42.0</errorprone.version>
     <extjwnl.data.version>1.2</extjwnl.data.version>
+    <fabric8.version>7.5.2</fabric8.version>
     <fastcsv.version>4.1.0</fastcsv.version>
     <flink.version>2.3.0</flink.version>
     <flink.cdc.version>3.6.0-2.2</flink.cdc.version>
@@ -81,6 +83,7 @@
     <japicmp.version>0.27.0</japicmp.version>
     <jetty.version>12.1.12</jetty.version>
     <jmh.version>1.37</jmh.version>
+    <josdk.version>5.2.3</josdk.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>5.14.4</junit.version>
     <jvector.version>4.0.2</jvector.version>

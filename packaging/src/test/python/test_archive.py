@@ -31,6 +31,7 @@ def test_it_starts_a_node_and_has_every_program(tmp_path: Path) -> None:
     assert {(top / name).exists() for name in named} == {True}
     assert "Parquet" in installed.vicinal("import", "--help")
     assert "--topic" in installed.vicinal("ingest", "kafka", "--help")
+    assert "--selector" in installed.vicinal("operator", "--help")
     assert [each.name for each in installed.home.iterdir()] == ["data"]
 
 

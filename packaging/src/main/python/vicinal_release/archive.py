@@ -7,7 +7,9 @@ from collections.abc import Iterator
 from pathlib import Path
 
 # The programs of bin/vicinal, and their modules.
-PROGRAMS = {"server": "server", "tools": "tools", "kafka": "kafka-connector"}
+PROGRAMS = {
+    "server": "server", "tools": "tools", "kafka": "kafka-connector", "operator": "deploy/operator",
+}
 
 
 def write(root: Path, documents: list[str], time: int, file: Path, compression: int = 6) -> None:

@@ -27,6 +27,7 @@ class ModulesTest {
   private static final Map<String, Set<String>> MAY_USE =
       Map.ofEntries(
           Map.entry("api", Set.of()),
+          Map.entry("deploy", Set.of()),
           Map.entry("test-kit", Set.of("api")),
           Map.entry("arrow", Set.of("api")),
           Map.entry("embedding", Set.of("api")),

@@ -39,7 +39,9 @@ class PackagesTest {
           Map.entry(
               "org.apache.hadoop", Set.of("tools", "spark-datasource", "examples", "benchmarks")),
           Map.entry(
-              "picocli", Set.of("server", "tools", "kafka-connector", "examples", "benchmarks")),
+              "picocli",
+              Set.of("server", "tools", "kafka-connector", "deploy", "examples", "benchmarks")),
+          Map.entry("io.fabric8", Set.of("deploy")),
           Map.entry("ai.djl", Set.of("embedding")),
           Map.entry("ai.onnxruntime", Set.of("embedding")),
           Map.entry("org.junit", Set.of("test-kit")),

@@ -1,0 +1,128 @@
+"""What the chart renders, and which values it refuses."""
+
+import base64
+import json
+import re
+import subprocess
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+from kube.helm import CHART, PRODUCTION, ROOT, HelmError, helm
+
+STORE = {"backups": {"s3": {"uri": "s3://backups/books"}}}
+# Generating keys takes most of a rendering's time.
+OWN_TLS = "--set=tls.existingSecret=own"
+Objects = dict[str, Any]
+
+
+def render(*arguments: str, **values: Any) -> Objects:
+    """By kind, and by what follows the release's name."""
+    text = helm("template", "books", CHART, "--namespace=shop", *arguments, **values)
+    return {
+        each["kind"] + each["metadata"]["name"].removeprefix("books-vicinal"): each
+        for each in yaml.safe_load_all(text)}
+
+
+@pytest.fixture(scope="module")
+def default() -> Objects:
+    return render()
+
+
+@pytest.fixture(scope="module")
+def production() -> Objects:
+    return render(PRODUCTION, config=STORE)
+
+
+def templates(production: Objects) -> list[Any]:
+    return [
+        production["VicinalCluster"]["spec"]["statefulSet"]["template"],
+        production["Deployment-operator"]["spec"]["template"],
+        production["CronJob-backup"]["spec"]["jobTemplate"]["spec"]["template"]]
+
+
+def test_the_generated_certificate_is_for_every_member(default: Objects, tmp_path: Path) -> None:
+    for name, content in default["Secret-tls"]["data"].items():
+        (tmp_path / name).write_bytes(base64.b64decode(content))
+    variables = default["StatefulSet"]["spec"]["template"]["spec"]["containers"][0]["env"]
+    (members,) = (each["value"] for each in variables if each["name"].endswith("MEMBERS"))
+    hosts = re.findall("=(.*?):8742", members)
+
+    assert hosts == [f"books-vicinal-{n}.books-vicinal-peers.shop.svc.cluster.local" for n in "012"]
+    assert default["Service-peers"]["spec"]["publishNotReadyAddresses"]
+    for host in [*hosts, "books-vicinal.shop.svc", "localhost"]:
+        verify = ["openssl", "verify", "-CAfile", "ca.crt", "-verify_hostname", host, "tls.crt"]
+        subprocess.run(verify, cwd=tmp_path, check=True)
+
+
+def test_the_node_accepts_the_configuration(tmp_path: Path) -> None:
+    spec = render(PRODUCTION, backups={"schedule": ""})["VicinalCluster"]["spec"]["statefulSet"]
+    file = tmp_path / "node.yaml"
+    file.write_text(spec["template"]["metadata"]["annotations"]["vicinal.io/config"])
+
+    command = [ROOT / "bin/vicinal", "config", "print", "--effective", "--config", file]
+    assert "/var/lib/vicinal/audit" in subprocess.check_output(command, text=True)
+
+
+def test_services_and_the_disruption_budget_select_only_nodes(production: Objects) -> None:
+    for selector in (
+        production["Service"]["spec"]["selector"],
+        production["Service-peers"]["spec"]["selector"],
+        production["PodDisruptionBudget"]["spec"]["selector"]["matchLabels"],
+    ):
+        labels = (template["metadata"]["labels"] for template in templates(production))
+        assert [selector.items() <= each.items() for each in labels] == [True, False, False]
+
+
+def test_every_pod_is_unprivileged_and_has_its_volumes(production: Objects) -> None:
+    for pod in (template["spec"] for template in templates(production)):
+        (container,) = pod["containers"]
+        assert pod["securityContext"]["runAsNonRoot"]
+        assert container["securityContext"]["readOnlyRootFilesystem"]
+        mounted = {mount["name"] for mount in container["volumeMounts"]}
+        assert mounted - {"data"} == {volume["name"] for volume in pod["volumes"]}
+
+
+def test_scaling_with_the_operator_changes_one_number(production: Objects) -> None:
+    scaled = render(PRODUCTION, config=STORE, nodes=5)
+
+    assert scaled["VicinalCluster"]["spec"]["nodes"] == 5
+    scaled["VicinalCluster"]["spec"]["nodes"] = 3
+    assert scaled == production
+    assert "StatefulSet" not in scaled
+
+
+@pytest.mark.parametrize("values", [{"nodes": 5}, {"encryption": {"existingSecret": "key"}}])
+def test_an_unsafe_change_touches_an_immutable_field(default: Objects, values: Any) -> None:
+    before, after = (each["StatefulSet"]["spec"] for each in (default, render(OWN_TLS, **values)))
+
+    assert before["volumeClaimTemplates"] != after["volumeClaimTemplates"]
+
+
+def test_monitoring_is_for_this_cluster(production: Objects) -> None:
+    monitor = production["ServiceMonitor"]["spec"]
+    rules = [r for group in production["PrometheusRule"]["spec"]["groups"] for r in group["rules"]]
+    dashboard = production["ConfigMap-dashboard"]["data"]["vicinal.json"]
+
+    assert monitor["selector"]["matchLabels"] == production["Service-peers"]["metadata"]["labels"]
+    assert monitor["endpoints"][0]["relabelings"][-1]["replacement"] == "shop/books-vicinal"
+    assert {'vicinal_cluster="shop/books-vicinal"' in rule["expr"] for rule in rules} == {True}
+    assert json.loads(dashboard) == json.loads((CHART / "monitoring/dashboard.json").read_bytes())
+
+
+@pytest.mark.parametrize(("values", "message"), [
+    ("nodes=2", "survives no failure"),
+    ("nodes=1,operator.enabled=true", "standalone node cannot be scaled"),
+    ("replicationFactor=5", "expected at most nodes, which is 3"),
+    ("replicaCount=5", "replicaCount"),
+    ("resources.limits=null", "expected resources.limits.memory"),
+    ("config.data.directory=/tmp", "config.data.directory is the chart's to set"),
+    ("config.cluster.members=a", "config.cluster.members is the chart's to set"),
+    ("config.tls.client-authorities=ca.pem", "would lock out the probes"),
+    ("backups.schedule=@daily", "expected config.backups.s3.uri"),
+    ("monitoring.serviceMonitor=true", "expected monitoring.keySecret"),
+])
+def test_refuses(values: str, message: str) -> None:
+    with pytest.raises(HelmError, match=message):
+        render(OWN_TLS, f"--set={values}")
