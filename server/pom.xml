@@ -50,6 +50,22 @@
       <artifactId>vicinal-embedding</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- In target/lib for backups, and not passed on either. STS is for web identities. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>url-connection-client</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- Found at start-up. -->
     <dependency>
       <groupId>io.vicinal</groupId>

@@ -21,6 +21,8 @@ public enum ErrorCode {
   UNKNOWN_SNAPSHOT(ErrorCategory.USER),
   /** A name addresses no vector field or attribute of the collection. */
   UNKNOWN_FIELD(ErrorCategory.USER),
+  /** An id addresses no job, or one that is forgotten. */
+  UNKNOWN_JOB(ErrorCategory.USER),
   /** A request carries no or wrong credentials. */
   UNAUTHENTICATED(ErrorCategory.USER),
   /** The credentials do not allow the request. */
@@ -37,6 +39,8 @@ public enum ErrorCode {
    * A newer stream or claim of the same writer took over; what this one sent before was applied.
    */
   WRITER_REPLACED(ErrorCategory.CONFLICT),
+  /** Somebody cancelled the job that a request was waiting for. */
+  JOB_CANCELLED(ErrorCategory.CONFLICT),
   /** Another process holds the data directory. */
   DIRECTORY_IN_USE(ErrorCategory.CONFLICT),
   /** The address to listen on is taken. */

@@ -35,6 +35,7 @@ class PackagesTest {
               "org.apache.kafka",
               Set.of("flink-connector", "kafka-connector", "examples", "benchmarks")),
           Map.entry("org.eclipse.jetty", Set.of("server")),
+          Map.entry("software.amazon", Set.of("server")),
           Map.entry("org.apache.parquet", Set.of("tools", "arrow", "formats")),
           Map.entry(
               "org.apache.hadoop", Set.of("tools", "spark-datasource", "examples", "benchmarks")),

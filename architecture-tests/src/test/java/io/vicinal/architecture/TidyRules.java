@@ -31,6 +31,7 @@ final class TidyRules {
           Map.entry(
               "EngineOptions", "options of an engine, each with a method that changes it alone"),
           Map.entry("FusedDocument", "the body of a request, whose keys are its parameters"),
+          Map.entry("JobDocument", "the body of an answer, whose keys are its parameters"),
           Map.entry("ScanDocument", "the body of a request, whose keys are its parameters"),
           Map.entry("StorageOptions", "options of storage, each with a method that changes it"),
           Map.entry("SearchDocument", "the body of a request, whose keys are its parameters"),

@@ -5,6 +5,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.assembly.NodeParts;
 import io.vicinal.cluster.collection.OpenCollection;
+import io.vicinal.cluster.job.Jobs;
 import io.vicinal.cluster.metadata.Aliases;
 import io.vicinal.cluster.raft.LogMember;
 import io.vicinal.cluster.rebalance.Rebalancer;
@@ -19,7 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 
 /**
  * Administers the nodes of a cluster and the placement of shards, online. Each call returns when
@@ -167,5 +170,17 @@ public final class ClusterAdmin {
   /** The other names of collections; also of a node alone. */
   public Aliases aliases() {
     return new Aliases(parts.metadata());
+  }
+
+  /** The long work of all nodes. */
+  public Jobs jobs() {
+    return parts.jobs();
+  }
+
+  /**
+   * The identities of the nodes' data directories. They tell a cluster from a new one of its name.
+   */
+  public Set<UUID> dataDirectories() {
+    return parts.dataDirectories().get();
   }
 }

@@ -235,6 +235,11 @@ public final class ShardedDatabase implements VectorDatabase {
     parts.keys().rotate(key);
   }
 
+  /** Applies the writes of nodes that have changed to a key already; see {@link #changeKey}. */
+  public void acceptKey(KeyEncryptionKey key) {
+    parts.keys().accept(key);
+  }
+
   @Override
   public synchronized void close() {
     lifecycle.close();

@@ -8,6 +8,7 @@ import io.vicinal.cluster.ClusterAdmin;
 import io.vicinal.cluster.DatabaseStatus;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.admission.Admission;
+import io.vicinal.cluster.job.LocalJobs;
 import io.vicinal.cluster.membership.Membership;
 import io.vicinal.cluster.metadata.ApiKeys;
 import io.vicinal.cluster.raft.LogStatus;
@@ -28,7 +29,6 @@ import io.vicinal.server.access.Gate;
 import io.vicinal.server.access.GuardedDatabase;
 import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.NodeVersion;
-import io.vicinal.server.config.Options;
 import io.vicinal.server.federation.FederatedDatabase;
 import io.vicinal.server.federation.RemoteClusters;
 import io.vicinal.server.flight.BatchDatabase;
@@ -110,6 +110,8 @@ public final class Node implements AutoCloseable {
     this.metrics.observeCluster(configuration.cluster().node(), this::status);
     this.metrics.observeUnindexedRows(() -> status().map(DatabaseStatus::unindexedRows).orElse(0L));
     this.metrics.observeStaging(() -> status().map(DatabaseStatus::stagedUse).orElse(Map.of()));
+    this.metrics.observeJobs(
+        this::jobs, () -> Optional.ofNullable(backups).map(NodeBackups::stores).orElse(List.of()));
     this.metrics.observeMemory(this::memoryUse, configuration.engine().within(budget).storage());
   }
 
@@ -310,11 +312,11 @@ public final class Node implements AutoCloseable {
   /** Opens the backups; says under which key the collections are to be. */
   private Encryption openBackups(Encryption encryption) {
     NodeBackups open =
-        NodeBackups.open(configuration.backups(), encryption, () -> started(database)).orElse(null);
+        NodeBackups.open(configuration.backups(), encryption, () -> started(database));
     backups = open;
     // A former key is thrown away when the collections do without it. So they stay under theirs
     // until the backups can follow; the watch changes both.
-    return open == null || open.isOpen() ? encryption : encryption.changedLater();
+    return open.mayNeedFormerKey() ? encryption.changedLater() : encryption;
   }
 
   private void watch(KeyReference place, Encryption encryption) {
@@ -326,6 +328,7 @@ public final class Node implements AutoCloseable {
   }
 
   private void changeKey(KeyEncryptionKey key) {
+    started(database).acceptKey(key);
     // The backups first: a former key is thrown away when the collections do without it.
     NodeBackups open = backups;
     if (open != null) {
@@ -396,6 +399,7 @@ public final class Node implements AutoCloseable {
       return;
     }
     released = true;
+    jobs().ifPresent(open -> attempt("stopping the jobs", open::close));
     RestService openRest = rest;
     if (openRest != null) {
       attempt("closing REST", openRest::close);
@@ -463,17 +467,13 @@ public final class Node implements AutoCloseable {
     return open == null ? Map.of() : open.newest();
   }
 
+  private Optional<LocalJobs> jobs() {
+    return Optional.ofNullable(database).map(open -> open.admin().jobs().local());
+  }
+
   private BackupService servedBackups() {
     readiness.requireRecovered();
-    NodeBackups open = backups;
-    if (open == null) {
-      throw new VicinalException(
-          ErrorCode.INVALID_ARGUMENT,
-          "this node has no backups; set "
-              + Options.BACKUPS_DIRECTORY.key()
-              + " to a directory, and start it again");
-    }
-    return open;
+    return started(backups);
   }
 
   private ClusterDocument clusterStatus(ReadLevel level) {

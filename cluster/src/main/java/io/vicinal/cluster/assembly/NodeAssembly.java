@@ -4,6 +4,8 @@ import io.vicinal.cluster.backup.BackupRestore;
 import io.vicinal.cluster.backup.StagedCollections;
 import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.collection.OpenCollections;
+import io.vicinal.cluster.job.Jobs;
+import io.vicinal.cluster.job.LocalJobs;
 import io.vicinal.cluster.membership.JoinHandshake;
 import io.vicinal.cluster.membership.Membership;
 import io.vicinal.cluster.membership.NodeFile;
@@ -152,7 +154,10 @@ public final class NodeAssembly {
     StagedCollections staged = new StagedCollections(lifecycle, backups, collections.clock());
     threads.repeat(staged::dropExpired);
 
-    servePeers(requests, storage, lifecycle, participant);
+    LocalJobs local = LocalJobs.open(membership.node(), storage.directory(), collections.clock());
+    closer.add(local::close);
+    Jobs jobs = new Jobs(local, storage.context().nodes()::names, logs.peers());
+    servePeers(requests, storage, lifecycle, participant, jobs);
     agreeOnVersion(storage.versions(), collections);
     threads.repeat(() -> agreeOnVersion(storage.versions(), collections));
     rebalancer.ifPresent(present -> present.nodes().announceZone());
@@ -166,6 +171,8 @@ public final class NodeAssembly {
         rebalancer,
         backups,
         staged,
+        jobs,
+        storage::dataDirectories,
         closer);
   }
 
@@ -220,7 +227,8 @@ public final class NodeAssembly {
       PeerRequestHandler requests,
       NodeStorage storage,
       CollectionLifecycle lifecycle,
-      SplitParticipant participant) {
+      SplitParticipant participant,
+      Jobs jobs) {
     StateOffers offers = StateOffers.open(storage.directory());
     threads.repeat(offers::endAbandoned);
     ShardRequestHandler reads =
@@ -228,7 +236,7 @@ public final class NodeAssembly {
     closer.add(reads::close);
     threads.repeat(reads::endAbandoned);
     requests.begin(
-        lifecycle, storage.collections(), offers, reads, storage.prepared(), participant);
+        lifecycle, storage.collections(), offers, reads, storage.prepared(), participant, jobs);
   }
 
   /** A node whose new release cannot open a collection stays able to go back to the former one. */

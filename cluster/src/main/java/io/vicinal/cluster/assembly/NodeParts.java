@@ -4,6 +4,7 @@ import io.vicinal.cluster.backup.BackupRestore;
 import io.vicinal.cluster.backup.StagedCollections;
 import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.collection.OpenCollections;
+import io.vicinal.cluster.job.Jobs;
 import io.vicinal.cluster.metadata.MetadataLog;
 import io.vicinal.cluster.node.Closer;
 import io.vicinal.cluster.rebalance.Rebalancer;
@@ -12,6 +13,9 @@ import io.vicinal.cluster.split.SplitCoordinator;
 import io.vicinal.cluster.upgrade.VersionAgreement;
 import io.vicinal.core.encryption.KeyRing;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Supplier;
 
 /**
  * The features of a running node, which the facade calls.
@@ -31,6 +35,8 @@ public record NodeParts(
     Optional<Rebalancer> rebalancer,
     BackupRestore backups,
     StagedCollections staged,
+    Jobs jobs,
+    Supplier<Set<UUID>> dataDirectories,
     Closer closer) {
   /** The log of the catalog. */
   public MetadataLog metadata() {

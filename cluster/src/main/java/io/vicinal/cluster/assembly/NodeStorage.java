@@ -10,6 +10,9 @@ import io.vicinal.cluster.upgrade.VersionAgreement;
 import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.encryption.KeyRing;
 import io.vicinal.core.io.StorageDirectory;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.UUID;
 
 /**
  * What a starting node has before it has reached any other: its files, and the means to open logs.
@@ -33,5 +36,11 @@ record NodeStorage(
 
   PreparedFiles prepared() {
     return new PreparedFiles(directory());
+  }
+
+  Set<UUID> dataDirectories() {
+    Set<UUID> all = new HashSet<>(known.directories());
+    all.add(identity.directory());
+    return all;
   }
 }

@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.collection.OpenCollections;
+import io.vicinal.cluster.job.Jobs;
 import io.vicinal.cluster.membership.JoinHandshake;
 import io.vicinal.cluster.metadata.MetadataLog;
 import io.vicinal.cluster.peer.OfferedState.Part;
@@ -47,7 +48,8 @@ final class PeerRequestHandler implements PeerHandler {
       StateOffers offers,
       ShardRequestHandler answers,
       PreparedFiles prepared,
-      SplitParticipant participant) {
+      SplitParticipant participant,
+      Jobs jobs) {
     private CompletableFuture<Applied> lead(PeerRequest request) {
       return request.group().equals(lifecycle.metadata().cluster())
           ? lifecycle.metadata().answer(request)
@@ -108,8 +110,9 @@ final class PeerRequestHandler implements PeerHandler {
       StateOffers offers,
       ShardRequestHandler answers,
       PreparedFiles prepared,
-      SplitParticipant participant) {
-    opened = new Opened(lifecycle, collections, offers, answers, prepared, participant);
+      SplitParticipant participant,
+      Jobs jobs) {
+    opened = new Opened(lifecycle, collections, offers, answers, prepared, participant, jobs);
     handshake.begin(lifecycle);
   }
 
@@ -149,6 +152,7 @@ final class PeerRequestHandler implements PeerHandler {
         }
         yield done(NOTHING);
       }
+      case JOBS -> done(opened().jobs().answer(request.body()));
       case CATALOG -> done(started(metadata).sendCatalog(request));
       case VERSIONS -> done(versions.answer(VersionMessage.decode(request.body())).encode());
       case INTRODUCE -> done(handshake.answer(request).encode());

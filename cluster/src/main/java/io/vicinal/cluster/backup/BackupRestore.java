@@ -38,15 +38,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Backs up snapshots, and restores collections from snapshots and backups. Files are copied first,
  * without blocking anything; one change of the catalog then makes them a collection. Thread safe.
  */
 public final class BackupRestore {
-  private static final Logger logger = LoggerFactory.getLogger(BackupRestore.class);
 
   private final CollectionLifecycle lifecycle;
   private final OpenCollections collections;
@@ -156,12 +153,30 @@ public final class BackupRestore {
       BackupStore backups, String backup, String name, Existing existing) {
     Backup chosen = backups.find(SnapshotAddress.of(backup));
     Optional<CatalogEntry> unused = replaced(name, existing);
+    requireRoom(List.of(chosen));
     CollectionSpec spec = chosen.spec().named(name);
     return createWith(
         spec,
         () -> replaced(name, existing),
         files -> placeHere(files, spec.shards()),
         files -> copy(backups, chosen, files));
+  }
+
+  /** Refuses at once what would fill the disk after hours. */
+  private void requireRoom(List<Backup> backups) {
+    long needed = backups.stream().mapToLong(Backup::bytes).sum();
+    long free = preparedFiles.directory().freeBytes();
+    if (needed > free) {
+      throw new VicinalException(
+          ErrorCode.STORAGE_FAILURE,
+          "the restore needs "
+              + needed
+              + " bytes in "
+              + preparedFiles.directory().location()
+              + ", which has "
+              + free
+              + " free; ask a larger node, or restore and balance one collection at a time");
+    }
   }
 
   private void copy(BackupStore backups, Backup backup, UUID files) {
@@ -175,6 +190,7 @@ public final class BackupRestore {
     peers.requireAllKnow(
         RestoredFormats.versionOf(preparedFiles.directory(files), backup.spec().schema()),
         "backup '" + backup.address() + "'");
+    backups.progress().checkCancelled();
   }
 
   /** Refuses a backup of a cluster while some node is of a release that has none. */
@@ -191,6 +207,7 @@ public final class BackupRestore {
    */
   void restoreBackups(BackupStore backups, List<Backup> all, Existing existing, Runnable verified) {
     all.forEach(backup -> replaced(backup.spec().name(), existing));
+    requireRoom(all);
     Queue<UUID> waiting = new ArrayDeque<>();
     try {
       for (Backup backup : all) {
@@ -223,7 +240,7 @@ public final class BackupRestore {
         done.add(spec.name());
       }
     } finally {
-      waiting.forEach(this::release);
+      waiting.forEach(preparedFiles::release);
     }
   }
 
@@ -243,28 +260,11 @@ public final class BackupRestore {
   }
 
   private Backup backUpLayout(CollectionLayout source, Snapshot chosen, BackupStore backups) {
-    UUID links = UUID.randomUUID();
-    try {
-      return backups.create(
-          source.spec(),
-          chosen,
-          () -> {
-            for (int shard = 0; shard < source.shards().size(); shard++) {
-              preparedFiles.prepare(links, shard, source.shards().get(shard), chosen, List.of());
-            }
-            return preparedFiles.directory(links);
-          });
-    } finally {
-      release(links);
-    }
-  }
-
-  private void release(UUID links) {
-    try {
-      preparedFiles.delete(links);
-    } catch (RuntimeException e) {
-      logger.warn("files of snapshots that were copied stay until the next start", e);
-    }
+    return backups.createFrom(
+        source.spec(),
+        chosen,
+        new SnapshotSource(
+            source, () -> entry(source), chosen, backups, preparedFiles, self, peers));
   }
 
   /** Other nodes know nothing of the restoration before it is done. */

@@ -3,6 +3,7 @@ package io.vicinal.cluster.backup;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.StagedName;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.collection.CollectionLayout;
@@ -10,10 +11,8 @@ import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.metadata.ApiKeys;
 import io.vicinal.cluster.metadata.Federations;
 import io.vicinal.cluster.metadata.MetadataLog;
-import io.vicinal.cluster.node.Closer;
 import io.vicinal.cluster.snapshot.ShardedSnapshots;
 import io.vicinal.core.access.ApiKey;
-import io.vicinal.core.backup.Backup;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.backup.ClusterBackup;
 import io.vicinal.core.catalog.FederationEntry;
@@ -88,35 +87,64 @@ public final class ClusterBackups {
             all.stream().map(CollectionLayout::snapshots).toList(),
             name,
             Optional.of(LONGEST_COPY));
-    Closer undoing = new Closer();
+    Map<String, Instant> moments = new TreeMap<>();
+    for (int i = 0; i < all.size(); i++) {
+      moments.put(all.get(i).spec().name(), snapshots.get(i).createdAt());
+    }
+    ClusterBackup backup =
+        new ClusterBackup(
+            name,
+            wanted.createdAt(),
+            moments,
+            contents.keys(),
+            contents.aliases(),
+            contents.federations());
     try {
       if (!contents().equals(contents)) {
         throw new VicinalException(
             ErrorCode.UNAVAILABLE,
             "the catalog changed while cluster backup '" + name + "' was begun; try again");
       }
-      Map<String, Instant> moments = new TreeMap<>();
+      store.clusters().begin(backup);
       for (int i = 0; i < all.size(); i++) {
-        Backup part = backupRestore.backUp(all.get(i), snapshots.get(i), store);
-        undoing.add(() -> store.delete(part.address()));
-        moments.put(part.spec().name(), part.snapshot().createdAt());
+        backupRestore.backUp(all.get(i), snapshots.get(i), store);
       }
-      ClusterBackup backup =
-          new ClusterBackup(
-              name,
-              wanted.createdAt(),
-              moments,
-              contents.keys(),
-              contents.aliases(),
-              contents.federations());
       store.clusters().add(backup);
       return backup;
-    } catch (RuntimeException e) {
-      undoing.runAfter(e);
-      throw e;
     } finally {
       all.forEach(collection -> deleteSnapshot(collection, name));
+      end(backup);
     }
+  }
+
+  private void end(ClusterBackup backup) {
+    try {
+      store.clusters().end(backup);
+    } catch (VicinalException e) {
+      logger.warn(
+          "the next cluster backup cleans up after '{}': {}", backup.name(), e.getMessage());
+    }
+  }
+
+  /**
+   * Deletes the snapshots and parts that an interrupted backup has left, if any, which frees its
+   * name. No node may still be making it. Its chunks stay in an object store, to be reused.
+   */
+  public void discardUnfinished(String name) {
+    store.clusters().findUnfinished(name).ifPresent(this::discard);
+  }
+
+  private void discard(ClusterBackup backup) {
+    lifecycle.catchUp();
+    for (SnapshotAddress part : backup.parts()) {
+      if (lifecycle.entry(part.collection()).isPresent()) {
+        CollectionLayout collection = lifecycle.find(part.collection());
+        part.named(collection.follow(layout -> layout.snapshots().latest()))
+            .filter(found -> found.createdAt().equals(backup.collections().get(part.collection())))
+            .ifPresent(found -> deleteSnapshot(collection, found.name()));
+      }
+    }
+    store.clusters().end(backup);
   }
 
   private Contents contents() {

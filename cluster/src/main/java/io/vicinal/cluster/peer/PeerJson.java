@@ -11,13 +11,13 @@ import java.nio.ByteBuffer;
  * What nodes tell each other in JSON: records, by the names of their components. What a newer
  * release adds is passed over.
  */
-final class PeerJson {
+public final class PeerJson {
   private static final ObjectMapper JSON =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
   private PeerJson() {}
 
-  static ByteBuffer encode(Record value) {
+  public static ByteBuffer encode(Record value) {
     try {
       return ByteBuffer.wrap(JSON.writeValueAsBytes(value));
     } catch (IOException e) {
@@ -25,7 +25,7 @@ final class PeerJson {
     }
   }
 
-  static <T extends Record> T decode(ByteBuffer bytes, Class<T> type) {
+  public static <T extends Record> T decode(ByteBuffer bytes, Class<T> type) {
     byte[] array = new byte[bytes.remaining()];
     bytes.duplicate().get(array);
     try {

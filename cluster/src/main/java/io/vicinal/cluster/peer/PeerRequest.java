@@ -88,6 +88,8 @@ public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
     CUT(24),
     /** To send the catalog; the body has the members of its log, sorted, with commas between. */
     CATALOG(25),
+    /** To list or cancel jobs of the asked node; {@code Jobs} says more. */
+    JOBS(40),
     /**
      * To write batches without patches and conditions, all or none; the body is an entry of them.
      * Nodes know it that know {@link #WITH_WRITE_ALL}.

@@ -8,6 +8,8 @@ import io.vicinal.core.io.StorageDirectory;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The files of collections that are about to be restored or split, or copied to a backup. They are
@@ -16,6 +18,7 @@ import java.util.stream.Stream;
  * that the catalog does not name.
  */
 public record PreparedFiles(StorageDirectory directory) {
+  private static final Logger logger = LoggerFactory.getLogger(PreparedFiles.class);
   private static final String PREFIX = "restored-";
 
   /**
@@ -43,6 +46,15 @@ public record PreparedFiles(StorageDirectory directory) {
   public void delete(UUID collection) {
     if (directory.subdirectories().contains(name(collection))) {
       directory.deleteSubdirectory(name(collection));
+    }
+  }
+
+  /** As {@link #delete}, where a failure is to be logged only. */
+  public void release(UUID collection) {
+    try {
+      delete(collection);
+    } catch (RuntimeException e) {
+      logger.warn("files of snapshots that were copied stay until the next start", e);
     }
   }
 

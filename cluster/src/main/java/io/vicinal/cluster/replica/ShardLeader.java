@@ -87,6 +87,7 @@ record ShardLeader(
           SEARCH,
           PREPARE_SHARD,
           DISCARD_PREPARED,
+          JOBS,
           PREPARE_SPLIT,
           DIVIDE,
           HAS_LOG ->

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param group of the shard's log
  */
-record StateDownload(Peers peers, String node, UUID group) {
+public record StateDownload(Peers peers, String node, UUID group) {
   private static final Logger logger = LoggerFactory.getLogger(StateDownload.class);
 
   /** Copies a snapshot from the first of some nodes that runs, and has it undamaged. */
@@ -54,7 +54,7 @@ record StateDownload(Peers peers, String node, UUID group) {
    * @param target empty, but for the subdirectories of a copy that was interrupted
    * @param former another state, which does not change meanwhile, and whose segments may be shared
    */
-  void fetch(ByteBuffer what, StorageDirectory target, Optional<StorageDirectory> former) {
+  public void fetch(ByteBuffer what, StorageDirectory target, Optional<StorageDirectory> former) {
     OfferedState offered = OfferedState.decode(ask(Kind.OFFER_STATE, what));
     try {
       List<String> names = offered.subdirectories();

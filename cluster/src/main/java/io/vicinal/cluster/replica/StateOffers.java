@@ -1,6 +1,7 @@
 package io.vicinal.cluster.replica;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.peer.OfferedState;
 import io.vicinal.cluster.peer.OfferedState.Part;
@@ -58,8 +59,16 @@ public final class StateOffers {
   public OfferedState offer(LocalShard shard, ByteBuffer wanted) {
     if (wanted.hasRemaining()) {
       SnapshotCopy copy = SnapshotCopy.decode(wanted, SnapshotCopy.class);
-      return offer(
-          state -> shard.snapshots().copy(copy.snapshot().toSnapshot(), state, copy.toInherited()));
+      Snapshot snapshot = copy.snapshot().toSnapshot();
+      if (shard.snapshots().list().stream()
+          .noneMatch(
+              each ->
+                  each.name().equals(snapshot.name())
+                      && each.createdAt().equals(snapshot.createdAt()))) {
+        // Another node may have just made it.
+        awaitLatest(shard);
+      }
+      return offer(state -> shard.snapshots().copy(snapshot, state, copy.toInherited()));
     }
     if (shard.appliedSequence() > 0) {
       // Others begin their logs behind it. Before the first entry they need it to have a leader.

@@ -9,6 +9,7 @@ import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.manifest.ChecksummedJson;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
@@ -77,6 +78,11 @@ public final class MembersFile {
   /** The identity of a node's data directory, if it has introduced itself. */
   public Optional<UUID> directoryOf(String node) {
     return Optional.ofNullable(content.directories().get(node));
+  }
+
+  /** The identities of the data directories of all nodes that have introduced themselves. */
+  public Set<UUID> directories() {
+    return Set.copyOf(content.directories().values());
   }
 
   /** Notes the identity of a node's data directory. */

@@ -143,6 +143,28 @@ class ClusterBackupsTest {
     }
   }
 
+  @Test
+  void discardsWhatACrashLeftButNoNamesake() {
+    List<FaultyDirectory> crashed = new ArrayList<>();
+    disk.before(
+        FaultyDirectory.Operation.RENAME,
+        () -> crashed.add(disk.afterPowerFailure(Unsynced.KEPT, 0)));
+    backUp(store);
+    target.createCollection(odd.spec().named("other")).createSnapshot("monday", Optional.empty());
+
+    // Before the document of the second part.
+    try (BackupStore again = store(crashed.get(2))) {
+      target.backUp("other@monday", again);
+      assertThat(again.list()).hasSize(2);
+      target.clusterBackups(again).discardUnfinished("monday");
+
+      assertThat(again.list())
+          .extracting(each -> "" + each.address())
+          .containsExactly("other@monday");
+      assertThat(again.clusters().unfinished()).isEmpty();
+    }
+  }
+
   private FaultyDirectory backupsOfOdd() {
     return disk.subdirectory("collections").subdirectory("odd");
   }

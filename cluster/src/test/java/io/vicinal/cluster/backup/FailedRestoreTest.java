@@ -13,7 +13,10 @@ import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.SimulatedDatabase;
 import io.vicinal.cluster.raft.SimulatedReplicatedLogs;
 import io.vicinal.cluster.replica.PreparedFiles;
+import io.vicinal.core.backup.BackupStore;
+import io.vicinal.core.backup.Compression;
 import io.vicinal.core.catalog.Catalog;
+import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.FaultyDirectory.Unsynced;
 import io.vicinal.core.io.ForwardingDirectory;
@@ -88,6 +91,22 @@ class FailedRestoreTest {
       assertRefused(ErrorCode.UNKNOWN_OUTCOME, () -> restore(database), "was restored");
 
       assertReplaced(replaced);
+    }
+  }
+
+  @Test
+  void aBackupThatCannotFitIsRefusedBeforeItIsRead() {
+    try (ShardedDatabase database = open(disk, logs);
+        BackupStore store =
+            BackupStore.open(FaultyDirectory.create(), Compression.NONE, Encryption.NONE)) {
+      fill(database);
+      long bytes = database.backUp("points@one", store).bytes();
+      disk.capacity(bytes);
+      assertRefused(
+          ErrorCode.STORAGE_FAILURE,
+          () -> database.restoreBackup(store, "points@one", "copy", Existing.KEPT),
+          "needs " + bytes + " bytes");
+      disk.capacity(Long.MAX_VALUE);
     }
   }
 

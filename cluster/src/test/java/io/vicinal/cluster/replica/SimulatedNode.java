@@ -356,6 +356,7 @@ final class SimulatedNode {
           SEARCH,
           PREPARE_SHARD,
           DISCARD_PREPARED,
+          JOBS,
           FREEZE,
           PREPARE_SPLIT,
           DIVIDE,

@@ -46,7 +46,19 @@ public record Backup(
     return files.stream().mapToLong(BackupFile::length).sum();
   }
 
+  /** Makes the names of its files durable, in a directory that has them all. */
+  void syncDirectories(StorageDirectory top) {
+    files.stream()
+        .map(BackupFile::directories)
+        .distinct()
+        .forEach(directories -> BackupFile.home(top, directories).sync());
+  }
+
   void write(StorageDirectory home) {
+    ChecksummedJson.write(home, FILE, toJson());
+  }
+
+  ObjectNode toJson() {
     ObjectNode json = ChecksummedJson.create();
     json.put("formatVersion", VERSIONS.newest());
     json.put("snapshot", snapshot.name());
@@ -57,12 +69,15 @@ public record Backup(
     SpecJson.write(spec, json.putObject("collection").put("formatVersion", SpecJson.version(spec)));
     ArrayNode list = json.putArray("files");
     files.forEach(file -> file.write(list.addObject()));
-    ChecksummedJson.write(home, FILE, json);
+    return json;
   }
 
   static Backup read(StorageDirectory home) {
     String location = home.location() + "/" + FILE;
-    StoredJson json = StoredJson.of(ChecksummedJson.read(home, FILE), location);
+    return ofJson(StoredJson.of(ChecksummedJson.read(home, FILE), location), location);
+  }
+
+  static Backup ofJson(StoredJson json, String location) {
     json.requireVersion(VERSIONS);
     StoredJson collection = json.object("collection");
     if (collection.node().has("formatVersion")) {
@@ -85,5 +100,13 @@ public record Backup(
     } catch (IllegalArgumentException | VicinalException e) {
       throw new DamagedFileException(location, 0, "what a collection is made of", "" + e, e);
     }
+  }
+
+  /** Refuses a document that was moved to the place of another. */
+  Backup requireAt(SnapshotAddress expected, String location) {
+    if (!address().equals(expected)) {
+      throw new DamagedFileException(location, 0, "backup " + expected, "" + address());
+    }
+    return this;
   }
 }

@@ -16,10 +16,10 @@ public final class BackupCheck {
   private static final String REMEDY = "delete the backup, and make another one";
 
   private final Examination examination;
-  private final BackupShelf shelf;
-  private final FileCopy reader = new FileCopy(() -> {});
+  private final DirectoryShelf shelf;
+  private final FileCopy reader = new FileCopy(new Progress(), () -> {});
 
-  private BackupCheck(Examination examination, BackupShelf shelf) {
+  private BackupCheck(Examination examination, DirectoryShelf shelf) {
     this.examination = examination;
     this.shelf = shelf;
   }
@@ -36,22 +36,18 @@ public final class BackupCheck {
         .read(
             directory.location() + "/" + file,
             "copy it from another directory of backups: it is the same in all",
-            () -> BackupShelf.inspect(directory))
+            () -> DirectoryShelf.inspect(directory))
         .ifPresent(shelf -> new BackupCheck(examination, shelf).checkAll(directory));
   }
 
   private void checkAll(StorageDirectory directory) {
-    for (String name : ClusterShelf.names(directory)) {
+    for (String name : ClusterShelf.names(shelf)) {
       String file = ClusterShelf.file(name);
       examination.count(directory, file);
       examination.verify(
-          directory.location() + "/" + file,
-          REMEDY,
-          () -> ClusterShelf.read(name, shelf, directory));
+          directory.location() + "/" + file, REMEDY, () -> ClusterShelf.read(name, shelf));
     }
-    for (String collection : shelf.collections()) {
-      shelf.addresses(collection).forEach(this::check);
-    }
+    shelf.addresses().forEach(this::check);
   }
 
   private void check(SnapshotAddress address) {

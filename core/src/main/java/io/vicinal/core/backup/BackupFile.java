@@ -15,13 +15,25 @@ import java.util.Locale;
  * @param length of its content in bytes
  * @param sha256 of its content, as 64 hexadecimal digits
  * @param compression how the content is stored
+ * @param chunks the objects that hold its content, in order; none in a directory
  */
 record BackupFile(
-    List<String> directories, String name, long length, String sha256, Compression compression) {
+    List<String> directories,
+    String name,
+    long length,
+    String sha256,
+    Compression compression,
+    List<String> chunks) {
   private static final String SEPARATOR = "/";
 
   BackupFile {
     directories = List.copyOf(directories);
+    chunks = List.copyOf(chunks);
+  }
+
+  BackupFile(
+      List<String> directories, String name, long length, String sha256, Compression compression) {
+    this(directories, name, length, sha256, compression, List.of());
   }
 
   /** The name under which the backup has it. */
@@ -52,6 +64,9 @@ record BackupFile(
     json.put("length", length);
     json.put("sha256", sha256);
     json.put("compression", compression.name().toLowerCase(Locale.ROOT));
+    if (!chunks.isEmpty()) {
+      chunks.forEach(json.putArray("chunks")::add);
+    }
   }
 
   static BackupFile read(StoredJson json) {
@@ -65,7 +80,8 @@ record BackupFile(
         path.get(last),
         json.number("length"),
         json.text("sha256"),
-        compression(json));
+        compression(json),
+        ObjectLayout.chunkNames(json));
   }
 
   private static Compression compression(StoredJson json) {

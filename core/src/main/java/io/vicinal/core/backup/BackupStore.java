@@ -9,55 +9,62 @@ import io.vicinal.core.catalog.DataDirectory;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.encryption.KeyEncryptionKey;
 import io.vicinal.core.encryption.KeyRing;
+import io.vicinal.core.io.AppendableFile;
+import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.DirectoryLock;
 import io.vicinal.core.io.FileSystemDirectory;
+import io.vicinal.core.io.ObjectStore;
 import io.vicinal.core.io.StorageDirectory;
+import java.io.OutputStream;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Copies of snapshots in a directory that is on another disk than the database. Each can be
- * restored, and deleted, without the others. What several have in common is written once, where the
- * disk has hard links: a backup of every day takes as much as was changed since that of the day
- * before. The format is in {@code docs/format/backup.md}.
+ * Copies of snapshots, in a directory on another disk than the database or in an object store. Each
+ * can be restored, and deleted, without the others. What several have in common is written once: a
+ * daily backup takes as much as was changed since the day before. The format is in {@code
+ * docs/format/backup.md}.
  *
- * <p>One process at a time has it open. Thread safe: several backups can be made, read and deleted
- * at once, and who wants one that another is at is told to try again.
+ * <p>One process at a time has a directory open; an object store is shared. Thread safe: several
+ * backups can be made, read and deleted at once, and who wants one that another is at is told to
+ * try again.
  */
 public final class BackupStore implements AutoCloseable {
   /** The directory of the only shard of an embedded collection. */
   public static final String FIRST_SHARD = "shard-0";
 
-  private final DirectoryLock lock;
-  private final KeyRing keys;
   private final BackupShelf shelf;
-  private final ClusterShelf clusters;
+  private final StoreAccess access;
+  private final Consumer<KeyEncryptionKey> keyRotation;
   private final Compression compression;
-  private final FileCopy copier = new FileCopy(this::requireOpen);
+  private final FileCopy copier;
 
-  /** Held for reading by whoever uses the directory, and for writing by who closes it. */
-  private final ReadWriteLock use = new ReentrantReadWriteLock();
+  /** The files of a snapshot, which need not be on the local disk all at once. */
+  public interface Source {
+    /** Passes on directories, each with the subdirectories of some shards. */
+    void forEachPart(Consumer<StorageDirectory> copy);
+  }
 
-  /** Backups that are being written, read or deleted. */
-  private final Set<SnapshotAddress> busy = ConcurrentHashMap.newKeySet();
-
-  private volatile boolean closed;
-
-  private BackupStore(DirectoryLock lock, KeyRing keys, Compression compression) {
-    this.lock = lock;
-    this.keys = keys;
-    this.shelf = BackupShelf.open(keys.files());
-    this.clusters = new ClusterShelf(this, shelf, keys.files());
+  private BackupStore(
+      BackupShelf shelf,
+      StoreAccess access,
+      Consumer<KeyEncryptionKey> keyRotation,
+      Compression compression,
+      Progress progress) {
+    this.shelf = shelf;
+    this.access = access;
+    this.keyRotation = keyRotation;
     this.compression = compression;
+    this.copier = new FileCopy(progress, access::requireOpen);
   }
 
   /**
@@ -80,11 +87,48 @@ public final class BackupStore implements AutoCloseable {
     DataDirectory.BACKUPS.require(directory);
     DirectoryLock lock = directory.lock();
     try {
-      return new BackupStore(lock, encryption.open(directory), compression);
+      KeyRing keys = encryption.open(directory);
+      return new BackupStore(
+          DirectoryShelf.open(keys.files()),
+          new StoreAccess(directory.location(), Optional.of(lock)),
+          keys::rotate,
+          compression,
+          new Progress());
     } catch (RuntimeException e) {
       lock.close();
       throw e;
     }
+  }
+
+  /**
+   * The backups in an object store, to which this sends no request yet. The first backup settles
+   * whether it is encrypted, and only {@link #changeKey} puts it under another key.
+   *
+   * @param executor runs the requests that overlap, a few for each backup that is copied
+   */
+  public static BackupStore of(
+      ObjectStore store,
+      Compression compression,
+      Encryption encryption,
+      Executor executor,
+      InstantSource clock) {
+    EncryptedObjects objects = new EncryptedObjects(store, encryption);
+    return new BackupStore(
+        new ObjectShelf(objects, executor, clock),
+        new StoreAccess(store.location(), Optional.empty()),
+        objects::changeKey,
+        compression,
+        new Progress());
+  }
+
+  /** A view of this store whose work can be watched and cancelled. Closing one closes both. */
+  public BackupStore reportingTo(Progress progress) {
+    return new BackupStore(shelf.viewFor(progress), access, keyRotation, compression, progress);
+  }
+
+  /** That of the work done through this view. */
+  public Progress progress() {
+    return copier.progress();
   }
 
   /**
@@ -96,74 +140,72 @@ public final class BackupStore implements AutoCloseable {
    * @throws VicinalException {@link ErrorCode#SNAPSHOT_EXISTS} when there is such a backup
    */
   public Backup create(CollectionSpec spec, Snapshot snapshot, Supplier<StorageDirectory> files) {
+    return createFrom(spec, snapshot, copy -> copy.accept(files.get()));
+  }
+
+  /** As {@link #create}, part by part. */
+  public Backup createFrom(CollectionSpec spec, Snapshot snapshot, Source source) {
     SnapshotAddress address = new SnapshotAddress(spec.name(), snapshot.name());
-    clusters.requireNone(snapshot.name());
-    return alone(
+    progress().begin("backing up " + address);
+    clusters().requireNone(snapshot.name());
+    return access.alone(
         address,
         () -> {
-          StorageDirectory home = using(() -> shelf.create(address));
+          BackupShelf.Writer writer = access.call(() -> shelf.begin(address, compression, copier));
           try {
-            // This reads the whole snapshot: who closes the store does not wait for it.
-            StorageDirectory source = files.get();
-            return using(() -> write(spec, snapshot, source, home));
+            List<BackupFile> files = new ArrayList<>();
+            // The source reads the whole snapshot: who closes the store does not wait for that.
+            source.forEachPart(part -> access.run(() -> files.addAll(copy(part, writer))));
+            Backup backup = new Backup(spec, snapshot, files, writer.addedBytes());
+            access.run(() -> writer.commit(backup));
+            return backup;
           } catch (RuntimeException e) {
-            deleteAfter(e, address);
+            abortAfter(e, writer);
             throw e;
           }
         });
   }
 
-  private Backup write(
-      CollectionSpec spec, Snapshot snapshot, StorageDirectory files, StorageDirectory home) {
-    BackupWriter writer = new BackupWriter(copier, compression, filesOf(spec.name()));
-    writer.copy(files, home);
-    Backup backup = new Backup(spec, snapshot, writer.files(), writer.addedBytes());
-    backup.write(home);
-    return backup;
+  private List<BackupFile> copy(StorageDirectory part, BackupShelf.Writer writer) {
+    List<SourceFile> files = filesIn(part, List.of());
+    files.forEach(file -> progress().addTotal(file.home().length(file.name())));
+    return files.stream()
+        .map(file -> writer.add(file.home(), file.directories(), file.name()))
+        .toList();
   }
 
-  /** Where the files of the backups of a collection are. Those of damaged ones are left out. */
-  private Map<BackupFile, StorageDirectory> filesOf(String collection) {
-    Map<BackupFile, StorageDirectory> files = new HashMap<>();
-    for (SnapshotAddress address : shelf.addresses(collection)) {
-      shelf
-          .read(address)
-          .readable()
-          .ifPresent(
-              backup -> backup.files().forEach(file -> files.put(file, shelf.home(address))));
+  private record SourceFile(StorageDirectory home, List<String> directories, String name) {}
+
+  private static List<SourceFile> filesIn(StorageDirectory home, List<String> directories) {
+    List<SourceFile> files = new ArrayList<>();
+    home.list().forEach(name -> files.add(new SourceFile(home, directories, name)));
+    for (String name : home.subdirectories()) {
+      List<String> deeper = new ArrayList<>(directories);
+      deeper.add(name);
+      files.addAll(filesIn(home.subdirectory(name), deeper));
     }
     return files;
   }
 
-  private void deleteAfter(RuntimeException cause, SnapshotAddress address) {
+  private void abortAfter(RuntimeException cause, BackupShelf.Writer writer) {
     try {
-      using(
-          () -> {
-            shelf.delete(address);
-            return address;
-          });
+      access.run(writer::abort);
     } catch (RuntimeException e) {
-      // The next opening deletes it.
+      // What is left is treated as after a crash.
       cause.addSuppressed(e);
     }
   }
 
   /** What there is, by collection, the oldest first; those that cannot be read come last. */
   public List<ShelvedBackup> list() {
-    return using(
-        () -> {
-          List<ShelvedBackup> all = new ArrayList<>();
-          shelf.collections().forEach(collection -> all.addAll(list(collection)));
-          return all;
-        });
+    return list(address -> true);
   }
 
-  private List<ShelvedBackup> list(String collection) {
-    return shelf.addresses(collection).stream()
-        .map(shelf::read)
-        // Not one that was deleted meanwhile.
-        .filter(each -> each.readable().isPresent() || shelf.has(each.address()))
-        .sorted(Comparator.comparing(ShelvedBackup::createdAt))
+  private List<ShelvedBackup> list(Predicate<SnapshotAddress> wanted) {
+    return access.call(() -> shelf.list(wanted)).stream()
+        .sorted(
+            Comparator.comparing((ShelvedBackup each) -> each.address().collection())
+                .thenComparing(ShelvedBackup::createdAt))
         .toList();
   }
 
@@ -175,23 +217,17 @@ public final class BackupStore implements AutoCloseable {
    *     what is wrong with it
    */
   public Backup find(SnapshotAddress address) {
-    return using(
-        () -> {
-          if (shelf.has(address)) {
-            ShelvedBackup found = shelf.read(address);
-            if (found.readable().isPresent() || shelf.has(address)) {
-              return found.orThrow();
-            }
-          }
-          // One that cannot be read may be the one that is meant.
-          List<Backup> known =
-              list(address.collection()).stream().map(ShelvedBackup::orThrow).toList();
-          Snapshot chosen = address.choose(known.stream().map(Backup::snapshot).toList());
-          return known.stream()
-              .filter(each -> each.snapshot().equals(chosen))
-              .findFirst()
-              .orElseThrow();
-        });
+    Optional<ShelvedBackup> named = access.call(() -> shelf.find(address));
+    if (named.isPresent()) {
+      return named.get().orThrow();
+    }
+    // One that cannot be read may be the one that is meant.
+    List<Backup> known =
+        list(each -> each.collection().equals(address.collection())).stream()
+            .map(ShelvedBackup::orThrow)
+            .toList();
+    Snapshot chosen = address.choose(known.stream().map(Backup::snapshot).toList());
+    return known.stream().filter(each -> each.snapshot().equals(chosen)).findFirst().orElseThrow();
   }
 
   /**
@@ -201,13 +237,29 @@ public final class BackupStore implements AutoCloseable {
    *     ErrorCode#DAMAGED_FILE} naming the first file that is not what was copied
    */
   public void verify(Backup backup) {
-    using(
-        backup.address(),
-        () -> {
-          StorageDirectory home = shelf.require(backup.address());
-          backup.files().forEach(file -> copier.verify(file.home(home), file));
-          return backup;
-        });
+    reading(
+        "verifying",
+        backup,
+        () ->
+            verifyEach(
+                backup.files(),
+                file ->
+                    shelf.read(backup.address(), file, OutputStream.nullOutputStream(), copier)));
+  }
+
+  /** Throws the first damage after the last item: later backups avoid all that is found. */
+  static <T> void verifyEach(List<T> items, Consumer<T> verification) {
+    List<DamagedFileException> damage = new ArrayList<>();
+    for (T item : items) {
+      try {
+        verification.accept(item);
+      } catch (DamagedFileException e) {
+        damage.add(e);
+      }
+    }
+    if (!damage.isEmpty()) {
+      throw damage.get(0);
+    }
   }
 
   /**
@@ -216,16 +268,33 @@ public final class BackupStore implements AutoCloseable {
    * @throws VicinalException as {@link #verify} does
    */
   public void restore(Backup backup, StorageDirectory target) {
+    reading(
+        "restoring",
+        backup,
+        () -> {
+          for (BackupFile file : backup.files()) {
+            try (AppendableFile copy = file.home(target).create(file.name())) {
+              shelf.read(backup.address(), file, new FileSink(copy), copier);
+              copy.sync();
+            }
+          }
+          backup.syncDirectories(target);
+        });
+  }
+
+  private void reading(String purpose, Backup backup, Runnable work) {
+    progress().begin(purpose + " " + backup.address());
+    progress().addTotal(backup.bytes());
     using(
         backup.address(),
         () -> {
-          StorageDirectory home = shelf.require(backup.address());
-          backup.files().forEach(file -> copier.restore(file.home(home), file, file.home(target)));
-          backup.files().stream()
-              .map(BackupFile::directories)
-              .distinct()
-              .forEach(directories -> BackupFile.home(target, directories).sync());
-          return backup;
+          try {
+            work.run();
+          } catch (DamagedFileException e) {
+            // Another node may have deleted it meanwhile.
+            require(backup.address());
+            throw e;
+          }
         });
   }
 
@@ -236,84 +305,68 @@ public final class BackupStore implements AutoCloseable {
    *     ErrorCode#INVALID_ARGUMENT} when it is a part of the backup of a cluster
    */
   public void delete(SnapshotAddress address) {
-    clusters.unlessNeeded(address, () -> remove(address));
+    clusters().unlessNeeded(address, () -> using(address, () -> shelf.delete(address)));
   }
 
-  private void remove(SnapshotAddress address) {
-    using(
-        address,
-        () -> {
-          StorageDirectory unused = shelf.require(address);
-          shelf.delete(address);
-          return address;
-        });
+  /**
+   * Frees what deleted and failed backups have left in an object store. It is safe beside running
+   * backups, whose collections it skips.
+   *
+   * @param collections those just backed up. In others, what failed backups have uploaded stays for
+   *     a day, to be resumed
+   */
+  public void collectGarbage(Set<String> collections) {
+    progress().begin("deleting unused chunks");
+    access.run(() -> shelf.collectGarbage(collections, copier));
   }
 
   /** The backups of whole clusters, which consist of those above. */
   public ClusterShelf clusters() {
-    return clusters;
+    return new ClusterShelf(this, shelf, access);
+  }
+
+  /** Reads which replicas of a collection were backed up last. */
+  public ReplicaHints replicaHints(String collection) {
+    return ReplicaHints.read(access.isShared() ? Optional.of(shelf) : Optional.empty(), collection);
   }
 
   /** Whether its directory is still there, and not another in its place: a disk can be removed. */
   public boolean isPresent() {
-    return lock.isPresent();
+    return access.isPresent();
   }
 
   /** Puts an encrypted store under another key; see {@link KeyRing#rotate}. */
   public void changeKey(KeyEncryptionKey key) {
-    using(
-        () -> {
-          keys.rotate(key);
-          return key;
-        });
+    access.run(() -> keyRotation.accept(key));
   }
 
   /** Ends what is being copied, and lets other processes use the directory; idempotent. */
   @Override
   public void close() {
-    closed = true;
-    use.writeLock().lock();
-    try {
-      lock.close();
-    } finally {
-      use.writeLock().unlock();
-    }
+    access.close();
   }
 
-  private void requireOpen() {
-    if (closed) {
+  /** Does something with an existing backup that nobody else may be at. */
+  private void using(SnapshotAddress address, Runnable work) {
+    access.alone(
+        address,
+        () -> {
+          access.run(() -> require(address));
+          access.run(work);
+          return address;
+        });
+  }
+
+  private void require(SnapshotAddress address) {
+    if (shelf.find(address).isEmpty()) {
       throw new VicinalException(
-          ErrorCode.UNAVAILABLE, "the backups in " + keys.files().location() + " are closed");
-    }
-  }
-
-  <T> T using(Supplier<T> work) {
-    use.readLock().lock();
-    try {
-      requireOpen();
-      return work.get();
-    } finally {
-      use.readLock().unlock();
-    }
-  }
-
-  /** Does something with a backup that nobody else may be at. */
-  private <T> T using(SnapshotAddress address, Supplier<T> work) {
-    return alone(address, () -> using(work));
-  }
-
-  private <T> T alone(SnapshotAddress address, Supplier<T> work) {
-    if (!busy.add(address)) {
-      throw new VicinalException(
-          ErrorCode.UNAVAILABLE,
-          "backup '"
+          ErrorCode.UNKNOWN_SNAPSHOT,
+          "no backup '"
               + address
-              + "' is being written, read or deleted; try again when that is done");
-    }
-    try {
-      return work.get();
-    } finally {
-      busy.remove(address);
+              + "'; those of the collection are "
+              + shelf.addresses().stream()
+                  .filter(each -> each.collection().equals(address.collection()))
+                  .toList());
     }
   }
 }

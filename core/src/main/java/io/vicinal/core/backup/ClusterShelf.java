@@ -4,46 +4,84 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.io.DamagedFileException;
-import io.vicinal.core.io.StorageDirectory;
-import io.vicinal.core.io.StoredJson;
-import io.vicinal.core.manifest.ChecksummedJson;
+import io.vicinal.core.io.UnsupportedFormatException;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The backups of whole clusters in a {@link BackupStore}. There is one from when its document is
  * there, which is written after all its parts and deleted before them. Thread safe.
  */
 public final class ClusterShelf {
-  private static final Pattern FILE = Pattern.compile("cluster-(.+)\\.json");
+  private static final Logger logger = LoggerFactory.getLogger(ClusterShelf.class);
+  private static final String COMPLETE = "cluster-";
+  private static final String UNFINISHED = "unfinished-";
+  private static final String SUFFIX = ".json";
 
   private final BackupStore store;
   private final BackupShelf shelf;
-  private final StorageDirectory directory;
+  private final StoreAccess access;
 
-  ClusterShelf(BackupStore store, BackupShelf shelf, StorageDirectory directory) {
+  /**
+   * All cluster backups.
+   *
+   * @param whole the oldest first
+   * @param unreadable what is wrong with each of the others, by name
+   */
+  public record Listing(List<ClusterBackup> whole, Map<String, VicinalException> unreadable) {}
+
+  ClusterShelf(BackupStore store, BackupShelf shelf, StoreAccess access) {
     this.store = store;
     this.shelf = shelf;
-    this.directory = directory;
+    this.access = access;
   }
 
   /** Their names, sorted, with those that cannot be read. */
   public List<String> names() {
-    return store.using(() -> names(directory));
+    return access.call(() -> names(shelf));
   }
 
-  static List<String> names(StorageDirectory directory) {
-    return directory.list().stream()
-        .map(FILE::matcher)
-        .filter(Matcher::matches)
-        .map(file -> file.group(1))
+  static List<String> names(BackupShelf shelf) {
+    return names(shelf, COMPLETE);
+  }
+
+  private static List<String> names(BackupShelf shelf, String prefix) {
+    return shelf.documents().stream()
+        .filter(file -> file.startsWith(prefix) && file.endsWith(SUFFIX))
+        .map(file -> file.substring(prefix.length(), file.length() - SUFFIX.length()))
         .toList();
   }
 
   static String file(String name) {
-    return "cluster-" + name + ".json";
+    return COMPLETE + name + SUFFIX;
+  }
+
+  /** Reads the documents of all. */
+  public Listing list() {
+    List<String> names = names();
+    Map<SnapshotAddress, ShelvedBackup> parts = access.call(() -> parts(shelf, names));
+    List<ClusterBackup> whole = new ArrayList<>();
+    Map<String, VicinalException> unreadable = new TreeMap<>();
+    for (String name : names) {
+      try {
+        access.call(() -> read(name, shelf, parts)).ifPresent(whole::add);
+      } catch (VicinalException e) {
+        if (e.code() == ErrorCode.UNAVAILABLE) {
+          throw e;
+        }
+        unreadable.put(name, e);
+      }
+    }
+    whole.sort(Comparator.comparing(ClusterBackup::createdAt));
+    return new Listing(whole, unreadable);
   }
 
   /**
@@ -69,20 +107,50 @@ public final class ClusterShelf {
     }
   }
 
+  /** Notes what one is going to consist of, so that its remains can be told from other backups. */
+  public void begin(ClusterBackup backup) {
+    access.run(() -> shelf.writeDocument(UNFINISHED + backup.name() + SUFFIX, backup.toJson()));
+  }
+
+  /** The names of those that were begun and not {@linkplain #end ended}: running or interrupted. */
+  public List<String> unfinished() {
+    return access.call(() -> names(shelf, UNFINISHED));
+  }
+
+  /** What {@link #begin} was given, until {@link #end}. */
+  public Optional<ClusterBackup> findUnfinished(String name) {
+    return access
+        .call(() -> shelf.readDocument(UNFINISHED + name + SUFFIX))
+        .map(json -> ClusterBackup.ofJson(name, json));
+  }
+
+  /** Forgets that one was begun, and deletes its parts unless it was {@linkplain #add added}. */
+  public void end(ClusterBackup backup) {
+    if (!names().contains(backup.name())) {
+      access.call(() -> parts(shelf, List.of(backup.name()))).values().stream()
+          .filter(
+              part ->
+                  part.createdAt().equals(backup.collections().get(part.address().collection())))
+          .forEach(part -> store.delete(part.address()));
+    }
+    access.run(() -> shelf.deleteDocument(UNFINISHED + backup.name() + SUFFIX));
+  }
+
   /**
    * Makes one of the backups of its collections, durably.
    *
    * @throws VicinalException {@link ErrorCode#SNAPSHOT_EXISTS}, or {@link ErrorCode#DAMAGED_FILE}
    *     when a part is missing
    */
-  public synchronized void add(ClusterBackup backup) {
-    requireNone(backup.name());
-    store.using(
-        () -> {
-          requireWhole(backup, shelf, directory);
-          ChecksummedJson.write(directory, file(backup.name()), backup.toJson());
-          return backup;
-        });
+  public void add(ClusterBackup backup) {
+    synchronized (access) {
+      requireNone(backup.name());
+      access.run(
+          () -> {
+            requireWhole(backup, shelf, parts(shelf, List.of(backup.name())));
+            shelf.writeDocument(file(backup.name()), backup.toJson());
+          });
+    }
   }
 
   /**
@@ -91,38 +159,46 @@ public final class ClusterShelf {
    * @throws VicinalException {@link ErrorCode#UNKNOWN_SNAPSHOT} or {@link ErrorCode#DAMAGED_FILE}
    */
   public ClusterBackup find(String name) {
-    requireKnown(name);
-    return store.using(() -> read(name, shelf, directory));
+    return access.call(() -> read(name, shelf)).orElseThrow(() -> unknown(name));
   }
 
-  static ClusterBackup read(String name, BackupShelf shelf, StorageDirectory directory) {
-    ClusterBackup backup =
-        ClusterBackup.ofJson(
-            name,
-            StoredJson.of(
-                ChecksummedJson.read(directory, file(name)),
-                directory.location() + "/" + file(name)));
-    requireWhole(backup, shelf, directory);
+  static Optional<ClusterBackup> read(String name, BackupShelf shelf) {
+    return read(name, shelf, parts(shelf, List.of(name)));
+  }
+
+  private static Optional<ClusterBackup> read(
+      String name, BackupShelf shelf, Map<SnapshotAddress, ShelvedBackup> parts) {
+    Optional<ClusterBackup> backup =
+        shelf.readDocument(file(name)).map(json -> ClusterBackup.ofJson(name, json));
+    backup.ifPresent(found -> requireWhole(found, shelf, parts));
     return backup;
   }
 
+  private static Map<SnapshotAddress, ShelvedBackup> parts(BackupShelf shelf, List<String> names) {
+    return shelf.list(address -> names.contains(address.snapshot())).stream()
+        .collect(Collectors.toMap(ShelvedBackup::address, part -> part));
+  }
+
   private static void requireWhole(
-      ClusterBackup backup, BackupShelf shelf, StorageDirectory directory) {
+      ClusterBackup backup, BackupShelf shelf, Map<SnapshotAddress, ShelvedBackup> parts) {
     for (SnapshotAddress part : backup.parts()) {
       Instant expected = backup.collections().get(part.collection());
-      if (!shelf.has(part) || !shelf.read(part).orThrow().snapshot().createdAt().equals(expected)) {
+      // It may have been completed after the listing.
+      Optional<ShelvedBackup> found =
+          Optional.ofNullable(parts.get(part)).or(() -> shelf.find(part));
+      if (found.isEmpty() || !found.get().orThrow().snapshot().createdAt().equals(expected)) {
         throw new DamagedFileException(
-            directory.location() + "/" + file(backup.name()),
+            shelf.location() + "/" + file(backup.name()),
             0,
             "backup '" + part + "' of " + expected,
-            shelf.has(part) ? "another one" : "none");
+            found.isPresent() ? "another one" : "none");
       }
     }
   }
 
   /** Reads every file of one; throws as {@link #find} does. */
   public void verify(String name) {
-    find(name).parts().forEach(part -> store.verify(store.find(part)));
+    BackupStore.verifyEach(find(name).parts(), part -> store.verify(store.find(part)));
   }
 
   /**
@@ -130,45 +206,57 @@ public final class ClusterShelf {
    *
    * @throws VicinalException {@link ErrorCode#UNKNOWN_SNAPSHOT}
    */
-  public synchronized void delete(String name) {
-    requireKnown(name);
-    store.using(
-        () -> {
-          directory.delete(file(name));
-          directory.sync();
-          return name;
-        });
-    named(name).forEach(store::delete);
+  public void delete(String name) {
+    synchronized (access) {
+      if (!names().contains(name)) {
+        throw unknown(name);
+      }
+      if (access.isShared()) {
+        // Not on a disk, which may be full.
+        markUnfinished(name);
+      }
+      access.run(() -> shelf.deleteDocument(file(name)));
+      named(name).forEach(store::delete);
+      access.run(() -> shelf.deleteDocument(UNFINISHED + name + SUFFIX));
+    }
+  }
+
+  /**
+   * Has the parts that an interrupted deletion leaves be cleaned up as those of a failed backup.
+   */
+  private void markUnfinished(String name) {
+    try {
+      shelf.readDocument(file(name)).ifPresent(json -> begin(ClusterBackup.ofJson(name, json)));
+    } catch (DamagedFileException | UnsupportedFormatException e) {
+      logger.info("cluster backup '{}' is deleted unread: {}", name, e.getMessage());
+    }
   }
 
   /** Deletes the backup of a collection, unless one of a cluster needs it. */
-  synchronized void unlessNeeded(SnapshotAddress part, Runnable deletion) {
-    if (names().contains(part.snapshot())) {
-      throw new VicinalException(
-          ErrorCode.INVALID_ARGUMENT,
-          "backup '"
-              + part
-              + "' is a part of cluster backup '"
-              + part.snapshot()
-              + "'; delete that as a whole");
+  void unlessNeeded(SnapshotAddress part, Runnable deletion) {
+    synchronized (access) {
+      if (names().contains(part.snapshot())) {
+        throw new VicinalException(
+            ErrorCode.INVALID_ARGUMENT,
+            "backup '"
+                + part
+                + "' is a part of cluster backup '"
+                + part.snapshot()
+                + "'; delete that as a whole");
+      }
+      deletion.run();
     }
-    deletion.run();
   }
 
   private List<SnapshotAddress> named(String name) {
-    return store.using(
-        () ->
-            shelf.collections().stream()
-                .map(each -> new SnapshotAddress(each, name))
-                .filter(shelf::has)
-                .toList());
+    return access.call(shelf::addresses).stream()
+        .filter(each -> each.snapshot().equals(name))
+        .toList();
   }
 
-  private void requireKnown(String name) {
-    if (!names().contains(name)) {
-      throw new VicinalException(
-          ErrorCode.UNKNOWN_SNAPSHOT,
-          "no cluster backup '" + name + "'; the complete ones are " + names());
-    }
+  private VicinalException unknown(String name) {
+    return new VicinalException(
+        ErrorCode.UNKNOWN_SNAPSHOT,
+        "no cluster backup '" + name + "'; the complete ones are " + names());
   }
 }

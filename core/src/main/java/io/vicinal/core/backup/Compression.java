@@ -1,5 +1,6 @@
 package io.vicinal.core.backup;
 
+import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdInputStream;
 import com.github.luben.zstd.ZstdOutputStream;
 import com.github.luben.zstd.util.Native;
@@ -8,6 +9,7 @@ import io.vicinal.api.VicinalException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 
 /** How the files of a backup are written. */
 public enum Compression {
@@ -46,6 +48,14 @@ public enum Compression {
             e);
       }
     }
+  }
+
+  /** The stored form of the remaining bytes, in a new buffer. */
+  ByteBuffer copyOf(ByteBuffer content) {
+    load();
+    byte[] bytes = new byte[content.remaining()];
+    content.duplicate().get(bytes);
+    return ByteBuffer.wrap(this == ZSTD ? Zstd.compress(bytes) : bytes);
   }
 
   OutputStream writing(OutputStream file) throws IOException {

@@ -11,26 +11,39 @@ import java.io.OutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.function.LongConsumer;
 
 /** Copies single files into a backup and out of it. Thread safe. */
 final class FileCopy {
   private static final int BUFFER_LENGTH = 1 << 16;
 
-  private final Runnable beforeRead;
+  private final Progress progress;
+  private final Runnable requireOpen;
 
   /**
-   * Copies that can be stopped.
+   * Copies that can be watched and stopped.
    *
-   * @param beforeRead runs before each piece of a file; what it throws ends the copy
+   * @param requireOpen runs before each piece of a file; what it throws ends the copy
    */
-  FileCopy(Runnable beforeRead) {
-    this.beforeRead = beforeRead;
+  FileCopy(Progress progress, Runnable requireOpen) {
+    this.progress = progress;
+    this.requireOpen = requireOpen;
+  }
+
+  Progress progress() {
+    return progress;
+  }
+
+  /** Throws if the work was cancelled, or the store closed. */
+  void checkStopped() {
+    requireOpen.run();
+    progress.checkCancelled();
   }
 
   /** The SHA-256 of a file's content, as 64 hexadecimal digits. */
   String hash(StorageDirectory home, String name) {
     try (InputStream file = new FileStream(home.open(name))) {
-      return transfer(file, OutputStream.nullOutputStream(), Long.MAX_VALUE).sha256();
+      return transfer(file, OutputStream.nullOutputStream(), Long.MAX_VALUE, bytes -> {}).sha256();
     } catch (IOException e) {
       throw failed("cannot read " + home.location() + "/" + name, e);
     }
@@ -41,20 +54,13 @@ final class FileCopy {
     try (InputStream source = new FileStream(from.open(file.name()));
         AppendableFile copy = to.create(file.storedName())) {
       try (OutputStream target = file.compression().writing(new FileSink(copy))) {
-        Content written = transfer(source, target, file.length());
+        Content written = transfer(source, target, file.length(), progress::addDone);
         require(file, written, from.location() + "/" + file.name());
       }
       copy.sync();
+      progress.addSent(copy.length());
     } catch (IOException e) {
       throw failed("cannot write " + to.location() + "/" + file.storedName(), e);
-    }
-  }
-
-  /** Writes a file of a backup elsewhere, durably but for its name. */
-  void restore(StorageDirectory from, BackupFile file, StorageDirectory to) {
-    try (AppendableFile copy = to.create(file.name())) {
-      read(from, file, new FileSink(copy));
-      copy.sync();
     }
   }
 
@@ -67,29 +73,38 @@ final class FileCopy {
     read(home, file, OutputStream.nullOutputStream());
   }
 
-  private void read(StorageDirectory home, BackupFile file, OutputStream target) {
+  /** As {@link #verify}, and writes the content to a stream. */
+  void read(StorageDirectory home, BackupFile file, OutputStream target) {
     String location = home.location() + "/" + file.storedName();
     FileStream source = new FileStream(home.open(file.storedName()));
     try (InputStream stored = file.compression().reading(source)) {
-      require(file, transfer(stored, target, file.length()), location);
+      read(stored, file, target, location);
     } catch (IOException e) {
       throw new DamagedFileException(location, 0, "what was compressed", "" + e.getMessage(), e);
     }
   }
 
+  /** As above, from the content after decompression. */
+  void read(InputStream content, BackupFile file, OutputStream target, String location)
+      throws IOException {
+    require(file, transfer(content, target, file.length(), progress::addDone), location);
+  }
+
   /** What went through: little more than expected, however much a damaged file expands to. */
-  private Content transfer(InputStream source, OutputStream target, long expected)
+  private Content transfer(
+      InputStream source, OutputStream target, long expected, LongConsumer counter)
       throws IOException {
     MessageDigest hash = sha256();
     byte[] buffer = new byte[BUFFER_LENGTH];
     long length = 0;
-    beforeRead.run();
+    checkStopped();
     int read = source.read(buffer);
     while (read >= 0 && length <= expected) {
       hash.update(buffer, 0, read);
       target.write(buffer, 0, read);
       length += read;
-      beforeRead.run();
+      counter.accept(read);
+      checkStopped();
       read = source.read(buffer);
     }
     return new Content(length, HexFormat.of().formatHex(hash.digest()));
@@ -109,7 +124,7 @@ final class FileCopy {
     }
   }
 
-  private static MessageDigest sha256() {
+  static MessageDigest sha256() {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {

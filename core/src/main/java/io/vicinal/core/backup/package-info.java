@@ -1,4 +1,4 @@
-/** Copies of snapshots in a directory on another disk, and what is made of them again. */
+/** Copies of snapshots in a directory or an object store, and their restoration. */
 @NullMarked
 package io.vicinal.core.backup;
 

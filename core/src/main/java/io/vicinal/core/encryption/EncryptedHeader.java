@@ -19,14 +19,14 @@ final class EncryptedHeader {
   }
 
   /** A header for something new, which has a key of its own by its salt. */
-  static EncryptedHeader create(KeyRing keys) {
+  static EncryptedHeader create(DataKeys keys) {
     byte[] salt = new byte[EncryptedFormat.SALT_LENGTH];
     keys.random().nextBytes(salt);
     return new EncryptedHeader(keys.current(), salt);
   }
 
   /** Reads the header of a file. */
-  static EncryptedHeader read(ReadableFile file, KeyRing keys) {
+  static EncryptedHeader read(ReadableFile file, DataKeys keys) {
     int length = (int) Math.min(EncryptedFormat.HEADER_LENGTH, file.length());
     ByteBuffer bytes = ByteBuffer.allocate(length);
     file.read(0, bytes);
@@ -40,7 +40,7 @@ final class EncryptedHeader {
    * @throws DamagedFileException when it is none, or names a key that is not there
    * @throws UnsupportedFormatException when it is of another version
    */
-  static EncryptedHeader decode(String location, ByteBuffer source, KeyRing keys) {
+  static EncryptedHeader decode(String location, ByteBuffer source, DataKeys keys) {
     if (source.remaining() < EncryptedFormat.HEADER_LENGTH) {
       throw new DamagedFileException(
           location,

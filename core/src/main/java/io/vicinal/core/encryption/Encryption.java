@@ -57,6 +57,13 @@ public record Encryption(List<KeyEncryptionKey> keys, KeyChange change) {
     return new Encryption(more);
   }
 
+  /** Encryption under another key, with all of these as former ones. */
+  public Encryption followedBy(KeyEncryptionKey key) {
+    List<KeyEncryptionKey> more = new ArrayList<>(List.of(key));
+    keys.stream().filter(each -> !each.id().equals(key.id())).forEach(more::add);
+    return new Encryption(more);
+  }
+
   /** The same keys; a directory stays under the one that it is under. */
   public Encryption changedLater() {
     return new Encryption(keys, KeyChange.LATER);

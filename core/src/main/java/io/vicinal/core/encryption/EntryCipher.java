@@ -9,10 +9,10 @@ import java.nio.ByteOrder;
  * file with the same content would be, with a key of its own. Thread safe.
  */
 public final class EntryCipher {
-  private final KeyRing keys;
+  private final DataKeys keys;
   private final String purpose;
 
-  EntryCipher(KeyRing keys, String purpose) {
+  EntryCipher(DataKeys keys, String purpose) {
     this.keys = keys;
     this.purpose = purpose;
   }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * The keys of a data directory that is open: with the newest everything new is encrypted, the
  * others are for what is older. Thread safe.
  */
-public final class KeyRing {
+public final class KeyRing extends DataKeys {
   private static final Logger logger = LoggerFactory.getLogger(KeyRing.class);
 
   private final StorageDirectory directory;
@@ -139,6 +140,13 @@ public final class KeyRing {
     return false;
   }
 
+  /** Adopts what other nodes wrap with a key, before this directory is put under it. */
+  public synchronized void accept(KeyEncryptionKey key) {
+    if (encryptedBy.stream().noneMatch(each -> each.id().equals(key.id()))) {
+      encryptedBy = Stream.concat(encryptedBy.stream(), Stream.of(key)).toList();
+    }
+  }
+
   /**
    * Changes the key-encryption key, while the directory is in use. No file is written again: what
    * there is keeps its keys, which are stored under the new one from now on, and everything new has
@@ -178,11 +186,12 @@ public final class KeyRing {
     keys = List.copyOf(next);
   }
 
+  @Override
   SecureRandom random() {
     return random;
   }
 
-  /** The key for what is new. */
+  @Override
   DataKey current() {
     List<DataKey> present = keys;
     return present.get(present.size() - 1);
@@ -195,6 +204,7 @@ public final class KeyRing {
    * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION} when the directory has it
    *     under a key-encryption key that was not given
    */
+  @Override
   void requireNotLocked(UUID id, String location) {
     for (WrappedKey key : locked) {
       if (key.id().equals(id)) {
@@ -214,7 +224,7 @@ public final class KeyRing {
     }
   }
 
-  /** The key of that number, or null. */
+  @Override
   @Nullable DataKey find(UUID id) {
     for (DataKey key : keys) {
       if (key.id().equals(id)) {

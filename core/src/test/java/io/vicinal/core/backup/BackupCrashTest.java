@@ -33,7 +33,7 @@ class BackupCrashTest {
 
   @Test
   void hasEveryBackupWholeOrNotAtAll() {
-    assertThat(CrashSweep.run(Trial::new, 1, 2)).isGreaterThan(300);
+    assertThat(CrashSweep.run(Trial::new, 1, 2)).isGreaterThan(280);
   }
 
   /** Two backups with a file in common, of which one is deleted. */

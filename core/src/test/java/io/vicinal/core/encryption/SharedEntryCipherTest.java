@@ -48,6 +48,15 @@ class SharedEntryCipherTest {
   }
 
   @Test
+  void aNodeThatCannotRotateYetReadsTheEntriesOfThoseThatHave() {
+    one.rotate(TestKeys.key(2));
+    other.accept(TestKeys.key(2));
+    ByteBuffer encrypted = one.sharedEntries(LOG).encrypt(ENTRY);
+    assertThat(other.sharedEntries(LOG).decrypt(encrypted, "log")).hasValue(ENTRY);
+    assertThat(TestKeys.under(1).open(disk).find(one.current().id())).isNotNull();
+  }
+
+  @Test
   void keepsTheLongestEntryWithinTheLimit() {
     int limit = 64 << 10;
     ByteBuffer longest = ByteBuffer.allocate(SharedEntryCipher.longest(limit));

@@ -6,23 +6,25 @@ import io.vicinal.protocol.BackupList;
 import io.vicinal.protocol.BackupReference;
 import io.vicinal.protocol.CollectionDescription;
 import io.vicinal.protocol.RestoreTarget;
+import io.vicinal.protocol.StoreReference;
 import io.vicinal.protocol.UnreadableBackup;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Copies snapshots of a running node to its directory of backups, and back. */
+/** Copies snapshots of a running node to a store of backups, and back. */
 @Command(
     name = "backup",
     description = {
-      "Backs up snapshots to another disk, and restores them.",
-      "Backups are incremental, and go to the directory in the node's option",
-      "backups.directory."
+      "Backs up snapshots to another disk or to S3, and restores them.",
+      "Backups are incremental. The node's options backups.directory and backups.s3.uri",
+      "say where they go. Each runs as a job: see vicinal jobs."
     },
     mixinStandardHelpOptions = true,
     versionProvider = Vicinal.Version.class,
@@ -40,6 +42,7 @@ import picocli.CommandLine.Parameters;
       BackupCommand.Restore.class,
       BackupCommand.Delete.class,
       BackupCommand.Prune.class,
+      BackupCommand.Claim.class,
       ClusterBackupCommand.class
     })
 final class BackupCommand extends CommandGroup {
@@ -68,13 +71,8 @@ final class BackupCommand extends CommandGroup {
     return backup.snapshot() + "  cannot be read: " + backup.problem();
   }
 
-  private static String megabytes(long bytes) {
+  static String megabytes(long bytes) {
     return String.format(Locale.ROOT, "%.1f MB", bytes / 1e6);
-  }
-
-  private static void delete(NodeTarget target, String address) {
-    target.client().patient().delete(path(target, address), BackupReference.class);
-    target.print(List.of("deleted " + address));
   }
 
   /** Makes one. */
@@ -87,6 +85,8 @@ final class BackupCommand extends CommandGroup {
       footer = "  vicinal backup create books@monday")
   static final class Create implements Runnable {
     @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final StoreOption store = new StoreOption();
+    @Mixin private final DetachOption detach = new DetachOption();
 
     @Parameters(paramLabel = ADDRESS, description = "The snapshot.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
@@ -96,8 +96,9 @@ final class BackupCommand extends CommandGroup {
     public void run() {
       SnapshotAddress wanted = target.usage(() -> SnapshotAddress.of(address));
       BackupReference document = new BackupReference(wanted.toString());
-      target.print(
-          List.of(line(target.client().patient().post(BACKUPS, document, BackupDocument.class))));
+      detach
+          .post(target, store, BACKUPS, document, BackupDocument.class)
+          .ifPresent(backup -> target.print(List.of(line(backup))));
     }
   }
 
@@ -111,10 +112,11 @@ final class BackupCommand extends CommandGroup {
       footer = "  vicinal backup list")
   static final class ListAll implements Runnable {
     @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final StoreOption store = new StoreOption();
 
     @Override
     public void run() {
-      BackupList answer = target.client().get(BACKUPS, BackupList.class);
+      BackupList answer = store.list(target, BACKUPS, BackupList.class);
       target.print(answer.backups().stream().map(BackupCommand::line).toList());
       target.print(answer.unreadable().stream().map(BackupCommand::problem).toList());
     }
@@ -130,6 +132,8 @@ final class BackupCommand extends CommandGroup {
       footer = "  vicinal backup verify books@monday")
   static final class Verify implements Runnable {
     @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final StoreOption store = new StoreOption();
+    @Mixin private final DetachOption detach = new DetachOption();
 
     @Parameters(paramLabel = ADDRESS, description = "The backup.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
@@ -138,8 +142,9 @@ final class BackupCommand extends CommandGroup {
     @Override
     public void run() {
       String path = path(target, address) + "/verify";
-      target.client().patient().post(path, new BackupReference(address), BackupReference.class);
-      target.print(List.of(address + " is sound"));
+      detach
+          .post(target, store, path, new BackupReference(address), BackupReference.class)
+          .ifPresent(done -> target.print(List.of(address + " is sound")));
     }
   }
 
@@ -153,6 +158,8 @@ final class BackupCommand extends CommandGroup {
       footer = "  vicinal backup restore books@monday --as books")
   static final class Restore implements Runnable {
     @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final StoreOption store = new StoreOption();
+    @Mixin private final DetachOption detach = new DetachOption();
 
     @Parameters(
         paramLabel = ADDRESS,
@@ -175,16 +182,11 @@ final class BackupCommand extends CommandGroup {
 
     @Override
     public void run() {
-      CollectionDescription answer =
-          target
-              .client()
-              .patient()
-              .post(
-                  path(target, address) + "/restore",
-                  new RestoreTarget(name, replace),
-                  CollectionDescription.class);
-      target.print(
-          List.of("restored " + name + " with " + answer.statistics().records() + " records"));
+      String path = path(target, address) + "/restore";
+      detach
+          .post(target, store, path, new RestoreTarget(name, replace), CollectionDescription.class)
+          .map(answer -> "restored " + name + " with " + answer.statistics().records() + " records")
+          .ifPresent(line -> target.print(List.of(line)));
     }
   }
 
@@ -198,6 +200,7 @@ final class BackupCommand extends CommandGroup {
       footer = "  vicinal backup delete books@monday")
   static final class Delete implements Runnable {
     @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final StoreOption store = new StoreOption();
 
     @Parameters(paramLabel = ADDRESS, description = "The backup.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
@@ -205,7 +208,7 @@ final class BackupCommand extends CommandGroup {
 
     @Override
     public void run() {
-      BackupCommand.delete(target, address);
+      store.delete(target, path(target, address), address);
     }
   }
 
@@ -219,6 +222,7 @@ final class BackupCommand extends CommandGroup {
       footer = "  vicinal backup prune books --keep-last 7 --prefix nightly-")
   static final class Prune implements Runnable {
     @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final StoreOption store = new StoreOption();
 
     @Parameters(paramLabel = "COLLECTION", description = "The collection.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
@@ -228,7 +232,7 @@ final class BackupCommand extends CommandGroup {
 
     @Override
     public void run() {
-      BackupList all = target.client().get(BACKUPS, BackupList.class);
+      BackupList all = store.list(target, BACKUPS, BackupList.class);
       List<String> ofClusters = Objects.requireNonNullElse(all.ofClusters(), List.of());
       List<Retention.Copy> copies =
           all.backups().stream()
@@ -240,11 +244,32 @@ final class BackupCommand extends CommandGroup {
                           Instant.parse(each.createdAt())))
               .filter(copy -> !ofClusters.contains(copy.name()))
               .toList();
-      target
-          .usage(() -> retention.excess(copies, Instant.now()))
-          .forEach(
-              name ->
-                  BackupCommand.delete(target, new SnapshotAddress(collection, name).toString()));
+      target.usage(() -> retention.excess(copies, Instant.now())).stream()
+          .map(name -> new SnapshotAddress(collection, name).toString())
+          .forEach(address -> store.delete(target, path(target, address), address));
+    }
+  }
+
+  /** Takes a store over. */
+  @Command(
+      name = "claim",
+      description = "Lets this cluster change a store, in place of the cluster that wrote it.",
+      mixinStandardHelpOptions = true,
+      versionProvider = Vicinal.Version.class,
+      footerHeading = "%nExample:%n",
+      footer = "  vicinal backup claim s3")
+  static final class Claim implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+
+    @Parameters(paramLabel = "STORE", description = "The name of the store.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    private String store;
+
+    @Override
+    public void run() {
+      String path = "/v1/backup-stores/" + NodeTarget.encode(store) + "/claim";
+      target.client().patient().post(path, Map.of(), StoreReference.class);
+      target.print(List.of("store " + store + " belongs to this cluster"));
     }
   }
 }

@@ -6,14 +6,19 @@ import io.vicinal.protocol.ClusterBackupDocument.Reference;
 import io.vicinal.protocol.ClusterBackupDocument.Restore;
 import io.vicinal.protocol.ClusterBackupDocument.Restored;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** Copies everything that a cluster has to the directory of backups of a node, and back. */
+/** Copies everything that a cluster has to a store of backups, and back. */
 @Command(
     name = "cluster",
     description = "Backs up and restores a consistent snapshot of the whole cluster.",
@@ -46,35 +51,68 @@ final class ClusterBackupCommand extends CommandGroup {
         "keys " + backup.keys());
   }
 
-  private static void delete(NodeTarget target, String name) {
-    target.client().patient().delete(path(name), Reference.class);
-    target.print(List.of("deleted " + name));
+  private static void prune(NodeTarget target, StoreOption store, Retention retention) {
+    List<Retention.Copy> copies =
+        store.list(target, BACKUPS, Listing.class).backups().stream()
+            .map(each -> new Retention.Copy(each.name(), Instant.parse(each.createdAt())))
+            .toList();
+    target
+        .usage(() -> retention.excess(copies, Instant.now()))
+        .forEach(name -> store.delete(target, path(name), name));
   }
 
   /** Makes one. */
   @Command(
       name = "create",
-      description = "Backs up all collections and API keys.",
+      description = {
+        "Backs up all collections, aliases, federations and API keys.",
+        "With --keep-last or --keep-within, it prunes after a success."
+      },
       mixinStandardHelpOptions = true,
       versionProvider = Vicinal.Version.class,
-      footerHeading = "%nExample:%n",
-      footer = "  vicinal backup cluster create monday")
+      footerHeading = "%nExamples:%n",
+      footer = {
+        "  vicinal backup cluster create monday",
+        "  vicinal backup cluster create --store s3 --prefix nightly- --keep-last 14"
+      })
   static final class Create implements Runnable {
-    @Mixin private final NodeTarget target = new NodeTarget();
+    private static final DateTimeFormatter TIME =
+        DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    @Parameters(paramLabel = "NAME", description = "The name of the backup.")
-    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
-    private String name;
+    @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final StoreOption store = new StoreOption();
+    @Mixin private final DetachOption detach = new DetachOption();
+
+    @Mixin private final Retention retention = new Retention();
+
+    @Parameters(
+        arity = "0..1",
+        paramLabel = "NAME",
+        description = "The name of the backup. Default: --prefix and the time in UTC.")
+    private @Nullable String name;
+
+    @Option(names = "--verify", description = "Read the whole backup back before pruning.")
+    private boolean verify;
 
     @Override
     public void run() {
-      target.print(
-          List.of(
-              line(
-                  target
-                      .client()
-                      .patient()
-                      .post(BACKUPS, new Reference(name), ClusterBackupDocument.class))));
+      boolean prunes = target.usage(retention::isGiven);
+      if (detach.isWanted() && (prunes || verify)) {
+        throw new ParameterException(
+            target.commandLine(),
+            "--detach excludes --verify, --keep-last and --keep-within, which follow the job");
+      }
+      String chosen = name != null ? name : retention.prefix() + TIME.format(Instant.now());
+      detach
+          .post(target, store, BACKUPS, new Reference(chosen), ClusterBackupDocument.class)
+          .ifPresent(backup -> target.print(List.of(line(backup))));
+      if (verify) {
+        store.post(target, path(chosen) + "/verify", Map.of(), Reference.class);
+        target.print(List.of(chosen + " is sound"));
+      }
+      if (prunes) {
+        prune(target, store, retention);
+      }
     }
   }
 
@@ -88,10 +126,11 @@ final class ClusterBackupCommand extends CommandGroup {
       footer = "  vicinal backup cluster list")
   static final class ListAll implements Runnable {
     @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final StoreOption store = new StoreOption();
 
     @Override
     public void run() {
-      Listing all = target.client().get(BACKUPS, Listing.class);
+      Listing all = store.list(target, BACKUPS, Listing.class);
       target.print(all.backups().stream().map(ClusterBackupCommand::line).toList());
       target.print(all.unreadable().stream().map(BackupCommand::problem).toList());
     }
@@ -107,6 +146,8 @@ final class ClusterBackupCommand extends CommandGroup {
       footer = "  vicinal backup cluster verify monday")
   static final class Verify implements Runnable {
     @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final StoreOption store = new StoreOption();
+    @Mixin private final DetachOption detach = new DetachOption();
 
     @Parameters(paramLabel = "NAME", description = "The name of the backup.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
@@ -114,8 +155,9 @@ final class ClusterBackupCommand extends CommandGroup {
 
     @Override
     public void run() {
-      target.client().patient().post(path(name) + "/verify", Map.of(), Reference.class);
-      target.print(List.of(name + " is sound"));
+      detach
+          .post(target, store, path(name) + "/verify", Map.of(), Reference.class)
+          .ifPresent(done -> target.print(List.of(name + " is sound")));
     }
   }
 
@@ -129,6 +171,8 @@ final class ClusterBackupCommand extends CommandGroup {
       footer = "  vicinal backup cluster restore monday --replace")
   static final class RestoreAll implements Runnable {
     @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final StoreOption store = new StoreOption();
+    @Mixin private final DetachOption detach = new DetachOption();
 
     @Parameters(paramLabel = "NAME", description = "The name of the backup.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
@@ -146,11 +190,17 @@ final class ClusterBackupCommand extends CommandGroup {
 
     @Override
     public void run() {
-      Restored done =
-          target
-              .client()
-              .patient()
-              .post(path(name) + "/restore", new Restore(replace, !withoutKeys), Restored.class);
+      String path = path(name) + "/restore";
+      Restore how = new Restore(replace, !withoutKeys);
+      if (target.apiKey().isEmpty() && !withoutKeys && !detach.isWanted()) {
+        // In one request: the restored keys would shut out the next one.
+        report(target.client().patient().post(store.at(path), how, Restored.class));
+      } else {
+        detach.post(target, store, path, how, Restored.class).ifPresent(this::report);
+      }
+    }
+
+    private void report(Restored done) {
       done.skippedKeys()
           .forEach(key -> target.warn("key '" + key + "' was left out: another one has its name"));
       target.print(List.of("restored the collections " + done.collections()));
@@ -167,6 +217,7 @@ final class ClusterBackupCommand extends CommandGroup {
       footer = "  vicinal backup cluster delete monday")
   static final class Delete implements Runnable {
     @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final StoreOption store = new StoreOption();
 
     @Parameters(paramLabel = "NAME", description = "The name of the backup.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
@@ -174,7 +225,7 @@ final class ClusterBackupCommand extends CommandGroup {
 
     @Override
     public void run() {
-      delete(target, name);
+      store.delete(target, path(name), name);
     }
   }
 
@@ -188,18 +239,13 @@ final class ClusterBackupCommand extends CommandGroup {
       footer = "  vicinal backup cluster prune --keep-last 7")
   static final class Prune implements Runnable {
     @Mixin private final NodeTarget target = new NodeTarget();
+    @Mixin private final StoreOption store = new StoreOption();
 
     @Mixin private final Retention retention = new Retention();
 
     @Override
     public void run() {
-      List<Retention.Copy> copies =
-          target.client().get(BACKUPS, Listing.class).backups().stream()
-              .map(each -> new Retention.Copy(each.name(), Instant.parse(each.createdAt())))
-              .toList();
-      target
-          .usage(() -> retention.excess(copies, Instant.now()))
-          .forEach(name -> delete(target, name));
+      prune(target, store, retention);
     }
   }
 }

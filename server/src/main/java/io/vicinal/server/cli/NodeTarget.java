@@ -66,7 +66,7 @@ public final class NodeTarget {
   }
 
   /** The first line, since a pod gets the whole admin key file in its variable. */
-  private Optional<String> apiKey() {
+  Optional<String> apiKey() {
     return Optional.ofNullable(apiKey).flatMap(key -> key.strip().lines().findFirst());
   }
 

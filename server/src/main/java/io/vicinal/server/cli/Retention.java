@@ -62,6 +62,15 @@ final class Retention {
         .toList();
   }
 
+  /** Whether some are to be deleted; throws as {@link #excess} would. */
+  boolean isGiven() {
+    return (kept != null || within != null) && excess(List.of(), Instant.EPOCH).isEmpty();
+  }
+
+  String prefix() {
+    return prefix;
+  }
+
   private int newest() {
     Integer chosen = kept;
     if (chosen == null && within == null) {

@@ -102,6 +102,7 @@ public final class Vicinal implements Runnable {
         new IngestCommand(),
         new SnapshotCommand(),
         new BackupCommand(),
+        new JobsCommand(),
         new KeysCommand(),
         new AliasCommand(),
         new ClusterCommand(),

@@ -185,12 +185,14 @@ public record NodeConfiguration(
   /**
    * Copies of snapshots.
    *
-   * @param directory where they are; there are none without it
+   * @param directory that of the store {@code directory}
    * @param compression of the files of new ones
+   * @param s3 the store {@code s3}
    */
-  public record Backups(Optional<Path> directory, Compression compression) {
+  public record Backups(Optional<Path> directory, Compression compression, S3Options s3) {
     /** There are none. */
-    public static final Backups NONE = new Backups(Optional.empty(), Compression.NONE);
+    public static final Backups NONE =
+        new Backups(Optional.empty(), Compression.NONE, S3Options.of(Settings.of()));
   }
 
   /**
@@ -376,7 +378,8 @@ public record NodeConfiguration(
                 settings.value(Options.TLS_CLIENT_AUTHORITIES)),
             new Backups(
                 settings.value(Options.BACKUPS_DIRECTORY),
-                settings.value(Options.BACKUPS_COMPRESSION)),
+                settings.value(Options.BACKUPS_COMPRESSION),
+                S3Options.of(settings)),
             new Engine(
                 settings.value(Options.MERGE_PACE),
                 settings.value(Options.SNAPSHOT_MEMORY),

@@ -3,6 +3,7 @@ package io.vicinal.server.config;
 import io.vicinal.cluster.raft.LogMember;
 import io.vicinal.core.backup.Compression;
 import io.vicinal.core.encryption.KeyReference;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -95,6 +96,62 @@ public final class Options {
           ValueType.oneOf(Compression.class),
           "none",
           "Compression of new backups: none or zstd.");
+
+  /** Where backups are in an object store. */
+  public static final Option<Optional<URI>> BACKUPS_S3_URI =
+      new Option<>(
+          "backups.s3.uri",
+          ValueType.bucketUri(),
+          "",
+          "Bucket and prefix for backups, as in s3://bucket/prefix. The same on all nodes.");
+
+  /** The region of that bucket. */
+  public static final Option<String> BACKUPS_S3_REGION =
+      new Option<>(
+          "backups.s3.region",
+          ValueType.word(),
+          "",
+          "Its region. If empty, AWS_REGION or else us-east-1.");
+
+  /** Where that store answers. */
+  public static final Option<Optional<URI>> BACKUPS_S3_ENDPOINT =
+      new Option<>(
+          "backups.s3.endpoint",
+          ValueType.endpoint(),
+          "",
+          "Address of a compatible store. Empty for AWS.");
+
+  /** How requests name the bucket. */
+  public static final Option<S3Options.Addressing> BACKUPS_S3_ADDRESSING =
+      new Option<>(
+          "backups.s3.addressing",
+          ValueType.oneOf(S3Options.Addressing.class),
+          "auto",
+          "path, virtual (the bucket in the host name), or auto: path if there is an endpoint.");
+
+  /** Who signed the certificate of the store. */
+  public static final Option<Optional<Path>> BACKUPS_S3_AUTHORITIES =
+      new Option<>(
+          "backups.s3.authorities",
+          ValueType.optionalPath(),
+          "",
+          "Trust store in PEM for the endpoint. If empty, the JVM's.");
+
+  /** The keys of the store. */
+  public static final Option<Optional<Path>> BACKUPS_S3_CREDENTIALS_FILE =
+      new Option<>(
+          "backups.s3.credentials-file",
+          ValueType.optionalPath(),
+          "",
+          "AWS credentials file with a default profile. If empty, the AWS SDK's sources.");
+
+  /** How long a failing store is tried. */
+  public static final Option<Integer> BACKUPS_S3_ATTEMPTS =
+      new Option<>(
+          "backups.s3.attempts",
+          ValueType.integer(1, 1000),
+          "12",
+          "Attempts of each request before a job fails, with pauses that grow to 20 seconds.");
 
   /** How fast merged segments are written. */
   public static final Option<Long> MERGE_PACE =
@@ -289,6 +346,13 @@ public final class Options {
           TLS_CLIENT_AUTHORITIES,
           BACKUPS_DIRECTORY,
           BACKUPS_COMPRESSION,
+          BACKUPS_S3_URI,
+          BACKUPS_S3_REGION,
+          BACKUPS_S3_ENDPOINT,
+          BACKUPS_S3_ADDRESSING,
+          BACKUPS_S3_AUTHORITIES,
+          BACKUPS_S3_CREDENTIALS_FILE,
+          BACKUPS_S3_ATTEMPTS,
           MERGE_PACE,
           SNAPSHOT_MEMORY,
           FILTER_MEMORY,

@@ -3,6 +3,8 @@ package io.vicinal.server.config;
 import io.vicinal.cluster.raft.LogMember;
 import io.vicinal.core.encryption.KeyReference;
 import java.net.InetAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -42,6 +44,36 @@ public record ValueType<T>(
             Optional.of(KeyReference.parse(text))
                 .filter(reference -> text.isEmpty() || reference.isPresent()),
         text -> "something else, which is not shown");
+  }
+
+  /** A bucket and a prefix, or nothing. */
+  static ValueType<Optional<URI>> bucketUri() {
+    return uri(
+        "s3://BUCKET or s3://BUCKET/PREFIX, of letters, digits, '_', '.', '=' and '-'",
+        "s3://\\w[\\w.-]*(/[\\w=-][\\w.=-]*)*/?");
+  }
+
+  /** The address of a service, or nothing. */
+  static ValueType<Optional<URI>> endpoint() {
+    return uri(
+        "an address such as https://s3.example.com:9000, without credentials",
+        "https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9a-fA-F:]+])(:\\d{1,5})?(/[\\w.-]+)*/?");
+  }
+
+  /** A wrong one is not shown if it may contain credentials. */
+  private static ValueType<Optional<URI>> uri(String expected, String pattern) {
+    return new ValueType<>(
+        expected,
+        text -> {
+          try {
+            Optional<URI> uri =
+                text.matches(pattern) ? Optional.of(new URI(text)) : Optional.empty();
+            return Optional.of(uri).filter(found -> text.isEmpty() || found.isPresent());
+          } catch (URISyntaxException e) {
+            return Optional.empty();
+          }
+        },
+        text -> text.matches("[^@?]*") ? "'" + text + "'" : "something else, which is not shown");
   }
 
   /** Letters, digits, '_', '.' and '-', or nothing. */

@@ -49,6 +49,8 @@ public final class NodeLogging {
     Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     root.setLevel(level);
     root.addAppender(appender);
+    // Even its warnings quote lines of a credentials file. Its failures reach us as exceptions.
+    context.getLogger("software.amazon.awssdk").setLevel(Level.OFF);
     boolean verbose = Level.DEBUG.isGreaterOrEqual(level);
     if (!verbose) {
       appender.addFilter(new PeerFailures(System::nanoTime));

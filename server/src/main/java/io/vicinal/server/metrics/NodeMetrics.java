@@ -17,6 +17,7 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.cluster.DatabaseStatus;
+import io.vicinal.cluster.job.LocalJobs;
 import io.vicinal.cluster.raft.LogStatus;
 import io.vicinal.cluster.raft.LogStorage;
 import io.vicinal.cluster.search.CacheUse;
@@ -24,6 +25,7 @@ import io.vicinal.cluster.transaction.StagedUse;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.engine.MemoryUse;
 import io.vicinal.core.engine.StorageOptions;
+import io.vicinal.server.backup.ConfiguredStore;
 import io.vicinal.server.health.Readiness;
 import io.vicinal.server.logging.SlowSearchLog;
 import java.io.ByteArrayOutputStream;
@@ -155,6 +157,12 @@ public final class NodeMetrics {
   /** Adds the metrics of access, with the expiry of these keys. */
   public AccessMetrics observeAccess(Supplier<List<ApiKey>> keys) {
     return new AccessMetrics(registry, keys);
+  }
+
+  /** Adds the outcomes of jobs, and the age of the backups in each store. */
+  public void observeJobs(
+      Supplier<Optional<LocalJobs>> jobs, Supplier<List<ConfiguredStore>> stores) {
+    registry.register(new JobMetrics(jobs, stores));
   }
 
   /** Adds what replicated logs need of the disk. */

@@ -3,7 +3,9 @@ package io.vicinal.server.rest;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.job.Job;
 import io.vicinal.core.backup.Backup;
+import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.backup.ShelvedBackup;
 import io.vicinal.protocol.BackupDocument;
 import io.vicinal.protocol.BackupList;
@@ -11,38 +13,40 @@ import io.vicinal.protocol.BackupReference;
 import io.vicinal.protocol.RestoreTarget;
 import io.vicinal.protocol.UnreadableBackup;
 import io.vicinal.server.access.Caller;
+import io.vicinal.server.backup.BackupJobs;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Copies of snapshots on another disk. */
+/** Copies of snapshots on another disk, or in an object store. */
 final class BackupRoutes {
   private static final String BACKUPS = "/v1/backups";
   private static final String PARAMETER = "backup";
   private static final String BACKUP = BACKUPS + "/{" + PARAMETER + "}";
 
   private final Function<Caller, VectorDatabase> database;
-  private final Supplier<BackupService> backups;
+  private final BackupRequests requests;
 
   BackupRoutes(Function<Caller, VectorDatabase> database, Supplier<BackupService> backups) {
     this.database = database;
-    this.backups = backups;
+    this.requests = new BackupRequests(backups);
   }
 
   List<Route> routes() {
     return List.of(
         Route.get(BACKUPS, this::list),
-        Route.post(BACKUPS, this::create),
-        Route.delete(BACKUP, this::delete),
-        Route.post(BACKUP + "/verify", this::verify),
-        Route.post(BACKUP + "/restore", this::restore));
+        Route.post(BACKUPS, requests.job(201, this::create)),
+        Route.delete(BACKUP, requests.job(200, this::delete)),
+        Route.post(BACKUP + "/verify", requests.job(200, this::verify)),
+        Route.post(BACKUP + "/restore", requests.job(201, this::restore)),
+        Route.post("/v1/backup-stores/{store}/claim", requests::claim));
   }
 
   private void list(Exchange exchange) {
-    exchange.allowParameters();
-    List<ShelvedBackup> all = backups(exchange).list();
-    List<String> ofClusters = backups(exchange).clusters().names();
+    BackupStore store = requests.listed(exchange);
+    List<ShelvedBackup> all = store.list();
+    List<String> ofClusters = store.clusters().names();
     exchange.answer(
         200,
         new BackupList(
@@ -54,41 +58,27 @@ final class BackupRoutes {
             ofClusters.isEmpty() ? null : ofClusters));
   }
 
-  private void create(Exchange exchange) {
-    exchange.allowParameters();
-    BackupReference wanted = exchange.body(BackupReference.class);
-    exchange.answer(201, document(backups(exchange).create(wanted.snapshot())));
+  private Job create(Exchange exchange, BackupJobs jobs) {
+    return jobs.create(exchange.body(BackupReference.class).snapshot(), BackupRoutes::document);
   }
 
-  private void delete(Exchange exchange) {
-    exchange.allowParameters();
-    String backup = exchange.pathParameter(PARAMETER);
-    backups(exchange).delete(backup);
-    exchange.answer(200, new BackupReference(backup));
+  private Job delete(Exchange exchange, BackupJobs jobs) {
+    return jobs.delete(exchange.pathParameter(PARAMETER));
   }
 
-  private void verify(Exchange exchange) {
-    exchange.allowParameters();
-    String backup = exchange.pathParameter(PARAMETER);
-    backups(exchange).verify(backup);
-    exchange.answer(200, new BackupReference(backup));
+  private Job verify(Exchange exchange, BackupJobs jobs) {
+    return jobs.verify(exchange.pathParameter(PARAMETER));
   }
 
-  private void restore(Exchange exchange) {
-    exchange.allowParameters();
+  private Job restore(Exchange exchange, BackupJobs jobs) {
     RestoreTarget target = exchange.body(RestoreTarget.class);
-    backups(exchange)
-        .restore(exchange.pathParameter(PARAMETER), target.collection(), target.existing());
-    exchange.answer(
-        201,
-        CollectionRoutes.describe(
-            database.apply(exchange.caller()).collection(target.collection())));
-  }
-
-  /** Backups are of all collections, and of those that are gone. */
-  private BackupService backups(Exchange exchange) {
-    exchange.caller().requireEverything();
-    return backups.get();
+    // The job was allowed when it began, and may outlive its caller's key.
+    return jobs.restore(
+        exchange.pathParameter(PARAMETER),
+        target,
+        () ->
+            CollectionRoutes.describe(
+                database.apply(Caller.anybody()).collection(target.collection())));
   }
 
   private static Optional<UnreadableBackup> unreadable(ShelvedBackup backup) {

@@ -1,58 +1,16 @@
 package io.vicinal.server.rest;
 
-import io.vicinal.api.Existing;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.cluster.metadata.ApiKeys;
-import io.vicinal.core.backup.Backup;
-import io.vicinal.core.backup.ClusterBackup;
-import io.vicinal.core.backup.ClusterShelf;
-import io.vicinal.core.backup.ShelvedBackup;
-import java.util.List;
+import io.vicinal.server.backup.BackupJobs;
 import java.util.Optional;
 
-/** The backups of a node. Addresses are those of snapshots, as in {@code books@monday}. */
+/** The stores of backups that a node has. */
 public interface BackupService {
   /**
-   * Copies a snapshot.
+   * The store of a name, or the default one.
    *
-   * @throws VicinalException {@link io.vicinal.api.ErrorCode#UNKNOWN_SNAPSHOT} or {@link
-   *     io.vicinal.api.ErrorCode#SNAPSHOT_EXISTS}
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if none such is configured
    */
-  Backup create(String snapshot);
-
-  /** All of them, by collection, the oldest first. */
-  List<ShelvedBackup> list();
-
-  /**
-   * Reads every file of a backup.
-   *
-   * @throws VicinalException {@link io.vicinal.api.ErrorCode#DAMAGED_FILE} naming one
-   */
-  void verify(String backup);
-
-  /**
-   * Deletes a backup.
-   *
-   * @throws VicinalException {@link io.vicinal.api.ErrorCode#UNKNOWN_SNAPSHOT}
-   */
-  void delete(String backup);
-
-  /**
-   * Makes a collection of a backup.
-   *
-   * @throws VicinalException {@link io.vicinal.api.ErrorCode#COLLECTION_EXISTS}
-   */
-  void restore(String backup, String name, Existing existing);
-
-  /** The backups of the whole cluster, to read them. */
-  ClusterShelf clusters();
-
-  /** Makes one; see {@code ClusterBackups#create}. */
-  ClusterBackup createOfCluster(String name);
-
-  /** Restores one; see {@code ClusterBackups#restore}. */
-  List<String> restoreCluster(ClusterBackup backup, Existing existing, Optional<ApiKeys> keys);
-
-  /** Deletes one; see {@link ClusterShelf#delete}. */
-  void deleteOfCluster(String name);
+  BackupJobs in(Optional<String> store);
 }

@@ -1,7 +1,7 @@
 package io.vicinal.server.rest;
 
 import io.vicinal.api.Existing;
-import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.job.Job;
 import io.vicinal.cluster.metadata.ApiKeys;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.backup.ClusterBackup;
@@ -10,10 +10,9 @@ import io.vicinal.protocol.ClusterBackupDocument;
 import io.vicinal.protocol.ClusterBackupDocument.Listing;
 import io.vicinal.protocol.ClusterBackupDocument.Reference;
 import io.vicinal.protocol.ClusterBackupDocument.Restore;
-import io.vicinal.protocol.ClusterBackupDocument.Restored;
 import io.vicinal.protocol.UnreadableBackup;
+import io.vicinal.server.backup.BackupJobs;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -24,72 +23,52 @@ final class ClusterBackupRoutes {
   private static final String PARAMETER = "backup";
   private static final String BACKUP = BACKUPS + "/{" + PARAMETER + "}";
 
-  private final Supplier<BackupService> backups;
+  private final BackupRequests requests;
   private final Supplier<ApiKeys> keys;
 
   ClusterBackupRoutes(Supplier<BackupService> backups, Supplier<ApiKeys> keys) {
-    this.backups = backups;
+    this.requests = new BackupRequests(backups);
     this.keys = keys;
   }
 
   List<Route> routes() {
     return List.of(
         Route.get(BACKUPS, this::list),
-        Route.post(BACKUPS, this::create),
-        Route.delete(BACKUP, this::delete),
-        Route.post(BACKUP + "/verify", this::verify),
-        Route.post(BACKUP + "/restore", this::restore));
+        Route.post(BACKUPS, requests.job(201, this::create)),
+        Route.delete(BACKUP, requests.job(200, this::delete)),
+        Route.post(BACKUP + "/verify", requests.job(200, this::verify)),
+        Route.post(BACKUP + "/restore", requests.job(201, this::restore)));
   }
 
   private void list(Exchange exchange) {
-    ClusterShelf shelf = backups(exchange).clusters();
-    List<ClusterBackup> whole = new ArrayList<>();
+    ClusterShelf.Listing all = requests.listed(exchange).clusters().list();
     List<UnreadableBackup> unreadable = new ArrayList<>();
-    for (String name : shelf.names()) {
-      try {
-        whole.add(shelf.find(name));
-      } catch (VicinalException e) {
-        unreadable.add(new UnreadableBackup(name, String.valueOf(e.getMessage())));
-      }
-    }
-    whole.sort(Comparator.comparing(ClusterBackup::createdAt));
+    all.unreadable()
+        .forEach((name, why) -> unreadable.add(new UnreadableBackup(name, "" + why.getMessage())));
     exchange.answer(
-        200, new Listing(whole.stream().map(ClusterBackupRoutes::document).toList(), unreadable));
+        200,
+        new Listing(all.whole().stream().map(ClusterBackupRoutes::document).toList(), unreadable));
   }
 
-  private void create(Exchange exchange) {
-    exchange.answer(
-        201, document(backups(exchange).createOfCluster(exchange.body(Reference.class).name())));
+  private Job create(Exchange exchange, BackupJobs jobs) {
+    return jobs.createOfCluster(
+        exchange.body(Reference.class).name(), ClusterBackupRoutes::document);
   }
 
-  private void delete(Exchange exchange) {
-    String name = exchange.pathParameter(PARAMETER);
-    backups(exchange).deleteOfCluster(name);
-    exchange.answer(200, new Reference(name));
+  private Job delete(Exchange exchange, BackupJobs jobs) {
+    return jobs.deleteOfCluster(exchange.pathParameter(PARAMETER));
   }
 
-  private void verify(Exchange exchange) {
-    String name = exchange.pathParameter(PARAMETER);
-    backups(exchange).clusters().verify(name);
-    exchange.answer(200, new Reference(name));
+  private Job verify(Exchange exchange, BackupJobs jobs) {
+    return jobs.verifyOfCluster(exchange.pathParameter(PARAMETER));
   }
 
-  private void restore(Exchange exchange) {
-    BackupService service = backups(exchange);
+  private Job restore(Exchange exchange, BackupJobs jobs) {
     Restore how = exchange.body(Restore.class);
-    ClusterBackup backup = service.clusters().find(exchange.pathParameter(PARAMETER));
-    List<String> skipped =
-        service.restoreCluster(
-            backup,
-            Boolean.TRUE.equals(how.replace()) ? Existing.REPLACED : Existing.KEPT,
-            Boolean.FALSE.equals(how.keys()) ? Optional.empty() : Optional.of(keys.get()));
-    exchange.answer(201, new Restored(List.copyOf(backup.collections().keySet()), skipped));
-  }
-
-  private BackupService backups(Exchange exchange) {
-    exchange.allowParameters();
-    exchange.caller().requireEverything();
-    return backups.get();
+    return jobs.restoreCluster(
+        exchange.pathParameter(PARAMETER),
+        Boolean.TRUE.equals(how.replace()) ? Existing.REPLACED : Existing.KEPT,
+        Boolean.FALSE.equals(how.keys()) ? Optional.empty() : Optional.of(keys.get()));
   }
 
   private static ClusterBackupDocument document(ClusterBackup backup) {

@@ -72,11 +72,12 @@ final class ProblemAnswers {
           400;
       case UNAUTHENTICATED -> 401;
       case FORBIDDEN -> 403;
-      case UNKNOWN_COLLECTION, UNKNOWN_SNAPSHOT -> 404;
+      case UNKNOWN_COLLECTION, UNKNOWN_SNAPSHOT, UNKNOWN_JOB -> 404;
       case COLLECTION_EXISTS,
           SNAPSHOT_EXISTS,
           CONDITION_FAILED,
           WRITER_REPLACED,
+          JOB_CANCELLED,
           DIRECTORY_IN_USE,
           ADDRESS_IN_USE ->
           409;

@@ -88,6 +88,7 @@ public final class RestService implements AutoCloseable {
             new BackupRoutes(served.database(), served.backups()).routes(),
             new AliasRoutes(() -> served.admin().get().aliases()).routes(),
             new ClusterBackupRoutes(served.backups(), served.keys()).routes(),
+            new JobRoutes(() -> served.admin().get().jobs()).routes(),
             new SampleRoutes(served.database()).routes(),
             new WriterRoutes(served.database(), served.admin()).routes(),
             ConsoleRoutes.routes(),

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  *
  * @param gate who asks
  * @param database the collections, as somebody may use them
- * @param backups copies of their snapshots; throws as well when the node has none
+ * @param backups copies of their snapshots
  * @param keys the API keys
  * @param cluster how the nodes and their logs are doing
  * @param admin changes which nodes there are, and which have which shards

@@ -32,6 +32,7 @@ import io.vicinal.protocol.FederationMemberDocument;
 import io.vicinal.protocol.FusedAnswer;
 import io.vicinal.protocol.FusedDocument;
 import io.vicinal.protocol.IdsDocument;
+import io.vicinal.protocol.JobDocument;
 import io.vicinal.protocol.Json;
 import io.vicinal.protocol.KeyDocument;
 import io.vicinal.protocol.KeyList;
@@ -61,6 +62,7 @@ import io.vicinal.protocol.SnapshotList;
 import io.vicinal.protocol.SortKey;
 import io.vicinal.protocol.SparseDocument;
 import io.vicinal.protocol.SplitDocument;
+import io.vicinal.protocol.StoreReference;
 import io.vicinal.protocol.TransactionDocument;
 import io.vicinal.protocol.UnreadableBackup;
 import io.vicinal.protocol.UpsertDocument;
@@ -123,6 +125,11 @@ class OpenApiTest {
           Map.entry("ClusterBackupListing", ClusterBackupDocument.Listing.class),
           Map.entry("ClusterBackupRestore", ClusterBackupDocument.Restore.class),
           Map.entry("ClusterBackupRestored", ClusterBackupDocument.Restored.class),
+          Map.entry("Job", JobDocument.class),
+          Map.entry("JobProgress", JobDocument.Progress.class),
+          Map.entry("JobFailure", JobDocument.Failure.class),
+          Map.entry("JobListing", JobDocument.Listing.class),
+          Map.entry("StoreReference", StoreReference.class),
           Map.entry("BackupList", BackupList.class),
           Map.entry("UnreadableBackup", UnreadableBackup.class),
           Map.entry("BackupReference", BackupReference.class),

@@ -1,0 +1,73 @@
+package io.vicinal.cluster.job;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.core.backup.Progress;
+import io.vicinal.protocol.JobDocument;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** A job of this process, from its submission to its end. Thread safe. */
+public final class Job {
+  private final JobDocument submitted;
+  private final Progress progress = new Progress();
+  private final CompletableFuture<JobDocument> end = new CompletableFuture<>();
+  private final AtomicBoolean claimed = new AtomicBoolean();
+  private final AtomicReference<@Nullable VicinalException> stopReason = new AtomicReference<>();
+
+  Job(JobDocument submitted) {
+    this.submitted = submitted;
+  }
+
+  public String id() {
+    return submitted.id();
+  }
+
+  /** Where its work reports to, and learns that it is to stop. */
+  public Progress progress() {
+    return progress;
+  }
+
+  /** Its present state. */
+  public JobDocument document() {
+    String state = claimed.get() ? JobDocument.RUNNING : JobDocument.QUEUED;
+    return end.getNow(
+        submitted.at(
+            stopReason().isPresent() ? JobDocument.CANCELLING : state,
+            new JobDocument.Progress(
+                progress.step(),
+                progress.totalBytes(),
+                progress.doneBytes(),
+                progress.sentBytes())));
+  }
+
+  /**
+   * Waits for its result.
+   *
+   * @throws VicinalException why it did not succeed
+   */
+  public JsonNode await() {
+    return end.join().resultOrThrow();
+  }
+
+  /** True for the first caller only, who must {@link #end} it. */
+  boolean claim() {
+    return claimed.compareAndSet(false, true);
+  }
+
+  void stop(VicinalException reason) {
+    stopReason.compareAndSet(null, reason);
+    progress.cancel();
+  }
+
+  Optional<VicinalException> stopReason() {
+    return Optional.ofNullable(stopReason.get());
+  }
+
+  void end(JobDocument outcome) {
+    end.complete(outcome);
+  }
+}

@@ -1,0 +1,64 @@
+package io.vicinal.core.backup;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vicinal.core.io.ObjectStore;
+import io.vicinal.core.io.StoredJson;
+import io.vicinal.core.manifest.ChecksummedJson;
+import java.util.Collections;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+
+/**
+ * The cluster that may change the backups in an object store. This guards against accidents: a
+ * reinstalled cluster whose schedule prunes the backups that it is about to restore, or a copy that
+ * rotates the keys of the original. It is no lock.
+ *
+ * @param cluster the identities of the data directories of the asking cluster; one in common
+ *     suffices, since nodes come and go
+ */
+public record StoreOwner(ObjectStore store, Set<UUID> cluster) {
+  /** Whether the store belongs to another cluster. */
+  public boolean isAnother() {
+    return isAnother(read());
+  }
+
+  private boolean isAnother(Set<UUID> owner) {
+    return !owner.isEmpty() && Collections.disjoint(owner, cluster);
+  }
+
+  /** Returns false if it belongs to another. Otherwise records the present nodes as its owner. */
+  public boolean renew() {
+    Set<UUID> owner = read();
+    if (isAnother(owner)) {
+      return false;
+    }
+    if (owner.addAll(cluster)) {
+      write(owner);
+    }
+    return true;
+  }
+
+  /** Takes the store over. */
+  public void claim() {
+    write(cluster);
+  }
+
+  private Set<UUID> read() {
+    Set<UUID> owner = new TreeSet<>();
+    String location = store.location(ObjectLayout.OWNER);
+    store
+        .get(ObjectLayout.OWNER)
+        .map(bytes -> StoredJson.of(ChecksummedJson.decode(bytes, location), location))
+        .ifPresent(json -> json.list("nodes").forEach(node -> owner.add(node.uuid("directory"))));
+    return owner;
+  }
+
+  private void write(Set<UUID> owner) {
+    ObjectNode json = ObjectLayout.newDocument();
+    ArrayNode nodes = json.putArray("nodes");
+    owner.forEach(directory -> nodes.addObject().put("directory", directory.toString()));
+    store.put(ObjectLayout.OWNER, ChecksummedJson.encode(json));
+  }
+}

@@ -1,0 +1,222 @@
+package io.vicinal.server.backup;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Existing;
+import io.vicinal.api.SnapshotAddress;
+import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.ShardedDatabase;
+import io.vicinal.cluster.backup.ClusterBackups;
+import io.vicinal.cluster.job.Job;
+import io.vicinal.cluster.job.JobKind;
+import io.vicinal.cluster.job.LocalJobs;
+import io.vicinal.cluster.metadata.ApiKeys;
+import io.vicinal.core.backup.Backup;
+import io.vicinal.core.backup.BackupStore;
+import io.vicinal.core.backup.ClusterBackup;
+import io.vicinal.protocol.BackupReference;
+import io.vicinal.protocol.ClusterBackupDocument;
+import io.vicinal.protocol.JobDocument;
+import io.vicinal.protocol.RestoreTarget;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts jobs on one store. Addresses are those of snapshots, as in {@code books@monday}, and each
+ * job's result is the answer of its route. Thread safe.
+ */
+public record BackupJobs(ConfiguredStore store, ShardedDatabase database) {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupJobs.class);
+
+  /** Far longer than any name. A job's subject is logged and stored before it is looked up. */
+  private static final Pattern SUBJECT = Pattern.compile("\\P{Cntrl}{0,512}");
+
+  /** Backs up a snapshot. */
+  public Job create(String snapshot, Function<Backup, Record> answer) {
+    return submit(
+        JobKind.BACKUP,
+        snapshot,
+        (job, backups) -> {
+          Backup created = database.backUp(database.admin().aliases().resolve(snapshot), backups);
+          afterChange(backups, List.of(created.address()));
+          return answer.apply(created);
+        });
+  }
+
+  /** Reads every file of a backup. */
+  public Job verify(String backup) {
+    return submit(
+        JobKind.VERIFY,
+        backup,
+        (job, backups) -> {
+          backups.verify(backups.find(SnapshotAddress.of(backup)));
+          return new BackupReference(backup);
+        });
+  }
+
+  /** Deletes a backup. */
+  public Job delete(String backup) {
+    return submit(
+        JobKind.DELETE,
+        backup,
+        (job, backups) -> {
+          backups.delete(SnapshotAddress.of(backup));
+          afterChange(backups, List.of());
+          return new BackupReference(backup);
+        });
+  }
+
+  /** Makes a collection of a backup. */
+  public Job restore(String backup, RestoreTarget target, Supplier<Record> answer) {
+    return submit(
+        JobKind.RESTORE,
+        backup,
+        (job, backups) -> {
+          database.restoreBackup(backups, backup, target.collection(), target.existing());
+          return answer.get();
+        });
+  }
+
+  /** Backs up the whole cluster, and cleans up after the cluster backups that were interrupted. */
+  public Job createOfCluster(String name, Function<ClusterBackup, Record> answer) {
+    return submit(
+        JobKind.BACKUP,
+        name,
+        (job, backups) -> {
+          ClusterBackups cluster = database.clusterBackups(backups);
+          if (backups.clusters().unfinished().contains(name)) {
+            requireNoOther(job, name);
+            cluster.discardUnfinished(name);
+          }
+          ClusterBackup created = cluster.create(name);
+          // Only now: their parts were the newest backups of some collections.
+          cleanUp(() -> abandoned(backups).forEach(cluster::discardUnfinished));
+          afterChange(backups, created.parts());
+          return answer.apply(created);
+        });
+  }
+
+  private void requireNoOther(Job own, String name) {
+    JobDocument.Listing all = database.admin().jobs().list();
+    if (!all.unavailable().isEmpty()) {
+      throw new VicinalException(
+          ErrorCode.UNAVAILABLE,
+          "the nodes "
+              + all.unavailable()
+              + " do not answer, and may still be making cluster backup '"
+              + name
+              + "'; choose another name, which resumes it as well");
+    }
+    for (JobDocument other : all.jobs()) {
+      if (isMaking(other, name) && !other.id().equals(own.id())) {
+        throw new VicinalException(
+            ErrorCode.SNAPSHOT_EXISTS,
+            "job "
+                + other.id()
+                + " is making cluster backup '"
+                + name
+                + "'; wait for it, or cancel it");
+      }
+    }
+  }
+
+  private List<String> abandoned(BackupStore backups) {
+    // In this order, since a job exists before its backup is begun.
+    List<String> unfinished = backups.clusters().unfinished();
+    if (unfinished.isEmpty()) {
+      return unfinished;
+    }
+    JobDocument.Listing all = database.admin().jobs().list();
+    return all.unavailable().isEmpty()
+        ? unfinished.stream()
+            .filter(name -> all.jobs().stream().noneMatch(job -> isMaking(job, name)))
+            .toList()
+        : List.of();
+  }
+
+  private static boolean isMaking(JobDocument job, String name) {
+    return !job.hasEnded()
+        && job.kind().equals(JobKind.BACKUP.text())
+        && job.subject().equals(name);
+  }
+
+  /** Reads every file of a cluster backup. */
+  public Job verifyOfCluster(String name) {
+    return submit(
+        JobKind.VERIFY,
+        name,
+        (job, backups) -> {
+          backups.clusters().verify(name);
+          return new ClusterBackupDocument.Reference(name);
+        });
+  }
+
+  /** Deletes a cluster backup with its parts. */
+  public Job deleteOfCluster(String name) {
+    return submit(
+        JobKind.DELETE,
+        name,
+        (job, backups) -> {
+          backups.clusters().delete(name);
+          afterChange(backups, List.of());
+          return new ClusterBackupDocument.Reference(name);
+        });
+  }
+
+  /** See {@link ClusterBackups#restore}. */
+  public Job restoreCluster(String name, Existing existing, Optional<ApiKeys> keys) {
+    return submit(
+        JobKind.RESTORE,
+        name,
+        (job, backups) -> {
+          ClusterBackup backup = backups.clusters().find(name);
+          List<String> skipped = database.clusterBackups(backups).restore(backup, existing, keys);
+          return new ClusterBackupDocument.Restored(
+              List.copyOf(backup.collections().keySet()), skipped);
+        });
+  }
+
+  private Job submit(JobKind kind, String subject, BiFunction<Job, BackupStore, Record> work) {
+    if (!SUBJECT.matcher(subject).matches()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "the name of the backup is too long or has control characters; expected letters,"
+              + " digits, '_', '-' and '.'");
+    }
+    LocalJobs jobs = database.admin().jobs().local();
+    return jobs.submit(
+        kind,
+        subject,
+        store.name(),
+        job -> {
+          if (kind == JobKind.BACKUP || kind == JobKind.DELETE) {
+            store.requireOwned(job.progress());
+          }
+          return work.apply(job, store.backups().reportingTo(job.progress()));
+        });
+  }
+
+  private void afterChange(BackupStore backups, List<SnapshotAddress> created) {
+    Set<String> collections =
+        created.stream().map(SnapshotAddress::collection).collect(Collectors.toSet());
+    cleanUp(() -> backups.collectGarbage(collections));
+    store.newest().refresh(backups);
+  }
+
+  /** The job has had its effect, so it succeeds even if this fails or is cancelled. */
+  private void cleanUp(Runnable step) {
+    try {
+      step.run();
+    } catch (VicinalException | CancellationException e) {
+      LOG.warn("a later job cleans up store '{}': {}", store.name(), e.toString());
+    }
+  }
+}

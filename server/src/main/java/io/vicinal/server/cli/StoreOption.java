@@ -1,0 +1,62 @@
+package io.vicinal.server.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.protocol.JobDocument;
+import io.vicinal.protocol.Json;
+import java.util.List;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The store of backups that a command is about, and the requests to it. */
+final class StoreOption {
+  @Option(
+      names = "--store",
+      paramLabel = "NAME",
+      description = "directory or s3. Default: directory if the node has one, otherwise s3.")
+  private @Nullable String store;
+
+  <T> T list(NodeTarget target, String path, Class<T> answer) {
+    return target.client().patient().get(at(path), answer);
+  }
+
+  /** The path with the store as its query. */
+  String at(String path) {
+    return store == null ? path : path + "?store=" + NodeTarget.encode(store);
+  }
+
+  /** The same for a request that is answered with its job. */
+  String detached(String path) {
+    return at(path) + (store == null ? "?" : "&") + "wait=false";
+  }
+
+  /** Runs a job to its end. */
+  <T> T post(NodeTarget target, String path, Object body, Class<T> answer) {
+    JsonNode result = run(target, path, (client, uri) -> client.post(uri, body, JsonNode.class));
+    return Json.read(result, answer, "answer");
+  }
+
+  /** Deletes a backup, and says so. */
+  void delete(NodeTarget target, String path, String name) {
+    run(target, path, (client, uri) -> client.delete(uri, JsonNode.class));
+    target.print(List.of("deleted " + name));
+  }
+
+  private JsonNode run(
+      NodeTarget target, String path, BiFunction<NodeClient, String, JsonNode> request) {
+    NodeClient client = target.client();
+    JobDocument job;
+    try {
+      job = Json.read(request.apply(client, detached(path)), JobDocument.class, "answer");
+    } catch (VicinalException e) {
+      if (String.valueOf(e.getMessage()).startsWith("unknown query parameter 'wait'")) {
+        // A node of release 0.1, which has no jobs.
+        return request.apply(client.patient(), at(path));
+      }
+      throw e;
+    }
+    return JobWatch.awaitEnd(client, job, NodeTarget.isTerminal() ? target::warn : line -> {})
+        .resultOrThrow();
+  }
+}
