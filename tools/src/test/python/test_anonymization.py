@@ -48,6 +48,10 @@ NESTED = {
 }
 
 
+def slow(*cases: str) -> list[Any]:
+    return [pytest.param(case, marks=pytest.mark.slow) for case in cases]
+
+
 def digest(value: bytes) -> str:
     return hmac.new(SECRET, value, "sha256").hexdigest()
 
@@ -143,7 +147,7 @@ def test_generalized_values_keep_their_types(exports: Exports, people: str) -> N
     assert pq.read_schema(exports.file).types == exports.table(people, "").schema.types
 
 
-@pytest.mark.parametrize("unit", ["year", "month", "week", "day", "minute", "second"])
+@pytest.mark.parametrize("unit", ["week", *slow("year", "month", "day", "minute", "second")])
 def test_times_are_floored_as_pyarrow_does(exports: Exports, people: str, unit: str) -> None:
     row = exports.person(people, f"--generalize seen:{unit} --generalize local:{unit}")
     floor = pc.floor_temporal(pa.scalar(MOMENT), unit=unit).as_py()
@@ -180,7 +184,7 @@ def test_the_order_of_rows_does_not_tell_a_hidden_id(exports: Exports) -> None:
     assert abs(np.corrcoef(ids, range(400))[0, 1]) < 0.5
 
 
-@pytest.mark.parametrize("rule", ["--hash", "--mask", "--drop"])
+@pytest.mark.parametrize("rule", ["--mask", *slow("--hash", "--drop")])
 def test_a_changed_key_loses_no_row_in_an_import(exports: Exports, rule: str) -> None:
     table = pa.table({"v": [[1.0, 2.0]] * 3, "n": [1, 1, 2], "user": ["alice", "bobby", "alice"]})
     source = exports.load(table, "--key", "user", "--key", "n", "--partition-key", "user")

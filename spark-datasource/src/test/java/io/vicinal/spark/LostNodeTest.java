@@ -65,7 +65,7 @@ final class LostNodeTest {
   }
 
   @Test
-  void aKeyThatIsRevokedFailsTheJobAndEveryStatementAfterIt(@TempDir Path data) {
+  void aRevokedKeyFailsEveryStatementAndALimitedOneNone(@TempDir Path data) {
     try (Node node = Node.start(SparkFixture.configuration(data))) {
       NodeKeys keys = NodeKeys.introduce(node.restUri());
       String loader = keys.create("loader", "write");
@@ -87,6 +87,14 @@ final class LostNodeTest {
       assertRefusedAtAnalysis("loader.t", "an API key that this node does not know");
       assertRefusedAtAnalysis("late.t", "option 'api-key' is refused; expected a key of grpc://");
       assertRefusedAtAnalysis("keyless.t", "option 'api-key' is missing");
+
+      spark.catalog(
+          "slow",
+          node.flightUri(),
+          Map.of("api-key", keys.create("slow", "write"), "request-attempts", "1"));
+      keys.limit("slow", 3);
+      insert("slow.t", () -> {});
+      assertThat(count("slow.t")).isEqualTo(90);
     }
   }
 

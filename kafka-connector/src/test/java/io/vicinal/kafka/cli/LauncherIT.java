@@ -77,6 +77,7 @@ class LauncherIT {
     // It would come back if its message were applied again.
     books.collection().delete(List.of(RecordId.of("9")));
     String key = platform.keys().create("second-command", "write");
+    platform.keys().limit("second-command", 3);
     assertThat(RunningCommand.on(books, "--api-key=" + key, "--until-end").status()).isZero();
 
     assertThat(books.records()).hasSize(19).doesNotContainKey("9");

@@ -155,7 +155,8 @@ class KeyLimitsTest {
       RemoteCollection collection = database.collection("c");
       int written = 0;
       List<BatchWriter> writers = Stream.generate(collection::openWriter).limit(8).toList();
-      while (node.metrics().contains("vicinal_rate_limit_delay_seconds_total 0.0\n")) {
+      List<String> before = delays();
+      while (delays().equals(before)) {
         for (BatchWriter writer : writers) {
           CompletableFuture<WriteResult> unused = writer.append(upsert(written++, "paced"));
         }
@@ -169,6 +170,20 @@ class KeyLimitsTest {
       }
       assertThat(collection.searchEach(NEAR, Collections.nCopies(1100, DenseVector.of(1))))
           .hasSize(1100);
+    }
+  }
+
+  @Test
+  @Tag("slow") // The last writer waits for longer than a client bears silence.
+  void heartbeatsKeepWritersWaitingBeyondTheirTimeout() {
+    String key = node.post("/v1/keys", "{'name': 'many', 'role': 'write', 'rateLimit': 1}");
+    try (RemoteDatabase database = node.connect(key)) {
+      RemoteCollection collection = database.collection("c");
+      List<BatchWriter> writers = Stream.generate(collection::openWriter).limit(45).toList();
+      List<CompletableFuture<WriteResult>> sent =
+          writers.stream().map(writer -> writer.append(upsert(-3, ""))).toList();
+      writers.forEach(BatchWriter::close);
+      assertThat(sent).allMatch(each -> each.join().upserted() == 1);
     }
   }
 
@@ -221,6 +236,10 @@ class KeyLimitsTest {
       Files.writeString(key, rotated);
       assertThat(all.count(Optional.empty())).isEqualTo(count);
     }
+  }
+
+  private List<String> delays() {
+    return node.metrics().lines().filter(line -> line.contains("rate_limit_delay")).toList();
   }
 
   private static List<Mutation> upsert(long id, String text) {
