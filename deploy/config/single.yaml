@@ -13,5 +13,7 @@ tls:
 backups:
   # directory: /mnt/backups/vicinal  # Create it on another disk, below its mount point.
   compression: zstd
+audit:
+  directory: /var/lib/vicinal/audit
 log:
   format: ecs
