@@ -39,6 +39,7 @@ public final class NodeLogging {
   public static void configure(NodeConfiguration.Log configuration) {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
+    JdkLogBridge.install();
     ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
     appender.setContext(context);
     appender.setName("stderr");
