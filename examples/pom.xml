@@ -20,6 +20,7 @@
     <module>flink-job</module>
     <module>flink-search</module>
     <module>spark-job</module>
+    <module>edge</module>
     <module>quickstart</module>
   </modules>
 

@@ -9,10 +9,11 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.IndexDirectory;
+import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.spark.directory.DirectoryScan;
 import io.vicinal.spark.directory.SegmentSet;
 import io.vicinal.spark.directory.SegmentShipment;
-import io.vicinal.spark.directory.ShippedSegment;
 import io.vicinal.spark.interop.Seqs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -137,6 +138,15 @@ final class DirectoryTest {
         .containsExactlyInAnyOrder(
             "20:1 21:1 42:null 3:0 4:0 45:null 6:0 7:0 48:null 9:0 51:null".split(" ", -1));
     assertThat(nearest(read())).isEqualTo(3f);
+    SearchRequest all = SearchRequest.nearest("v", DenseVector.of(0, 1), 20);
+    IndexDirectory local = IndexDirectory.open(directory);
+    try (local) {
+      assertThat(List.of(local.version(), local.count())).containsExactly(3L, 11L);
+      assertThat(local.search(all).neighbors())
+          .map(neighbor -> Math.round(neighbor.distance()))
+          .containsExactly(3, 4, 6, 7, 9, 20, 21, 42, 45, 48, 51);
+    }
+    assertThatThrownBy(() -> local.search(all)).hasMessageContaining("was closed");
     assertThat(nearest(first)).isEqualTo(0f);
     spark.sql(
         "CREATE OR REPLACE TABLE vec.appended_directory ("
@@ -327,6 +337,8 @@ final class DirectoryTest {
     flipBit(segment.resolve("v.hnsw"));
     assertThatThrownBy(() -> scan.shipment(scan.segments()).open())
         .hasMessageContaining("damaged file file:" + segment.resolve("v.hnsw"));
+    assertThatThrownBy(() -> IndexDirectory.open(directory))
+        .hasMessageContaining("damaged file " + segment.resolve("v.hnsw"));
     flipBit(segment.resolve("rows.arrow"));
     assertThatThrownBy(() -> read().count())
         .hasStackTraceContaining("damaged file file:" + segment.resolve("rows.arrow"));

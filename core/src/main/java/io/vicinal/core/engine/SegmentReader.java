@@ -1,7 +1,7 @@
 package io.vicinal.core.engine;
 
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.api.DenseVector;
+import io.vicinal.api.QueryVector;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
@@ -72,7 +72,7 @@ public final class SegmentReader implements AutoCloseable {
       List<SegmentReader> segments,
       CollectionSchema schema,
       SearchRequest request,
-      List<DenseVector> queries) {
+      List<? extends QueryVector> queries) {
     List<SegmentReader> some =
         segments.isEmpty() ? List.of(new SegmentReader(List.of(), schema)) : segments;
     List<ShardSearcher> shards = new ArrayList<>();

@@ -112,11 +112,13 @@ public final class SealedSegment implements Segment {
       FileChecksum expected,
       CollectionSchema schema,
       BufferAllocator allocator) {
-    return open(
-        SegmentFiles.open(parent, id, expected, schema),
-        expected,
-        allocator,
-        index -> index.moveTo(index.lowest()));
+    return openMapped(SegmentFiles.open(parent, id, expected, schema), expected, allocator);
+  }
+
+  /** As above, for files whose descriptor has been read and has that checksum. */
+  public static SealedSegment openMapped(
+      SegmentFiles files, FileChecksum checksum, BufferAllocator allocator) {
+    return open(files, checksum, allocator, index -> index.moveTo(index.lowest()));
   }
 
   private static SealedSegment open(

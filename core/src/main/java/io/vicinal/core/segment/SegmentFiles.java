@@ -42,7 +42,12 @@ public final class SegmentFiles {
    */
   public static SegmentFiles open(
       StorageDirectory parent, long id, FileChecksum expected, CollectionSchema schema) {
-    StorageDirectory directory = parent.subdirectory(SegmentDescriptor.directory(id));
+    return in(parent.subdirectory(SegmentDescriptor.directory(id)), id, expected, schema);
+  }
+
+  /** As {@link #open}, given the segment's own directory, of any name. */
+  public static SegmentFiles in(
+      StorageDirectory directory, long id, FileChecksum expected, CollectionSchema schema) {
     expected.verify(directory, SegmentDescriptor.FILE);
     SegmentDescriptor descriptor = SegmentDescriptor.read(directory);
     SegmentFiles files = new SegmentFiles(directory, descriptor, schema);

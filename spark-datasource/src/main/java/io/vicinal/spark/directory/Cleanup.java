@@ -1,5 +1,6 @@
 package io.vicinal.spark.directory;
 
+import io.vicinal.core.directory.Edition;
 import io.vicinal.core.io.DamagedFileException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -32,7 +33,7 @@ record Cleanup(HadoopDirectory files) {
    */
   void expire(long version, Duration keep) {
     List<Edition> editions =
-        Edition.all(files).stream().filter(edition -> edition.number() <= version).toList();
+        files.editions().stream().filter(edition -> edition.number() <= version).toList();
     if (editions.stream().noneMatch(edition -> edition.number() == version)) {
       return;
     }

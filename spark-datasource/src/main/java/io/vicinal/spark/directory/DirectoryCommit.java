@@ -3,6 +3,9 @@ package io.vicinal.spark.directory;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.directory.DirectoryManifest;
+import io.vicinal.core.directory.Edition;
+import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.io.DamagedFileException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -55,11 +58,11 @@ final class DirectoryCommit {
 
   /** The edition that the job starts from. Fails now if an overwrite could not commit later. */
   Optional<Edition> begin() {
-    hasFinishedAnother = new Publication(files, Edition.after(Edition.latest(files)), job).settle();
+    hasFinishedAnother = new Publication(files, Edition.after(files.latest()), job).settle();
     if (mode == SaveMode.Overwrite) {
       pathsAtStart = onLatest(this::overwritten).map(DirectoryManifest::paths).orElse(Set.of());
     }
-    return Edition.latest(files);
+    return files.latest();
   }
 
   /**
@@ -100,12 +103,12 @@ final class DirectoryCommit {
   /** Repeats a step that fails while another job publishes, whose clean-up may be the cause. */
   private <T> T onLatest(Function<List<Edition>, T> step) {
     for (int attempt = 1; ; attempt++) {
-      List<Edition> editions = Edition.all(files);
+      List<Edition> editions = files.editions();
       try {
         return step.apply(editions);
       } catch (Exception e) {
         // Also Spark's own, which are checked and not declared.
-        if (attempt == MAX_ATTEMPTS || Edition.latest(files).equals(Edition.greatest(editions))) {
+        if (attempt == MAX_ATTEMPTS || files.latest().equals(Edition.greatest(editions))) {
           throw e;
         }
         logger.info("another job wrote {} first", files, e);

@@ -4,6 +4,8 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.directory.DirectoryManifest;
+import io.vicinal.core.directory.Edition;
 import io.vicinal.spark.connection.SerialSpec;
 import java.util.List;
 
@@ -16,20 +18,13 @@ record DirectoryHandle(HadoopDirectory files, DirectoryManifest manifest) {
    *     wrong with it: an older one is never read in its place
    */
   static DirectoryHandle find(HadoopDirectory files) {
-    Edition edition =
-        Edition.latest(files)
-            .orElseThrow(
-                () ->
-                    new VicinalException(
-                        ErrorCode.UNKNOWN_COLLECTION,
-                        ("no manifest in " + files + "; expected a directory that a job has")
-                            + " written to its end with format(\"vicinal\").save(path)"));
+    Edition edition = files.latest().orElseThrow(() -> Edition.noneIn(files.toString()));
     return of(files, edition);
   }
 
   /** Reads the manifest of a version that is still kept. */
   static DirectoryHandle find(HadoopDirectory files, String version) {
-    List<Edition> editions = Edition.all(files);
+    List<Edition> editions = files.editions();
     return editions.stream()
         .filter(edition -> Long.toString(edition.number()).equals(version.strip()))
         .max(Edition::compareTo)

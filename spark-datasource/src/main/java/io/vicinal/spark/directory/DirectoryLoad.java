@@ -10,6 +10,7 @@ import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.ArrowSchemas;
+import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.table.TableProperties;

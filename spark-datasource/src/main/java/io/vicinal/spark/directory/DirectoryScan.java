@@ -3,6 +3,7 @@ package io.vicinal.spark.directory;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterText;
+import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.spark.columns.ArrowColumns;
 import io.vicinal.spark.columns.DistanceColumn;
 import io.vicinal.spark.connection.TableOption;

@@ -2,6 +2,7 @@ package io.vicinal.spark.directory;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.spark.columns.DistanceColumn;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.connection.TableOption;

@@ -9,6 +9,8 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.bulk.SegmentBuilder;
+import io.vicinal.core.directory.Edition;
+import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.StorageDirectory;

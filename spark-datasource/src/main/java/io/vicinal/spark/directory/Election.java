@@ -1,5 +1,6 @@
 package io.vicinal.spark.directory;
 
+import io.vicinal.core.directory.Edition;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;

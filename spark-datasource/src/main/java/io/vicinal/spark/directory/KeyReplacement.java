@@ -2,6 +2,9 @@ package io.vicinal.spark.directory;
 
 import io.vicinal.api.IdType;
 import io.vicinal.api.RecordId;
+import io.vicinal.core.directory.DeletionVector;
+import io.vicinal.core.directory.Edition;
+import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.segment.KeyIndex;
 import io.vicinal.core.segment.Keys;
 import io.vicinal.core.segment.Rows;
@@ -99,7 +102,7 @@ record KeyReplacement(SegmentSource source, UUID job) implements Serializable {
   private ShippedSegment merged(Matched segment) {
     RoaringBitmap deleted = source.deleted(segment.earlier());
     deleted.or(source.deleted(segment.present()));
-    return segment.present().with(DeletionVector.write(source.files(), job, deleted));
+    return segment.present().with(DeletionVector.write(source.files()::write, job, deleted));
   }
 
   private static JavaSparkContext context() {
@@ -166,7 +169,7 @@ record KeyReplacement(SegmentSource source, UUID job) implements Serializable {
     }
     return deleted.getCardinality() == before
         ? segment
-        : segment.with(DeletionVector.write(source.files(), job, deleted));
+        : segment.with(DeletionVector.write(source.files()::write, job, deleted));
   }
 
   private boolean hasTextIds() {

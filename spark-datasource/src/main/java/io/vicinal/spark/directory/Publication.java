@@ -2,6 +2,7 @@ package io.vicinal.spark.directory;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.directory.Edition;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -81,11 +82,11 @@ record Publication(SharedFiles files, long version, UUID job) {
   }
 
   private boolean isVacant() {
-    return Edition.after(Edition.latest(files)) == version;
+    return Edition.after(files.latest()) == version;
   }
 
   private boolean isPublished() {
-    List<Edition> editions = Edition.all(files);
+    List<Edition> editions = files.editions();
     if (editions.stream().anyMatch(edition -> edition.number() == version)) {
       return editions.contains(new Edition(version, job));
     }

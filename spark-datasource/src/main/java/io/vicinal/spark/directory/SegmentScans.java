@@ -2,6 +2,7 @@ package io.vicinal.spark.directory;
 
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.filter.FilterParser;
+import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.SegmentReader;
 import io.vicinal.core.segment.SegmentFiles;

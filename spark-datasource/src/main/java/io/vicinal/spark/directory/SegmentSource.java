@@ -5,6 +5,8 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.bulk.SegmentBuilder;
 import io.vicinal.core.bulk.TemporaryFolder;
+import io.vicinal.core.directory.DeletionVector;
+import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.StorageDirectory;
@@ -63,7 +65,7 @@ record SegmentSource(HadoopDirectory files, SerialSpec spec) implements Serializ
       return new RoaringBitmap();
     }
     try {
-      return deletes.read(files);
+      return deletes.decode(files.read(deletes.file()), files.location(deletes.file()));
     } catch (VicinalException e) {
       throw explained(deletes.file(), e);
     }

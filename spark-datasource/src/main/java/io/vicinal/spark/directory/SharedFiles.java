@@ -1,7 +1,9 @@
 package io.vicinal.spark.directory;
 
+import io.vicinal.core.directory.Edition;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The little that concurrent jobs need of a file system to agree on a version. No operation is
@@ -21,4 +23,24 @@ interface SharedFiles {
 
   /** Deletes a file, or a folder with all it holds; does nothing when there is none. */
   void delete(String name);
+
+  /** The editions that have a manifest, oldest first. */
+  default List<Edition> editions() {
+    // One listing may miss both a new manifest and the one that its clean-up deletes.
+    List<Edition> earlier;
+    List<Edition> later = listed();
+    do {
+      earlier = later;
+      later = listed();
+    } while (!Edition.greatest(earlier).equals(Edition.greatest(later)));
+    return later;
+  }
+
+  private List<Edition> listed() {
+    return list(".").stream().map(Edition::ofManifest).flatMap(Optional::stream).sorted().toList();
+  }
+
+  default Optional<Edition> latest() {
+    return Edition.greatest(editions());
+  }
 }

@@ -2,9 +2,9 @@ package io.vicinal.spark.join;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.filter.Filter;
+import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.spark.directory.DirectoryScan;
 import io.vicinal.spark.directory.SegmentShipment;
-import io.vicinal.spark.directory.ShippedSegment;
 import io.vicinal.spark.neighbors.SegmentIndex;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.directory.Edition;
 import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;
 import java.nio.ByteBuffer;
@@ -61,7 +62,7 @@ final class PublicationTest {
 
       append(JOBS);
 
-      assertThat(content(Edition.latest(store))).isEqualTo(promised);
+      assertThat(content(store.latest())).isEqualTo(promised);
       assertThat(store.list(".")).allMatch(name -> name.startsWith("manifest-"));
     }
 
@@ -81,11 +82,11 @@ final class PublicationTest {
 
     private void append(int job) {
       if (random.nextBoolean()) {
-        new Publication(store, Edition.after(Edition.latest(store)), jobs.get(job)).settle();
+        new Publication(store, Edition.after(store.latest()), jobs.get(job)).settle();
       }
       Publication publication;
       do {
-        Optional<Edition> base = Edition.latest(store);
+        Optional<Edition> base = store.latest();
         int before = content(base);
         assertThat(before & (1 << job)).as("a job that was told it had lost").isZero();
         publication = new Publication(store, Edition.after(base), jobs.get(job));
@@ -100,7 +101,7 @@ final class PublicationTest {
 
     /** In the order of {@link Cleanup}. */
     private void expireBefore(long version) {
-      for (Edition edition : Edition.all(store)) {
+      for (Edition edition : store.editions()) {
         if (edition.number() < version) {
           store.delete(Edition.folder(edition.job()));
           store.delete(edition.manifest());

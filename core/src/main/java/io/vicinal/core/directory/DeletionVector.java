@@ -1,10 +1,11 @@
-package io.vicinal.spark.directory;
+package io.vicinal.core.directory;
 
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.FileChecksum;
 import java.io.Serializable;
 import java.nio.ByteBuffer;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.zip.CRC32C;
 import org.roaringbitmap.RoaringBitmap;
 import org.roaringbitmap.buffer.ImmutableRoaringBitmap;
@@ -20,27 +21,27 @@ public record DeletionVector(String file, long rows, long length, int crc32c)
   private static final long serialVersionUID = 1L;
 
   /** Writes one under a new name in the folder of a job. */
-  static DeletionVector write(HadoopDirectory files, UUID job, RoaringBitmap deleted) {
+  public static DeletionVector write(
+      BiConsumer<String, ByteBuffer> files, UUID job, RoaringBitmap deleted) {
     deleted.runOptimize();
     ByteBuffer bytes = ByteBuffer.allocate(deleted.serializedSizeInBytes());
     deleted.serialize(bytes);
     FileChecksum checksum = checksum(bytes.rewind());
     String file = Edition.folder(job) + "/deletes-" + UUID.randomUUID();
-    files.write(file, bytes);
+    files.accept(file, bytes);
     return new DeletionVector(file, deleted.getCardinality(), checksum.length(), checksum.crc32c());
   }
 
-  RoaringBitmap read(HadoopDirectory files) {
-    ByteBuffer bytes = files.read(file);
+  /** The rows in the content of its file; the location is for messages. */
+  public RoaringBitmap decode(ByteBuffer bytes, String location) {
     FileChecksum found = checksum(bytes);
     if (!found.equals(checksum())) {
-      throw new DamagedFileException(
-          files.location(file), 0, checksum().toString(), found.toString());
+      throw new DamagedFileException(location, 0, checksum().toString(), found.toString());
     }
     return new ImmutableRoaringBitmap(bytes).toRoaringBitmap();
   }
 
-  FileChecksum checksum() {
+  public FileChecksum checksum() {
     return new FileChecksum(length, crc32c);
   }
 

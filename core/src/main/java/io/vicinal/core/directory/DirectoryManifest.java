@@ -1,4 +1,4 @@
-package io.vicinal.spark.directory;
+package io.vicinal.core.directory;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * @param keepHours how long a superseded version stays
  * @param lastAppend the last version that appended rows, or 0
  */
-record DirectoryManifest(
+public record DirectoryManifest(
     CollectionSpec spec, List<ShippedSegment> segments, long keepHours, long lastAppend) {
   private static final long DEFAULT_KEEP_HOURS = 24;
   private static final FormatVersions VERSIONS = new FormatVersions(1, 2);
@@ -29,21 +29,21 @@ record DirectoryManifest(
   /** Nothing that leads out of the directory. */
   private static final Pattern FOLDER = Pattern.compile("[\\w-]+/[\\w-]+");
 
-  DirectoryManifest {
+  public DirectoryManifest {
     segments = List.copyOf(segments);
   }
 
   /** That of a new directory. */
-  DirectoryManifest(CollectionSpec spec, List<ShippedSegment> segments) {
+  public DirectoryManifest(CollectionSpec spec, List<ShippedSegment> segments) {
     this(spec, segments, DEFAULT_KEEP_HOURS, 0);
   }
 
-  long rows() {
+  public long rows() {
     return segments.stream().mapToLong(ShippedSegment::liveRows).sum();
   }
 
   /** The folders of its segments and the files of their deletion vectors. */
-  Set<String> paths() {
+  public Set<String> paths() {
     return Stream.concat(
             segments.stream().map(ShippedSegment::folder), deletes().map(DeletionVector::file))
         .collect(Collectors.toSet());
@@ -53,7 +53,7 @@ record DirectoryManifest(
     return segments.stream().flatMap(segment -> Stream.ofNullable(segment.deletes()));
   }
 
-  ByteBuffer encode() {
+  public ByteBuffer encode() {
     ObjectNode json = ChecksummedJson.create();
     // A reader of version 1 would take deleted rows for live ones; it can read all else.
     json.put("formatVersion", deletes().findAny().isPresent() ? 2 : 1);
@@ -92,7 +92,7 @@ record DirectoryManifest(
    * @param location of the file, for messages
    * @throws io.vicinal.api.VicinalException if it is damaged, or of a later release
    */
-  static DirectoryManifest decode(ByteBuffer bytes, String location) {
+  public static DirectoryManifest decode(ByteBuffer bytes, String location) {
     StoredJson json = StoredJson.of(ChecksummedJson.decode(bytes, location), location);
     json.requireVersion(VERSIONS);
     StoredJson collection = json.object("collection");

@@ -1,4 +1,4 @@
-package io.vicinal.spark.directory;
+package io.vicinal.core.directory;
 
 import io.vicinal.core.io.FileChecksum;
 import java.io.Serializable;
@@ -24,19 +24,19 @@ public record ShippedSegment(
     implements Serializable {
   private static final long serialVersionUID = 1L;
 
-  static ShippedSegment of(String folder, long rows, long bytes, FileChecksum descriptor) {
+  public static ShippedSegment of(String folder, long rows, long bytes, FileChecksum descriptor) {
     return new ShippedSegment(folder, rows, bytes, descriptor.length(), descriptor.crc32c(), null);
   }
 
-  ShippedSegment with(DeletionVector other) {
+  public ShippedSegment with(DeletionVector other) {
     return new ShippedSegment(folder, rows, bytes, descriptorLength, descriptorCrc32c, other);
   }
 
-  long liveRows() {
+  public long liveRows() {
     return deletes == null ? rows : rows - deletes.rows();
   }
 
-  FileChecksum descriptor() {
+  public FileChecksum descriptor() {
     return new FileChecksum(descriptorLength, descriptorCrc32c);
   }
 }
