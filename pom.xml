@@ -97,6 +97,7 @@
     <netty.version>4.2.13.Final</netty.version>
     <nullaway.version>0.12.10</nullaway.version>
     <onnxruntime.version>1.28.0</onnxruntime.version>
+    <opentelemetry.version>1.66.0</opentelemetry.version>
     <older.grpc.version>1.53.0</older.grpc.version>
     <older.perfmark.version>0.25.0</older.perfmark.version>
     <older.protobuf.version>3.21.12</older.protobuf.version>
@@ -664,6 +665,11 @@
         <groupId>io.grpc</groupId>
         <artifactId>grpc-util</artifactId>
         <version>${grpc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.opentelemetry</groupId>
+        <artifactId>opentelemetry-api</artifactId>
+        <version>${opentelemetry.version}</version>
       </dependency>
       <dependency>
         <groupId>org.awaitility</groupId>
