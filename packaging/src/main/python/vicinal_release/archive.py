@@ -42,6 +42,8 @@ def _files(root: Path, documents: list[str]) -> Iterator[tuple[str, Path]]:
     yield "README.md", root / "packaging/ARCHIVE.md"
     for file in sorted([*root.glob("deploy/config/*"), *root.glob("deploy/systemd/*")]):
         yield file.relative_to(root).as_posix(), file
+    for file in sorted(root.glob("deploy/helm/vicinal/monitoring/*")):
+        yield f"deploy/monitoring/{file.name}", file
     for program, module in PROGRAMS.items():
         target = root / module / "target"
         for jar in sorted([*target.glob("vicinal-*.jar"), *target.glob("lib/*.jar")]):
