@@ -402,5 +402,5 @@ groups:
           summary: "{{ $labels.instance }} cannot write its audit log."
           description: >-
             The node's own log gives the cause. Free space or restore the permissions where the
-            audit log is written, and keep the node's log of this period, since the audit log has a
-            gap.
+            audit log is written, and keep the node's log of this period, which has the missing
+            lines.

@@ -97,6 +97,14 @@ def test_every_selector_keeps_to_one_cluster() -> None:
     assert re.findall(rf'{METRIC}(?!{{vicinal_cluster(?:!=""|="{CLUSTER}"))', EXPRESSIONS) == []
 
 
+def test_every_metric_is_in_the_reference() -> None:
+    """Which another test compares with what a node serves."""
+    reference = (ROOT / "docs/reference/metrics.md").read_text("utf-8")
+    used = set(re.findall(r"(vicinal_\w+?)(?:_bucket|_count)?{", EXPRESSIONS))
+
+    assert used - set(re.findall(METRIC, reference)) == set()
+
+
 def test_panels_have_their_own_ids_and_places() -> None:
     panels = DASHBOARD["panels"]
     cells = [
