@@ -56,13 +56,12 @@ def test_the_generated_certificate_is_for_every_member(default: Objects, tmp_pat
         subprocess.run(verify, cwd=tmp_path, check=True)
 
 
-def test_the_node_accepts_the_configuration(tmp_path: Path) -> None:
-    spec = render(PRODUCTION, backups={"schedule": ""})["VicinalCluster"]["spec"]["statefulSet"]
+def test_the_node_accepts_the_configuration(production: Objects, tmp_path: Path) -> None:
     file = tmp_path / "node.yaml"
-    file.write_text(spec["template"]["metadata"]["annotations"]["vicinal.io/config"])
+    file.write_text(templates(production)[0]["metadata"]["annotations"]["vicinal.io/config"])
 
     command = [ROOT / "bin/vicinal", "config", "print", "--effective", "--config", file]
-    assert "/var/lib/vicinal/audit" in subprocess.check_output(command, text=True)
+    assert "s3://backups/books" in subprocess.check_output(command, text=True)
 
 
 def test_services_and_the_disruption_budget_select_only_nodes(production: Objects) -> None:

@@ -45,22 +45,22 @@ def assert_refused(release: Release, message: str, **values: Any) -> None:
         release.upgrade(**values)
 
 
-def install_defaults(release: Release, nodes: int, **values: Any) -> None:
+def install_defaults(release: Release, **values: Any) -> None:
     release.install(**values)
-    release.await_nodes(nodes)
+    release.await_nodes(values.get("nodes", 3))
     release.connect("vicinal-tls", "vicinal-admin-key")
     release.create_books(shards=1)
     release.assert_nothing_lost()
 
 
 def test_a_standalone_node_does_not_become_a_cluster(release: Release) -> None:
-    install_defaults(release, 1, nodes=1)
+    install_defaults(release, nodes=1)
 
     assert_refused(release, "do not convert", nodes=3)
 
 
 def test_helm_alone_forms_a_cluster_that_outlives_its_addresses(release: Release) -> None:
-    install_defaults(release, 3)
+    install_defaults(release)
     first = release.await_nodes(3)
     assert release.cluster()["voters"] == ["vicinal-0", "vicinal-1", "vicinal-2"]
     assert_refused(release, "Helm alone cannot move shards", nodes=5)
@@ -91,7 +91,7 @@ def test_helm_alone_forms_a_cluster_that_outlives_its_addresses(release: Release
 
 def test_the_operator_takes_over_from_helm(release: Release) -> None:
     release.kubelet.cluster_domain = LOOPBACK_DOMAIN
-    install_defaults(release, 3, clusterDomain=LOOPBACK_DOMAIN)
+    install_defaults(release, clusterDomain=LOOPBACK_DOMAIN)
 
     with release.under_writes():
         stateful_set = release.path_of("apps/v1", "statefulsets/vicinal")
