@@ -10,11 +10,11 @@ import java.io.Serializable;
  */
 public record GraphCosts(IvfCosts sides, int k, int tasks) implements Serializable {
   private static final long serialVersionUID = 1L;
-  private static final double BUILD_ROW = 5e-5;
-  private static final double BUILD_COMPONENT = 4e-8;
+  private static final double BUILD_ROW = 8e-5;
+  private static final double BUILD_COMPONENT = 3e-8;
   private static final double QUERY_COMPONENT = 2e-8;
-  private static final double DISTANCE = 5e-8;
-  private static final double DISTANCE_COMPONENT = 4e-11;
+  private static final double DISTANCE = 8e-8;
+  private static final double DISTANCE_COMPONENT = 8e-11;
   private static final double CONDITION_TEST = 3e-8;
 
   /** Of the narrowest search that reaches a useful recall. */
