@@ -66,8 +66,13 @@ final class MutationWriterTest {
     }
     taskThread.shutdownNow();
     assertThat(allocator.getAllocatedMemory()).isZero();
-    assertThat(Thread.getAllStackTraces().keySet())
-        .noneMatch(thread -> thread.getName().startsWith("vicinal-sink"));
+    // The threads of a pool that is shut down end by themselves, a moment later.
+    await()
+        .pollDelay(Duration.ZERO)
+        .untilAsserted(
+            () ->
+                assertThat(Thread.getAllStackTraces().keySet())
+                    .noneMatch(thread -> thread.getName().startsWith("vicinal-sink")));
   }
 
   private MutationWriter<Long> open() throws Exception {
