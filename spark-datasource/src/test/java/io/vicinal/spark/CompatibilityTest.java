@@ -94,10 +94,11 @@ class CompatibilityTest {
         .containsExactlyInAnyOrder(7L, 8L);
 
     rows(folder, 25, 33).write().format("vicinal").mode("append").save(path);
-    assertSameRows(spark.session().read().format("vicinal").load(path), rows(folder, 0, 33));
+    Dataset<Row> appended = spark.session().read().format("vicinal").load(path);
+    assertSameRows(appended, rows(folder, 0, 33));
 
-    stored
-        .union(rows(folder, 30, 35))
+    appended
+        .union(rows(folder, 33, 35))
         .write()
         .format("vicinal")
         .option("vector.v.dimension", "2")

@@ -43,7 +43,7 @@ final class UserGuideTest {
         .containsExactly(
             Map.entry(NearestSettings.ENABLED, "true"),
             Map.entry(NearestSettings.TASKS, "the default parallelism"),
-            Map.entry(NearestSettings.BLOCK, "64; 512 for IVF"),
+            Map.entry(NearestSettings.BLOCK, "64; 512 for IVF and HNSW"),
             Map.entry(NearestSettings.BROADCAST, "1024"),
             Map.entry(NearestSettings.RECALL_TARGET, "0.95"));
   }
