@@ -292,3 +292,8 @@ def test_a_message_has_only_its_own_values_and_a_bounded_size(kind):
     batches = list(_layouts.batches(table, 500, 10_000))
     assert max(batch.serialize().size for batch in batches) < 11_000
     assert pa.Table.from_batches(batches)["text"].to_pylist() == texts
+
+
+def test_a_printed_result_has_no_control_characters():
+    result = vicinal.Result(pa.table({"a\nb": ["é\x1b[2J\x9b\u202e"]}))
+    assert repr(result).splitlines() == [r"a\nb", r"é\x1b[2J\x9b\u202e", "(1 row)"]

@@ -74,7 +74,8 @@ class Result:
         return Result(self._table.slice(range(len(self))[item], 1)).to_list()[0]
 
     def __repr__(self) -> str:
-        rows = [self._table.column_names, *(map(_cell, row.values()) for row in self[:10])]
+        head = map(_printable, self._table.column_names)
+        rows = [head, *(map(_cell, row.values()) for row in self[:10])]
         columns = [
             [cell.ljust(max(map(len, column))) for cell in column]
             for column in zip(*rows, strict=True)
@@ -85,7 +86,12 @@ class Result:
 
 def _cell(value: object) -> str:
     text = f"{value:.6g}" if isinstance(value, float) else " ".join(str(value).split())
-    return text if len(text) <= 40 else text[:39] + "…"
+    return _printable(text if len(text) <= 40 else text[:39] + "…")
+
+
+def _printable(text: str) -> str:
+    """With escapes for the characters that a terminal would obey."""
+    return "".join(each if each.isprintable() else repr(each)[1:-1] for each in text)
 
 
 def _has(field: pa.Field, test: Callable[[pa.Field], bool]) -> bool:
