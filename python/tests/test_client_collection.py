@@ -288,6 +288,20 @@ def test_pages_and_order(fixed):
             next(fixed.pages(cursor=cursor))
 
 
+@pytest.mark.parametrize(("chosen", "sent"), [(None, "linearizable"), ("any", "any")])
+def test_the_first_page_waits_for_a_replica_that_lags(node, fixed, monkeypatch, chosen, sent):
+    with vicinal.connect(node.uri, timeout=120, consistency=chosen) as db:
+        table, levels = db._connection.table, []
+
+        def spied(kind, **ticket):
+            levels.append(ticket["read"]["consistency"])
+            return table(kind, **ticket)
+
+        monkeypatch.setattr(db._connection, "table", spied)
+        assert len(next(db.collection(fixed.name).pages(size=2))) == 2
+    assert levels == [sent]
+
+
 def test_facets(fixed):
     counts = FRAME.year[:50].value_counts().to_dict()
     assert fixed.facets("year", filter="id < 50") == {"year": vicinal.Facet(counts, len(counts), 0)}

@@ -253,10 +253,11 @@ class Collection:
             cursor: That of an earlier page, to go on after it with the same filter and order.
         """
         fields, order = projection(columns, "all"), _order(order_by) if order_by else None
+        # A replica that lags would put the cursor past records that it has yet to receive.
+        read = self._connection.read or {"consistency": "linearizable"}
+        ticket = {"filter": filter, "fields": fields, "limit": size, "orderBy": order, "read": read}
         while True:
-            page = self._read(
-                "page", filter=filter, fields=fields, limit=size, orderBy=order, cursor=cursor
-            )
+            page = self._read("page", **ticket, cursor=cursor)
             yield page
             cursor = page.cursor
             if cursor is None:
@@ -337,8 +338,8 @@ class Collection:
         return self._connection.action(name, effect, collection=self.name, **body)
 
     def _read(self, kind: str, **ticket: object) -> Result:
-        connection = self._connection
-        return Result(connection.table(kind, collection=self.name, read=connection.read, **ticket))
+        ticket.setdefault("read", self._connection.read)
+        return Result(self._connection.table(kind, collection=self.name, **ticket))
 
     def _write(
         self, changes: Callable[[Definition], Iterable[pa.Table]], total: int | None
