@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param backups by collection, the oldest first
  * @param unreadable others, which can be deleted only
- * @param ofClusters the names of the backups of whole clusters, to which all backups of snapshots
- *     of these names belong; absent if there is none
+ * @param ofClusters the names of the backups of whole clusters, also of unfinished ones, to which
+ *     all backups of snapshots of these names belong; absent if there is none
  */
 public record BackupList(
     List<BackupDocument> backups,

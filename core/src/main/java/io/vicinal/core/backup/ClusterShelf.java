@@ -117,6 +117,14 @@ public final class ClusterShelf {
     return access.call(() -> names(shelf, UNFINISHED));
   }
 
+  /** The names of all that may have parts: the {@link #unfinished} ones and the complete ones. */
+  public List<String> begun() {
+    // In this order, since one is added before it is ended.
+    List<String> all = new ArrayList<>(unfinished());
+    all.addAll(names());
+    return all;
+  }
+
   /** What {@link #begin} was given, until {@link #end}. */
   public Optional<ClusterBackup> findUnfinished(String name) {
     return access

@@ -16,6 +16,8 @@ import io.vicinal.server.access.Caller;
 import io.vicinal.server.backup.BackupJobs;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -45,8 +47,10 @@ final class BackupRoutes {
 
   private void list(Exchange exchange) {
     BackupStore store = requests.listed(exchange);
+    // A prune must not count the part of a cluster backup, which may begin or end meanwhile.
+    Set<String> ofClusters = new TreeSet<>(store.clusters().begun());
     List<ShelvedBackup> all = store.list();
-    List<String> ofClusters = store.clusters().names();
+    ofClusters.addAll(store.clusters().begun());
     exchange.answer(
         200,
         new BackupList(
@@ -55,7 +59,7 @@ final class BackupRoutes {
                 .map(BackupRoutes::document)
                 .toList(),
             all.stream().flatMap(each -> unreadable(each).stream()).toList(),
-            ofClusters.isEmpty() ? null : ofClusters));
+            ofClusters.isEmpty() ? null : List.copyOf(ofClusters)));
   }
 
   private Job create(Exchange exchange, BackupJobs jobs) {

@@ -98,6 +98,8 @@ class S3BackupIT {
     TestNode node = start("data");
     create(node, "books", 600);
     create(node, "films", 5);
+    run(node, "snapshot create books@own");
+    run(node, "backup create books@own");
     AtomicBoolean away = new AtomicBoolean();
     s3.fail(request -> away.compareAndSet(false, request.contains("chunks/films")) ? 0 : 403);
     String job = run(node, "backup cluster create monday --detach");
@@ -117,6 +119,9 @@ class S3BackupIT {
                 : request.startsWith("GET") ? FakeS3.BROKEN_OFF : 503);
     node = start("data");
     assertThat(run(node, "jobs show " + job)).contains("failed", "STORAGE_FAILURE");
+    // The part that the failed backup has left is about to go, and replaces no other.
+    run(node, "backup prune books --keep-last=1");
+    assertThat(run(node, "backup list")).contains("books@own", "books@monday");
     run(node, "backup cluster create monday");
     assertThat(s3.takeReceivedBytes()).isLessThan(before / 2);
     run(node, "backup restore films@monday --as=again");
