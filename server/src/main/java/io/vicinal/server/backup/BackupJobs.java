@@ -116,12 +116,13 @@ public record BackupJobs(ConfiguredStore store, ShardedDatabase database) {
               + "'; choose another name, which resumes it as well");
     }
     for (JobDocument other : all.jobs()) {
-      if (isMaking(other, name) && !other.id().equals(own.id())) {
+      if (isChanging(other, name) && !other.id().equals(own.id())) {
         throw new VicinalException(
             ErrorCode.SNAPSHOT_EXISTS,
             "job "
                 + other.id()
-                + " is making cluster backup '"
+                + (other.kind().equals(JobKind.DELETE.text()) ? " is deleting" : " is making")
+                + " cluster backup '"
                 + name
                 + "'; wait for it, or cancel it");
       }
@@ -137,14 +138,15 @@ public record BackupJobs(ConfiguredStore store, ShardedDatabase database) {
     JobDocument.Listing all = database.admin().jobs().list();
     return all.unavailable().isEmpty()
         ? unfinished.stream()
-            .filter(name -> all.jobs().stream().noneMatch(job -> isMaking(job, name)))
+            .filter(name -> all.jobs().stream().noneMatch(job -> isChanging(job, name)))
             .toList()
         : List.of();
   }
 
-  private static boolean isMaking(JobDocument job, String name) {
+  /** A cluster backup is also unfinished while it is deleted. */
+  private static boolean isChanging(JobDocument job, String name) {
     return !job.hasEnded()
-        && job.kind().equals(JobKind.BACKUP.text())
+        && Set.of(JobKind.BACKUP.text(), JobKind.DELETE.text()).contains(job.kind())
         && job.subject().equals(name);
   }
 

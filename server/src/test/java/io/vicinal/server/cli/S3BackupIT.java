@@ -35,6 +35,7 @@ class S3BackupIT {
   private final List<TestNode> nodes = new CopyOnWriteArrayList<>();
   private final SplittableRandom random = Seed.ofRun().random();
   private final CompletableFuture<Integer> stall = new CompletableFuture<>();
+  private final CompletableFuture<Integer> slowDeletion = new CompletableFuture<>();
 
   S3BackupIT(@TempDir Path folder) throws IOException {
     this.folder = folder;
@@ -44,6 +45,7 @@ class S3BackupIT {
   @AfterEach
   void stop() {
     stall.complete(0);
+    slowDeletion.complete(0);
     together(
         nodes,
         node -> {
@@ -83,6 +85,8 @@ class S3BackupIT {
     // Each replica has its own graphs, keys and descriptors. Only the two manifests may be new.
     assertThat(chunks()).filteredOn(key -> !first.contains(key)).hasSizeLessThanOrEqualTo(2);
 
+    assertBackupsLeaveADeletionAlone(a, b);
+
     TestNode alone = start("alone");
     String name = run(alone, "backup cluster list").split(" ", 2)[0];
     run(alone, "backup cluster restore " + name);
@@ -91,6 +95,24 @@ class S3BackupIT {
     run(alone, "backup claim s3");
     assertThat(error(a, "backup cluster create late")).contains("another cluster");
     run(alone, "backup cluster delete " + name);
+  }
+
+  private void assertBackupsLeaveADeletionAlone(TestNode deleting, TestNode other) {
+    run(deleting, "backup cluster create old");
+    AtomicBoolean first = new AtomicBoolean(true);
+    s3.fail(
+        request ->
+            request.startsWith("DELETE p/backups") && first.getAndSet(false)
+                ? slowDeletion.join()
+                : 0);
+    String job =
+        deleting.ask("DELETE", "/v1/cluster/backups/old?wait=false", "").json().path("id").asText();
+    await().atMost(Duration.ofMinutes(2)).until(() -> !first.get());
+
+    assertThat(error(other, "backup cluster create old")).contains("job " + job + " is deleting");
+
+    slowDeletion.complete(0);
+    run(other, "jobs watch " + job);
   }
 
   @Test
