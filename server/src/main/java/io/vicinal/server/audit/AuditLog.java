@@ -34,7 +34,7 @@ public final class AuditLog {
   /** Clients choose most texts, and not the length of a line. */
   private static final int LONGEST_TEXT = 300;
 
-  /** What is logged of a body. A new key stays out until it is known to hold no secret. */
+  /** What is logged of body and query. A new key stays out until it is known to hold no secret. */
   private static final List<String> PARAMETERS =
       List.of(
           "name",
@@ -54,7 +54,9 @@ public final class AuditLog {
           "to",
           "address",
           "replace",
-          "keys");
+          "keys",
+          "store",
+          "wait");
 
   private enum Trail {
     ADMINISTRATION,
@@ -177,7 +179,7 @@ public final class AuditLog {
       if (value.isArray()) {
         List<String> elements = new ArrayList<>();
         value.forEach(each -> elements.add(each.asText()));
-        kept.put(name, text(String.join(",", elements)));
+        kept.put(name, text(Redaction.of(String.join(",", elements), request.authorization())));
       } else if (value.isValueNode() && !value.isNull()) {
         kept.put(name, text(Redaction.of(value.asText(), request.authorization())));
       }

@@ -1,5 +1,8 @@
 package io.vicinal.server.rest;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.RequestMeter;
@@ -61,7 +64,7 @@ final class Exchange {
     try (account) {
       account.abandonWhen(connection::isGone);
       caller.audited(
-          () -> Json.writeTree(received),
+          this::arguments,
           () -> {
             account.meter().run(() -> action.answer(this));
             return true;
@@ -70,6 +73,13 @@ final class Exchange {
       connection.stopWatching();
       body.discard();
     }
+  }
+
+  /** The query's parameters and the body's keys, of which the audit log keeps those it knows. */
+  private JsonNode arguments() {
+    ObjectNode all = JsonNodeFactory.instance.objectNode();
+    query.forEach((name, values) -> all.put(name, String.join(",", values)));
+    return Json.writeTree(received) instanceof ObjectNode document ? all.setAll(document) : all;
   }
 
   /** Says how the request is divided if it can never fit. */

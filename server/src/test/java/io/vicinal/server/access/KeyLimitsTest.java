@@ -216,6 +216,23 @@ class KeyLimitsTest {
   }
 
   @Test
+  void theAuditLogNamesTheStoreOfABackupAndNoKeyInAList() throws IOException {
+    node.send(ADMIN, "DELETE", "/v1/backups/c@monday?store=s3&wait=false&token=t", "");
+    node.send(
+        ADMIN,
+        "POST",
+        "/v1/keys",
+        "{'name': 'no name', 'role': 'read', 'collections': ['c', '" + ADMIN + "']}");
+
+    assertThat(node.audit("administration"))
+        .map(line -> line.path("parameters").toString().replace('"', '\''))
+        .contains(
+            "{'store':'s3','wait':'false'}",
+            "{'name':'no name','collections':'c,***','role':'read'}")
+        .noneMatch(parameters -> parameters.contains(ADMIN));
+  }
+
+  @Test
   void aFederationTakesTheRotatedKeyOfAMember(@TempDir Path folder) throws IOException {
     Path key = Files.writeString(folder.resolve("key"), node.createKey("hub", "read", "*"));
     Path clusters =
