@@ -2,6 +2,7 @@ package io.vicinal.core.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.core.backup.ObjectLayout.Chunk;
+import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.ObjectStore;
 import java.time.Instant;
 import java.util.Collection;
@@ -9,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -97,11 +99,23 @@ record ChunkPool(EncryptedObjects objects, String collection) {
   private Map<String, List<String>> retiredLists() {
     Map<String, List<String>> lists = new HashMap<>();
     for (ObjectStore.Entry entry : withIds(ObjectLayout.retired(collection))) {
-      objects
-          .readDocument(entry.key())
-          .ifPresent(list -> lists.put(entry.key(), ObjectLayout.chunkNames(list)));
+      retiredBy(entry).ifPresent(chunks -> lists.put(entry.key(), chunks));
     }
     return lists;
+  }
+
+  /** A damaged list may have named any chunk that is not younger, and so retires them all. */
+  private Optional<List<String>> retiredBy(ObjectStore.Entry list) {
+    try {
+      return objects.readDocument(list.key()).map(ObjectLayout::chunkNames);
+    } catch (DamagedFileException e) {
+      logger.warn("backups of '{}' reuse no chunk from before a damaged list", collection, e);
+      return Optional.of(
+          chunks().stream()
+              .filter(chunk -> !chunk.modifiedAt().isAfter(list.modifiedAt()))
+              .map(Chunk::name)
+              .toList());
+    }
   }
 
   /**

@@ -191,6 +191,21 @@ class ObjectBackupTest {
   }
 
   @Test
+  void reusesNoChunkThatADamagedListMayHaveRetired() {
+    Backup backup = create(store, "monday", "a", "b");
+    bucket.put(bucket.keys("chunks/").get(0), UTF_8.encode("?"));
+    assertRefused(ErrorCode.DAMAGED_FILE, () -> store.verify(backup), "memory");
+    bucket.put(bucket.keys("retired-chunks/").get(0), UTF_8.encode("?"));
+
+    assertThat(create(store, "tuesday", "a", "b").addedBytes()).isEqualTo(2);
+    prune(store, "monday");
+    assertRestores(store, "tuesday", "a", "b");
+
+    prune(open(bucket, Encryption.NONE, MUCH_LATER), "tuesday");
+    assertThat(bucket.keys("retired-chunks/")).isEmpty();
+  }
+
+  @Test
   void deletesNoChunkWhileADocumentCannotBeRead() {
     create(store, "monday", "a");
     create(store, "tuesday", "b");

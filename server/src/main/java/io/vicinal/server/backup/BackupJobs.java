@@ -98,7 +98,9 @@ public record BackupJobs(ConfiguredStore store, ShardedDatabase database) {
           }
           ClusterBackup created = cluster.create(name);
           // Only now: their parts were the newest backups of some collections.
-          cleanUp(() -> abandoned(backups).forEach(cluster::discardUnfinished));
+          cleanUp(
+              () ->
+                  abandoned(backups).forEach(one -> cleanUp(() -> cluster.discardUnfinished(one))));
           afterChange(backups, created.parts());
           return answer.apply(created);
         });
