@@ -59,18 +59,21 @@ public final class LayoutEpoch<T> {
    * Makes a call on the newest layout, and again for as long as a split refuses it.
    *
    * @param link has the epoch of a layout
-   * @throws VicinalException what the call throws; that of a split after two minutes
+   * @throws VicinalException what the call throws; that of a split after two minutes of retries.
+   *     The first attempt does not count, since a backup's may take hours
    */
   public static <L, R> R follow(
       Supplier<L> newest, Function<L, LayoutEpoch<?>> link, Function<L, R> call) {
-    long start = System.nanoTime();
-    while (true) {
+    long firstRefusal = 0;
+    for (int attempt = 1; ; attempt++) {
       L layout = newest.get();
       try {
         return call.apply(layout);
       } catch (VicinalException e) {
         LayoutEpoch<?> epoch = link.apply(layout);
-        if (!epoch.explains(e) || System.nanoTime() - start > TIMEOUT.toNanos()) {
+        long now = System.nanoTime();
+        firstRefusal = attempt == 1 ? now : firstRefusal;
+        if (!epoch.explains(e) || now - firstRefusal > TIMEOUT.toNanos()) {
           throw e;
         }
         epoch.pause();
