@@ -9,6 +9,8 @@ spec:
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
+      # An attempt that fails after its backup, in --verify, leaves one that --keep-last counts.
+      backoffLimit: 1
       activeDeadlineSeconds: {{ int .Values.backups.deadlineSeconds }}
       template:
         metadata:
