@@ -52,14 +52,20 @@ final class KeyRoutes {
     exchange.caller().requireEverything();
     NewKey wanted = exchange.body(NewKey.class);
     Role role = Role.of(wanted.role());
-    if (!Redaction.of(wanted.name(), exchange.header("Authorization")).equals(wanted.name())) {
-      throw new VicinalException(
-          ErrorCode.INVALID_ARGUMENT,
-          "a key whose name is a secret; expected a name such as 'loader'");
-    }
+    refuseSecret(exchange, "name", wanted.name(), "loader");
+    wanted.patterns().forEach(pattern -> refuseSecret(exchange, "collection", pattern, "books"));
     KeyLimits limits = changed(KeyLimits.NONE, wanted.expiresIn(), wanted.rateLimit());
     String key = keys.get().create(wanted.name(), role, wanted.patterns(), limits);
     exchange.answer(201, new CreatedKey(wanted.name(), key));
+  }
+
+  /** What describes a key is stored, listed and logged in clear. */
+  private static void refuseSecret(Exchange exchange, String what, String text, String example) {
+    if (!Redaction.of(text, exchange.header("Authorization")).equals(text)) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "a key whose %s is a secret; expected a name such as '%s'".formatted(what, example));
+    }
   }
 
   private void rotate(Exchange exchange) {

@@ -85,6 +85,19 @@ class KeyLimitsTest {
   }
 
   @Test
+  void refusesASecretAsTheNameOrTheCollectionOfAKey() {
+    for (String secret : List.of(ADMIN, node.createKey("pasted", "read", "*"))) {
+      for (String fields : List.of("'name': '%s'", "'name': 'n', 'collections': ['c', '%s']")) {
+        String body = "{'role': 'read', " + fields.replace("%s", secret) + "}";
+        TestNode.Answer answer = node.send(ADMIN, "POST", "/v1/keys", body);
+
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.body()).contains("is a secret").doesNotContain(secret);
+      }
+    }
+  }
+
+  @Test
   void streamsEndWithTheirKey() {
     String key = node.createKey("streams", "write", "*");
     try (RemoteDatabase database = node.connect(key)) {
