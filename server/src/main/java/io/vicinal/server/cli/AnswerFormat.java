@@ -1,6 +1,8 @@
 package io.vicinal.server.cli;
 
 import io.vicinal.protocol.Json;
+import java.nio.charset.Charset;
+import java.nio.charset.CharsetEncoder;
 import java.util.List;
 import picocli.CommandLine.Option;
 
@@ -15,6 +17,20 @@ final class AnswerFormat {
 
   /** Prints the document or the lines, whichever is wanted. */
   void print(NodeTarget target, Object document, List<String> lines) {
-    target.print(json ? List.of(Json.writeTree(document).toPrettyString()) : lines);
+    target.print(json ? List.of(encodable(Json.writeTree(document).toPrettyString())) : lines);
+  }
+
+  /** Escapes the characters that the locale lacks, which would be printed as question marks. */
+  private static String encodable(String document) {
+    CharsetEncoder locale = Charset.defaultCharset().newEncoder();
+    if (locale.canEncode(document)) {
+      return document;
+    }
+    StringBuilder escaped = new StringBuilder();
+    for (int i = 0; i < document.length(); i++) {
+      char unit = document.charAt(i);
+      escaped.append(unit < 0x80 ? String.valueOf(unit) : "\\u%04x".formatted((int) unit));
+    }
+    return escaped.toString();
   }
 }

@@ -40,6 +40,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "in vicinal help check."
     })
 public final class Vicinal implements Runnable {
+  private static final int REPLACEMENT = 0xFFFD;
+
   @Spec
   @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
   private CommandSpec spec;
@@ -75,6 +77,7 @@ public final class Vicinal implements Runnable {
         new CommandLine(root) {
           @Override
           public ParseResult parseArgs(String... arguments) {
+            requireDecoded(this, arguments);
             setExpandAtFiles(!isRead(this, arguments));
             return super.parseArgs(arguments);
           }
@@ -115,6 +118,19 @@ public final class Vicinal implements Runnable {
     throw new ParameterException(
         spec.commandLine(),
         "no command; expected one of " + String.join(", ", spec.subcommands().keySet()));
+  }
+
+  /** Java replaces the bytes that the locale has no character for, and so changes a filter. */
+  private static void requireDecoded(CommandLine root, String... arguments) {
+    String encoding = System.getProperty("sun.jnu.encoding", "UTF-8");
+    for (int i = 0; i < arguments.length; i++) {
+      if (arguments[i].indexOf(REPLACEMENT) >= 0 && !encoding.equals("UTF-8")) {
+        throw new ParameterException(
+            root,
+            "argument %d has characters that the locale's %s lacks; set LC_ALL to a UTF-8 locale"
+                .formatted(i + 1, encoding));
+      }
+    }
   }
 
   /** Reads take ids and texts, in which {@code @name} is data and no file of arguments. */
