@@ -312,7 +312,12 @@ public record CollectionSchema(
                     "no attribute '"
                         + name
                         + "'; the attributes are "
-                        + attributes.stream().map(Attribute::name).toList()));
+                        + attributes.stream().map(each -> quotedIfOdd(each.name())).toList()));
+  }
+
+  /** So that a name with a comma or a space reads as one. */
+  private static String quotedIfOdd(String name) {
+    return name.matches("\\w+") ? name : '"' + name.replace("\"", "\"\"") + '"';
   }
 
   /**

@@ -106,7 +106,7 @@ public final class CursorFormat {
       }
     }
     throw refused(
-        "is altered or incomplete; pass 'next' of the previous page unchanged, or no cursor");
+        "is altered or incomplete; pass that of the previous page ('next' in REST) unchanged, or none");
   }
 
   private static String base64(byte[] bytes) {

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Asks a running node over REST. */
 final class NodeClient {
+  private static final String RETRY =
+      "try again, and check that this is the REST port, not Flight's";
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration PATIENCE = Duration.ofDays(7);
   private static final String SECURE = "https";
@@ -100,9 +102,7 @@ final class NodeClient {
       throw e.code() != ErrorCode.UNKNOWN_OUTCOME
           ? e
           : new VicinalException(
-              ErrorCode.UNAVAILABLE,
-              "POST " + path + " at " + node + ": no response; try again",
-              e);
+              ErrorCode.UNAVAILABLE, "POST " + path + " at " + node + ": no response; " + RETRY, e);
     }
   }
 
@@ -184,7 +184,7 @@ final class NodeClient {
             + ": no response ("
             + reason;
     return request.method().equals("GET")
-        ? new VicinalException(ErrorCode.UNAVAILABLE, what + "); try again", cause)
+        ? new VicinalException(ErrorCode.UNAVAILABLE, what + "); " + RETRY, cause)
         : new VicinalException(
             ErrorCode.UNKNOWN_OUTCOME,
             what + "); it may have happened: look before you try again",

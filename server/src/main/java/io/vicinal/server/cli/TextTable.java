@@ -15,12 +15,14 @@ import java.util.stream.Stream;
 /** The records of a REST answer as a table for people. */
 final class TextTable {
   private static final int WIDEST_CELL = 60;
+  private static final int MOST_DECIMALS = 38;
+  private static final String NULL = "NULL";
 
   /** Its place in a record, whose attribute may be named as a key of the record is. */
   private record Column(String head, String group, String name) {
     String cell(JsonNode row) {
       JsonNode value = (group.isEmpty() ? row : row.path(group)).path(name);
-      String text = Printable.of(value.isContainerNode() ? value.toString() : value.asText("NULL"));
+      String text = Printable.of(text(value));
       // Ids stay whole, to be copied.
       return group.isEmpty() || width(text) <= WIDEST_CELL
           ? text
@@ -29,6 +31,17 @@ final class TextTable {
   }
 
   private TextTable() {}
+
+  /** The string "NULL" keeps its quotes, and a small decimal gets no exponent. */
+  private static String text(JsonNode value) {
+    if (value.isBigDecimal() && value.decimalValue().scale() <= MOST_DECIMALS) {
+      return value.decimalValue().scale() < 0
+          ? value.asText()
+          : value.decimalValue().toPlainString();
+    }
+    boolean quoted = value.isContainerNode() || NULL.equals(value.textValue());
+    return quoted ? value.toString() : value.asText(NULL);
+  }
 
   /** The values of a facet with their counts, and last the records that have none. */
   static List<String> ofFacet(JsonNode facet) {
