@@ -1,9 +1,12 @@
 package io.vicinal.server.backup;
 
+import io.vicinal.api.VicinalException;
 import io.vicinal.server.config.Options;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
@@ -27,13 +30,10 @@ record S3Credentials(String source, AwsCredentialsProvider provider)
   static S3Credentials of(Optional<Path> file, Region region, Map<String, String> environment) {
     String option = Options.BACKUPS_S3_CREDENTIALS_FILE.key();
     if (file.isPresent()) {
-      return new S3Credentials(
-          "aws_access_key_id and aws_secret_access_key under [default] in "
-              + file.get()
-              + " ("
-              + option
-              + ")",
-          () -> read(file.get()));
+      String source =
+          "aws_access_key_id and aws_secret_access_key under [default] in %s (%s)"
+              .formatted(file.get(), option);
+      return new S3Credentials(source, () -> read(file.get(), source));
     }
     if (environment.containsKey("AWS_WEB_IDENTITY_TOKEN_FILE")
         && !environment.containsKey("AWS_ACCESS_KEY_ID")) {
@@ -53,16 +53,22 @@ record S3Credentials(String source, AwsCredentialsProvider provider)
         DefaultCredentialsProvider.builder().build());
   }
 
-  private static AwsCredentials read(Path file) {
+  private static AwsCredentials read(Path file, String source) {
+    if (!Files.isReadable(file)) {
+      throw S3Errors.noCredentials(source, "the file is missing or unreadable");
+    }
     Profile profile =
         ProfileFile.builder()
             .type(ProfileFile.Type.CREDENTIALS)
             .content(file)
             .build()
             .profile("default")
-            .orElseThrow();
-    String id = profile.property("aws_access_key_id").orElseThrow();
-    String secret = profile.property("aws_secret_access_key").orElseThrow();
+            .orElseThrow(() -> S3Errors.noCredentials(source, "the file has no [default]"));
+    UnaryOperator<String> required =
+        name ->
+            profile.property(name).orElseThrow(() -> S3Errors.noCredentials(source, "no " + name));
+    String id = required.apply("aws_access_key_id");
+    String secret = required.apply("aws_secret_access_key");
     return profile
         .property("aws_session_token")
         .<AwsCredentials>map(token -> AwsSessionCredentials.create(id, secret, token))
@@ -73,6 +79,8 @@ record S3Credentials(String source, AwsCredentialsProvider provider)
   public AwsCredentials resolveCredentials() {
     try {
       return provider.resolveCredentials();
+    } catch (VicinalException e) {
+      throw e;
     } catch (RuntimeException e) {
       throw S3Errors.noCredentials(source, e);
     }

@@ -31,9 +31,13 @@ final class S3Errors {
   }
 
   static VicinalException noCredentials(String expected, RuntimeException failure) {
+    return noCredentials(expected, reason(failure));
+  }
+
+  static VicinalException noCredentials(String expected, String reason) {
     return new VicinalException(
         ErrorCode.STORAGE_FAILURE,
-        "no credentials for store 's3' (" + reason(failure) + "); expected " + expected);
+        "no credentials for store 's3' (" + reason + "); expected " + expected);
   }
 
   private static boolean isTemporary(RuntimeException failure) {

@@ -1,0 +1,4 @@
+@NullMarked
+package io.vicinal.server.backup;
+
+import org.jspecify.annotations.NullMarked;
