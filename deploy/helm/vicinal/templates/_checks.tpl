@@ -29,6 +29,7 @@
     {{- end }}
   {{- end }}
 {{- end }}
+{{- include "vicinal.checkOptions" (list . "" $config) }}
 {{- if dig "tls" "client-authorities" "" $config }}
   {{- fail "config.tls.client-authorities would lock out the probes, which have no certificate; remove it" }}
 {{- end }}
@@ -37,6 +38,28 @@
 {{- end }}
 {{- if and .Values.monitoring.serviceMonitor (not .Values.monitoring.keySecret) }}
   {{- fail "monitoring.serviceMonitor needs an API key; expected monitoring.keySecret" }}
+{{- end }}
+{{- end }}
+
+{{/* Options with which no node would start. Takes the root, a prefix and a section of config. */}}
+{{- define "vicinal.checkOptions" }}
+{{- $root := index . 0 }}
+{{- $prefix := index . 1 }}
+{{- range $name, $value := index . 2 }}
+  {{- $key := print $prefix $name }}
+  {{- if kindIs "map" $value }}
+    {{- include "vicinal.checkOptions" (list $root (print $key ".") $value) }}
+  {{- else if not (has $key ($root.Files.Lines "node-options.txt")) }}
+    {{- fail (printf "config.%s is no option of a node; expected one of those in node-options.txt" $key) }}
+  {{- else if and $value (hasSuffix ".directory" $key) }}
+    {{- $mounted := false }}
+    {{- range append ($root.Values.extraVolumeMounts | default list) (dict "mountPath" "/var/lib/vicinal") }}
+      {{- $mounted = or $mounted (hasPrefix (print (clean .mountPath) "/") (print $value "/")) }}
+    {{- end }}
+    {{- if not $mounted }}
+      {{- fail (printf "config.%s is %s, which is on no volume; expected a path below /var/lib/vicinal or one of extraVolumeMounts" $key $value) }}
+    {{- end }}
+  {{- end }}
 {{- end }}
 {{- end }}
 

@@ -110,6 +110,16 @@ def test_monitoring_is_for_this_cluster(production: Objects) -> None:
     assert json.loads(dashboard) == json.loads((CHART / "monitoring/dashboard.json").read_bytes())
 
 
+def test_a_directory_may_be_on_a_volume_of_its_own() -> None:
+    volume, mount = {"name": "audit", "emptyDir": {}}, {"name": "audit", "mountPath": "/audit/"}
+    config = {"audit": {"directory": "/audit"}}
+
+    objects = render(OWN_TLS, config=config, extraVolumes=[volume], extraVolumeMounts=[mount])
+
+    template = objects["StatefulSet"]["spec"]["template"]
+    assert "directory: /audit" in template["metadata"]["annotations"]["vicinal.io/config"]
+
+
 @pytest.mark.parametrize(("values", "message"), [
     ("nodes=2", "survives no failure"),
     ("nodes=1,operator.enabled=true", "standalone node cannot be scaled"),
@@ -119,6 +129,9 @@ def test_monitoring_is_for_this_cluster(production: Objects) -> None:
     ("config.data.directory=/tmp", "config.data.directory is the chart's to set"),
     ("config.cluster.members=a", "config.cluster.members is the chart's to set"),
     ("config.tls.client-authorities=ca.pem", "would lock out the probes"),
+    ("config.log.levle=debug", "config.log.levle is no option"),
+    ("config.backups.s3.url=s3://b", "config.backups.s3.url is no option"),
+    ("config.audit.directory=/var/lib/vicinal-audit", "which is on no volume"),
     ("backups.schedule=@daily", "expected config.backups.s3.uri"),
     ("monitoring.serviceMonitor=true", "expected monitoring.keySecret"),
 ])
