@@ -104,6 +104,10 @@ VALUES = {
     "objects with NA": (pd.Series([BIG, pd.NA], dtype=object), [BIG, None]),
     "integers with NaN": ([BIG, np.nan], [BIG, None]),
     "NaN in pandas": (pd.Series([0.1, np.nan]), [0.1, None]),
+    "NaN in a list": ([0.1, np.nan], [0.1, None]),
+    "NaN in NumPy": (np.array([0.5, np.nan], ">f4"), [0.5, None]),
+    "NaN beside a mask": (np.ma.array([0.5, np.nan], mask=[True, False]), [None, None]),
+    "NaN alone": ([np.nan, None], [None, None]),
     "float16": (pd.Series([0.5, np.nan], dtype="float16"), [0.5, None]),
     "boolean": (pd.Series([True, None], dtype="boolean"), [True, None]),
     "string": (pd.Series(["", None], dtype="string"), ["", None]),
@@ -243,13 +247,31 @@ def test_declared_types_take_python_values_and_what_was_read(db, name):
     assert made.scan().to_list() == [stored]
 
 
-def test_nan_stays_where_there_are_floats(db, name):
-    types = {"x": "float64", "map": "map<string, float64>"}
-    values = {"x": np.nan, "map": {"a": np.nan}, "title": np.nan}
-    made = db.create_collection(name, [ROWS[0], {**ROWS[1], **values}], types=types)
+@pytest.mark.parametrize("nan", [np.nan, np.float32("nan"), Decimal("NaN")])
+def test_a_python_nan_is_null_in_every_write(db, name, nan):
+    values = {"x": 500.0, "title": "a", "n": 1, "list": [0.5], "doc": {}}
+    rows = [{**ROWS[0], **values, "id": key} for key in range(4)]
+    made = db.create_collection(name, rows)
+    missing = dict.fromkeys(values, nan)
+    made.upsert({**rows[0], **missing})
+    made.patch({"id": 1, **missing})
+    made.update(missing, filter="id = 2")
+    assert made.delete(filter="x > 100").deleted == 1
+    assert [row[key] for row in made.scan() for key in values] == [None] * 15
+
+
+def test_nan_stays_in_arrow_and_polars_and_inside_a_value(db, name):
+    values = {"x": pa.scalar(np.nan), "map": {"a": np.nan}}
+    made = db.create_collection(name, ROWS, types={"x": "float64", "map": "map<string, float64>"})
     made.update(values, filter="id = 1")
-    found = [repr([row[key] for key in values]) for row in made.scan()]
-    assert found == ["[nan, {'a': nan}, None]"] * 2
+    made.patch({"id": [2], "x": pa.array([np.nan]), "map": [values["map"]]})
+    assert [repr([row["x"], row["map"]]) for row in made.scan()] == ["[nan, {'a': nan}]"] * 2
+    made.upsert(pl.DataFrame({**COLUMNS, "x": [np.nan, None]}))
+    assert made.count("x > 1e300") == made.count("x IS NULL") == 1
+
+
+def test_a_column_of_nan_alone_has_floats(typed):
+    assert typed.schema.field("NaN alone").type == pa.float64()
 
 
 def test_of_a_frame_of_keys_only_the_keys_are_read(films):

@@ -56,6 +56,7 @@ def to_json(name: str, value: object, target: str) -> Any:
     """One value for a JSON request, with the meaning that it has in a column."""
     if _is_encoded_variant(value):
         raise InvalidInputError(f"column {name!r}: an encoded variant; write it with patch()")
+    [value] = _with_nulls([value])
     if target in _JSON_TYPES or _FREE_KEYS.search(target):
         return json.loads(_document(value, target))
     # JSON has bytes as base64, so the node could not tell them from text.
@@ -77,7 +78,10 @@ def _convert(values: Any, target: str | None) -> pa.Array | pa.ChunkedArray:
     if is_instance(values, "pandas", "Series", "Index"):
         return _series(values, target)
     if hasattr(values, "__array__"):
-        return _ndarray(np.asanyarray(values), target)
+        array = np.asanyarray(values)
+        if array.ndim == 1 and array.dtype.kind == "f":
+            array = np.ma.masked_where(np.isnan(array), array)
+        return _ndarray(array, target)
     return _objects(list(values), target)
 
 
@@ -114,8 +118,10 @@ def _ndarray(values: Any, target: str | None) -> pa.Array:
 
 
 def _objects(values: list[Any], target: str | None) -> pa.Array:
-    values = _with_nulls(values, target)
+    given, values = values, _with_nulls(values)
     classes = set(map(type, values)) - {type(None)}
+    if not (classes or target) and any(isinstance(each, float | np.floating) for each in given):
+        return pa.nulls(len(values), pa.float64())  # As a frame's column of NaN alone.
     if target == "variant" and any(map(_is_encoded_variant, values)):
         if not all(value is None or _is_encoded_variant(value) for value in values):
             raise ValueError("it mixes encoded variants and other values")
@@ -145,15 +151,13 @@ def _objects(values: list[Any], target: str | None) -> pa.Array:
     return array
 
 
-def _with_nulls(values: list[Any], target: str | None) -> list[Any]:
-    """NA and NaT are null. So is NaN, unless this is a column of floats."""
-    classes = set(map(type, values)) - {type(None)}
+def _with_nulls(values: list[Any]) -> list[Any]:
+    """NA, NaT and NaN are null, as in pandas. Stored, a NaN would match ``x > 100``."""
+    classes = set(map(type, values))
     if nulls := {each for each in classes if each.__name__ in _json.PANDAS_NULLS}:
         values = [None if type(value) in nulls else value for value in values]
-    floats = {each for each in classes if issubclass(each, float | np.floating)}
-    keeps_nan = target.startswith("float") if target else floats == classes - nulls
-    if floats and not keeps_nan:
-        values = [None if type(value) in floats and value != value else value for value in values]
+    if reals := {each for each in classes if issubclass(each, float | np.floating | Decimal)}:
+        values = [None if type(value) in reals and value != value else value for value in values]
     return values
 
 
