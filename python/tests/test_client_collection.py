@@ -77,8 +77,6 @@ def test_the_options_of_a_search(fixed):
     groups = fixed.search(query, 3, group_by="year", group_size=2, recall_target=0.9).to_pandas()
     assert groups.year.value_counts().tolist() == [2, 2, 2]
     assert ids(fixed.recommend([0], k=3, exact=True)) == nearest(query, 4)[1:]
-    with pytest.raises(TypeError, match=r"'where'.*'filter'"):
-        fixed.search(query, where="year = 1")
 
 
 @pytest.mark.parametrize(
@@ -90,6 +88,7 @@ def test_the_options_of_a_search(fixed):
         (QUERIES, {"columns": ["yaer"]}, "UNKNOWN_FIELD", "yaer.*year"),
         (QUERIES, {"filter": ["TRUE"]}, "INVALID_ARGUMENT", "1 filters for 75"),
         (QUERIES, {"filter": {"year": 1}}, "INVALID_ARGUMENT", "filter"),
+        (QUERIES, {"limit": 3}, "INVALID_ARGUMENT", "'limit'.*'k', 'filter'"),
         (7, {}, "INVALID_ARGUMENT", "recommend"),
         (FRAME, {}, "INVALID_ARGUMENT", "one column"),
     ],

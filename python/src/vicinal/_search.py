@@ -94,7 +94,9 @@ class Search:
     ) -> None:
         if unknown := options.keys() - SearchOptions.__optional_keys__:
             known = ["k", *SearchOptions.__annotations__]
-            raise TypeError(f"unknown search options {sorted(unknown)}; expected some of {known}")
+            raise InvalidInputError(
+                f"unknown search options {sorted(unknown)}; expected some of {known}"
+            )
         self._connection = connection
         self._collection = collection
         self._search = _document(k, options)
