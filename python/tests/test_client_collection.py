@@ -87,7 +87,7 @@ def test_the_options_of_a_search(fixed):
         (QUERIES, {"filter": "year >"}, "INVALID_FILTER", "expected a literal"),
         (QUERIES, {"columns": ["yaer"]}, "UNKNOWN_FIELD", "yaer.*year"),
         (QUERIES, {"filter": ["TRUE"]}, "INVALID_ARGUMENT", "1 filters for 75"),
-        (QUERIES, {"filter": {"year": 1}}, "INVALID_ARGUMENT", "filter"),
+        (QUERIES, {"filter": {"year": 1}}, "INVALID_FILTER", "dict; expected SQL text"),
         (QUERIES, {"limit": 3}, "INVALID_ARGUMENT", "'limit'.*'k', 'filter'"),
         (7, {}, "INVALID_ARGUMENT", "recommend"),
         (FRAME, {}, "INVALID_ARGUMENT", "one column"),
@@ -97,6 +97,27 @@ def test_a_bad_search_says_why(fixed, small_batches, query, options, code, messa
     with pytest.raises(vicinal.InvalidInputError, match=message) as raised:
         fixed.search(query, **options)
     assert raised.value.code == code
+
+
+@pytest.mark.parametrize("filter", [pl.col("year") > 3, FRAME.year > 3])
+def test_the_filter_of_a_frame_is_refused(fixed, filter):
+    for call in (
+        lambda: fixed.count(filter),
+        lambda: fixed.scan(filter),
+        lambda: next(fixed.pages(filter)),
+        lambda: fixed.facets("year", filter=filter),
+        lambda: fixed.search(QUERIES[0], filter=filter),
+        lambda: fixed.hybrid_search({"plot": QUERIES[0]}, filter=filter),
+        lambda: fixed.update({"year": 1}, filter=filter),
+        lambda: fixed.delete(filter=filter),
+    ):
+        with pytest.raises(vicinal.InvalidInputError, match="SQL text"):
+            call()
+
+
+def test_an_update_needs_a_column(fixed):
+    with pytest.raises(vicinal.InvalidInputError, match="one column or more"):
+        fixed.update({}, filter="TRUE")
 
 
 def test_sparse_and_hybrid_search(db, name):

@@ -237,6 +237,21 @@ def test_keys_and_vectors_are_not_guessed(db, data, message):
         db.create_collection("never", data)
 
 
+def test_a_key_of_floats_needs_a_cast(db, name):
+    data = {**COLUMNS, "id": [1.0, 2.0]}
+    with pytest.raises(vicinal.InvalidInputError, match=r"'id'.*float64.*key=.*types="):
+        db.create_collection(name, data)
+    assert db.create_collection(name, data, types={"id": "int64"}).get([1, 2]).to_list() == ROWS
+
+
+def test_an_empty_key_is_refused_with_its_row(db, name):
+    parts = [{**COLUMNS, "id": ["a", "b"]}, pl.DataFrame({**COLUMNS, "id": ["c", ""]})]
+    with pytest.raises(vicinal.InvalidInputError, match="row 3, key column 'id': an empty"):
+        db.create_collection(name, parts)
+    composite = {**COLUMNS, "title": ["", ""]}
+    assert db.create_collection(name, composite, key=["title", "id"]).count() == 2
+
+
 def test_declared_types_take_python_values_and_what_was_read(db, name):
     types = {"docs": "list<json>", "map": "map<int32, json>", "any": "variant", "text": "json"}
     row = {**ROWS[0], "docs": [{"a": 1}, {"b": 0.5}, "x"], "map": {1: {"a": None}}}

@@ -17,6 +17,7 @@ from vicinal._frames import Data
 from vicinal._inference import names, type_names
 from vicinal._result import Result
 from vicinal._search import Query, Search, SearchOptions, projection
+from vicinal._sql import checked_filter
 from vicinal._transaction import Transaction
 from vicinal._upload import Upload, WriteResult, fenced
 from vicinal.errors import InvalidInputError, VicinalError
@@ -79,6 +80,11 @@ class Collection:
 
     def update(self, values: Mapping[str, object], *, filter: str) -> WriteResult:
         """Sets columns to the same values in all records that match. Not atomic."""
+        if not isinstance(values, Mapping) or not values:
+            raise InvalidInputError(
+                f"the values to set are {values!r:.60}; expected a dict with one column or more,"
+                " such as {'year': 1995}"
+            )
         definition = self._definition()
         columns = [spelled(name, definition.types) for name in values]
         _changes.check_columns(definition, columns, required=[])
@@ -191,7 +197,7 @@ class Collection:
             "branches": branches,
             "k": k,
             "fusion": fusion,
-            "filter": filter,
+            "filter": checked_filter(filter),
             "fields": projection(columns, "attributes"),
         }
         return self._read("fused", search=_json.request(search))
@@ -226,6 +232,7 @@ class Collection:
             order_by: A column, or a list such as ``[("year", "descending"), "title"]``. Nulls
                 come last. By default there is no order.
         """
+        filter = checked_filter(filter)
         if not order_by or limit == 0:
             return self._read("scan", filter=filter, fields=projection(columns, "all"), limit=limit)
         size = min(limit or _MAX_PAGE_ROWS, _MAX_PAGE_ROWS)
@@ -252,6 +259,7 @@ class Collection:
         Args:
             cursor: That of an earlier page, to go on after it with the same filter and order.
         """
+        filter = checked_filter(filter)
         fields, order = projection(columns, "all"), _order(order_by) if order_by else None
         # A replica that lags would put the cursor past records that it has yet to receive.
         read = self._connection.read or {"consistency": "linearizable"}
@@ -265,12 +273,14 @@ class Collection:
 
     def count(self, filter: str | None = None) -> int:
         """The exact number of records that match."""
+        filter = checked_filter(filter)
         return int(self._action("count", filter=filter, read=self._connection.read)["count"])
 
     def facets(
         self, columns: str | Sequence[str], *, filter: str | None = None, limit: int = 10
     ) -> dict[str, Facet]:
         """For each column, its ``limit`` most frequent values among the records that match."""
+        filter = checked_filter(filter)
         answer = self._action(
             "facets", fields=names(columns), filter=filter, limit=limit, read=self._connection.read
         )
@@ -356,7 +366,7 @@ class Collection:
             raise
 
     def _write_where(self, action: str, filter: str | None, **body: object) -> WriteResult:
-        if not isinstance(filter, str) or not filter.strip():
+        if not (checked_filter(filter) or "").strip():
             raise InvalidInputError(
                 f"the filter is {filter!r}; expected a SQL condition, or 'TRUE' for all records",
                 "INVALID_FILTER",

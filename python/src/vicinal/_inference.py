@@ -93,6 +93,12 @@ class Declaration:
                 " number the rows, in pandas with reset_index(names='id')"
             )
         types = {**{name: "int64" for name in key if name not in types}, **types}
+        for name in key:
+            if types[name] in ("float32", "float64"):
+                raise InvalidInputError(
+                    f"the key column {name!r} is of type {types[name]}, which no key can have;"
+                    f" name another with key=, or cast it, as with types={{{name!r}: 'int64'}}"
+                )
         return {
             "primaryKey": key,
             "columns": list(types),

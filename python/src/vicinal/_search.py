@@ -14,6 +14,7 @@ from vicinal import _columns, _frames, _json, _layouts
 from vicinal._connection import FLIGHT_ERRORS, Connection, empty_batch
 from vicinal._definition import VECTOR
 from vicinal._inference import names
+from vicinal._sql import checked_filter
 from vicinal.errors import InvalidInputError, VicinalError
 
 Query: TypeAlias = Any
@@ -102,6 +103,7 @@ class Search:
         self._search = _document(k, options)
         per_query = not _columns.is_scalar(options.get("filter"))
         self._filters = self._search.pop("filter") if per_query else None
+        checked_filter(self._search.get("filter"))
         self._answered = 0
 
     def of(self, query: Query) -> Iterator[pa.RecordBatch]:
@@ -128,7 +130,7 @@ class Search:
             if len(self._filters) != len(vectors):
                 raise InvalidInputError(
                     f"{len(self._filters)} filters for {len(vectors)} query vectors;"
-                    " expected one string, or one for each"
+                    " expected one SQL text, or one for each"
                 )
         queries = _layouts.plain(pa.table(columns))
         retry = self._connection.retry()

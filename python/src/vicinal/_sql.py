@@ -47,5 +47,15 @@ def literal(value: Any) -> str:
     )
 
 
+def checked_filter(filter: object) -> str | None:
+    """Refuses the expressions and masks that filter a frame."""
+    if filter is None or isinstance(filter, str):
+        return filter
+    raise InvalidInputError(
+        f"the filter is of type {type(filter).__name__}; expected SQL text, such as 'year > 1950'",
+        "INVALID_FILTER",
+    )
+
+
 def quoted(name: str) -> str:
     return '"' + name.replace('"', '""') + '"'

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from typing import Any, Self
 
 import pyarrow as pa
+import pyarrow.compute as pc
 from pyarrow import flight
 
 from vicinal import _layouts
@@ -57,6 +58,7 @@ class Upload:
         effect: Effect,
     ) -> None:
         self._connection = connection
+        self._key = definition.key
         self._descriptor = descriptor
         self._effect = effect
         self._retry = connection.retry(effect)
@@ -72,6 +74,7 @@ class Upload:
         """Returns an acknowledgement for each batch."""
         with self._connection.progress("writing", "rows", total) as progress:
             for table in tables:
+                self._check_key(table)
                 first = self.rows
                 while self.rows < first + table.num_rows:
                     try:
@@ -80,6 +83,17 @@ class Upload:
                         self._locate(error)
                         self._retry.after(error)
         return self._acknowledgements
+
+    def _check_key(self, table: pa.Table) -> None:
+        """The node would name neither column nor row. Parts of a composite key may be empty."""
+        name, *others = self._key
+        is_text = table[name].type in (pa.string(), pa.large_string())
+        if is_text and not others and (row := pc.index(table[name], "").as_py()) >= 0:
+            raise InvalidInputError(
+                f"row {self.rows + row}, key column {name!r}: an empty string;"
+                " expected a key of one character or more",
+                "INVALID_RECORD",
+            )
 
     def _stream(self, table: pa.Table, progress: Progress) -> None:
         bounds = self._bounds = [self.rows]
