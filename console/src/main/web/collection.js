@@ -1,6 +1,7 @@
 /** @import { Api } from "./api.js" */
 /** @import { Description, SearchResult, VectorRecord } from "./types.js" */
 import { own, toText } from "./json.js";
+import { shorten } from "./ui/format.js";
 
 /** @typedef {ReturnType<Collection["field"]>} Field */
 
@@ -72,6 +73,17 @@ export class Collection {
     // A part of a composite key is shared by many records.
     if (title && this.key.includes(title.name)) return toText(record.id);
     return toText((title && own(record.attributes, title.name)) || record.id);
+  }
+
+  /**
+   * A record's title, which others may share, and its id if that is not the title.
+   * @param {VectorRecord} record
+   * @param {number} length the most characters of each
+   */
+  label(record, length) {
+    const [title, id] = [this.title(record), toText(record.id)];
+    const named = shorten(id, length);
+    return title === id ? named : `“${shorten(title, length)}” (id ${named})`;
   }
 
   /**

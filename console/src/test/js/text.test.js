@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { addressOf, parseAddress } from "../../main/web/address.js";
+import { Collection } from "../../main/web/collection.js";
 import { keepDigits, own } from "../../main/web/json.js";
 import { parseDense, parseSparse } from "../../main/web/query.js";
 
@@ -15,6 +16,14 @@ test("numbers keep all their digits", () => {
     assert.equal(String(value), source);
     assert.equal(Number(value), Number(source));
   }
+});
+
+test("a record is named by its id too, once", () => {
+  const collection = new Collection(undefined, "films", {
+    collection: { attributes: { title: "string" } },
+  });
+  assert.equal(collection.label({ id: 7, attributes: { title: "Alien" } }, 3), "“Ali…” (id 7)");
+  assert.equal(collection.label({ id: 7, attributes: {} }, 3), "7");
 });
 
 test("an absent attribute is absent whatever its name", () => {

@@ -127,10 +127,11 @@ def test_movies_are_mapped_with_colors_and_hits(tab: Tab, movies: pd.DataFrame) 
     film = movies.iloc[-1]
     tab.open(f"collections/movies/map?by=record&q={film.name}&exact=1&color=main_genre")
     tab.shows("10,000 of 12,000 records. Close points")
-    assert tab.page.locator(".hits .clipped").all_text_contents() == [
+    assert tab.page.locator(".hits .clipped:not(.id)").all_text_contents() == [
         film.title,
         *nearest(movies[:-1], film["plot"]).title,
     ]
+    expect(tab.page.locator(".hits .id").first).to_have_text(f"id {film.name}")
     assert tab.page.locator(".scatter .pin").count() == 11
     assert tab.page.locator(".legend .clipped").all_text_contents()[:3] == list(
         movies.main_genre.value_counts().index[:3]
@@ -265,6 +266,8 @@ def test_ids_keep_every_digit(tab: Tab, name: str, key: dict[str, str], ids: lis
     assert tab.column("Neighbors", ", ".join(key)) == [first]
     tab.click("Show on the map")
     tab.shows("2 of 2 records")
+    tab.open(f"collections/{name}/overview")
+    tab.shows("primary key (2 of 2)" if len(key) > 1 else "primary key")
 
 
 def test_sparse_fields_are_searched_and_mapped(tab: Tab, node: Node) -> None:

@@ -71,8 +71,7 @@ async function plot(sample) {
   if (!ids.length) return undefined;
   const points = await inSlices(linearLayout(rows), collection.api.signal);
   const scatter = new Scatter(points, {
-    describe: async (row) =>
-      shorten(collection.title(await collection.record(ids[row], "attributes")), 50),
+    describe: async (row) => collection.label(await collection.record(ids[row], "attributes"), 50),
     open: (row) => openRecord(collection, ids[row]),
   });
   return { sample, points, scatter };
@@ -119,12 +118,17 @@ async function findHits(sample, settings) {
   const rows = await sample.locate(hits.map(({ record }) => toText(record.id)));
   const shown = hits.map(({ record, rank, remark }) => {
     const open = () => openRecord(collection, record.id);
-    const title = shorten(collection.title(record), 80);
-    const pin = h("span", { class: "pin", title, onclick: open }, rank);
+    const [title, id] = [collection.title(record), toText(record.id)];
+    const pin = h(
+      "span",
+      { class: "pin", title: collection.label(record, 80), onclick: open },
+      rank,
+    );
     const entry = button(
       [
         pin.cloneNode(true),
-        h("span", { class: "clipped" }, title),
+        h("span", { class: "clipped" }, shorten(title, 80)),
+        title !== id && h("span", { class: "id clipped", title: id }, `id ${id}`),
         h("span", { class: "note" }, remark),
       ],
       open,

@@ -64,8 +64,13 @@ function attributeTable({ attributes, definition, key }) {
   const ids = key
     .filter((name) => !own(definition.attributes, name))
     .map((name) => ({ name, type: definition.id ?? "int64" }));
+  const keyRoles = key.map((name, index) => [
+    key.length > 1 ? `primary key (${index + 1} of ${key.length})` : "primary key",
+    [name],
+  ]);
+  /** @type {[string, (string | undefined)[]][]} */
   const roles = Object.entries({
-    "primary key": key,
+    ...Object.fromEntries(keyRoles),
     "partition key": [definition.partitionKey],
     version: [definition.versionField],
     "not null": definition.notNull ?? [],

@@ -6,7 +6,7 @@ import { apiKey } from "../api.js";
 import { own, toText } from "../json.js";
 import { runQuery } from "../query.js";
 import { h } from "../ui/dom.js";
-import { count, counted, distance, duration, shorten } from "../ui/format.js";
+import { count, counted, distance, duration } from "../ui/format.js";
 import { Outlet } from "../ui/outlet.js";
 import { queryForm } from "../ui/query-form.js";
 import { attributeColumn, idColumn } from "../ui/record.js";
@@ -52,7 +52,7 @@ async function suggestions(collection, settings) {
           by: "record",
           q: toText(record.id),
         });
-        return h("a", { class: "button", href }, shorten(collection.title(record), 32));
+        return h("a", { class: "button", href }, collection.label(record, 32));
       }),
     ),
   );
@@ -73,7 +73,7 @@ async function results(collection, settings) {
       { class: "spread" },
       status(
         counted(neighbors.length, "neighbor"),
-        example && ` of “${shorten(collection.title(example), 60)}”`,
+        example && ` of ${collection.label(example, 60)}`,
         ` in ${duration(millis)}, with ${counted(distanceComputations, "distance computation")}`,
       ),
       h("a", { href: addressOf(collection.name, "map", settings) }, "Show on the map"),
