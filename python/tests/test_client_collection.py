@@ -238,6 +238,15 @@ def test_a_transaction_is_all_or_nothing(films, small_batches):
     films.add_columns({"note": "string"})  # A staged batch that was left would block this.
 
 
+@pytest.mark.parametrize("key", ["id", ["year", "id"]])
+def test_a_transaction_deletes_what_a_scan_finds(db, name, key):
+    films = db.create_collection(name, FRAME[:5], key=key)
+    with films.transaction() as transaction:
+        for filter in ("id > 1", "FALSE"):
+            transaction.delete(films.scan(filter, columns=[]))
+    assert sorted(ids(films.scan())) == [0, 1]
+
+
 def test_a_numbered_transaction_is_applied_once(films):
     for rows, replayed in ((FRAME[7:9], False), (FRAME, True)):
         with films.transaction(writer="nightly", number=3, replace=True) as transaction:

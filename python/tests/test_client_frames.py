@@ -115,6 +115,7 @@ VALUES = {
     "sparse": (pd.Series([0, 3], dtype="Sparse[int]"), [0, 3]),
     "zone": (pd.Series([UTC_NOON, None]).dt.tz_convert("Asia/Tokyo"), [UTC_NOON, None]),
     "no zone": (pd.Series([NOON, pd.NaT]), [NOON, None]),
+    "nanoseconds": (pd.Series([NOON, None], dtype="datetime64[ns]"), [NOON, None]),
     "two zones": ([UTC_NOON.astimezone(dt.timezone.max), UTC_NOON], [UTC_NOON, UTC_NOON]),
     "date": ([NOON.date(), pd.NaT], [NOON.date(), None]),
     "time": ([dt.time(1, 2, 3, 4), None],) * 2,
