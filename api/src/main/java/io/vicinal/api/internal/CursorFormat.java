@@ -106,7 +106,8 @@ public final class CursorFormat {
       }
     }
     throw refused(
-        "is altered or incomplete; pass that of the previous page ('next' in REST) unchanged, or none");
+        "is altered or incomplete; pass that of the previous page ('next' in REST) unchanged,"
+            + " or none");
   }
 
   private static String base64(byte[] bytes) {
