@@ -25,6 +25,10 @@ public record Encryption(List<KeyEncryptionKey> keys, KeyChange change) {
   /** Files are as anybody can read them. */
   public static final Encryption NONE = new Encryption(List.of());
 
+  /** Ends the errors of a missing key. */
+  static final String KEY_OPTIONS =
+      "a node takes that key as encryption.key, or as encryption.former-key beside a new one";
+
   private static final String REMEDY = "put it back from a copy; without it nothing can be read";
 
   /** When a directory that is under a former key is put under the new one. */
@@ -155,7 +159,8 @@ public record Encryption(List<KeyEncryptionKey> keys, KeyChange change) {
           directory,
           "is encrypted under key '"
               + KeysFile.read(directory).get(0).get(0).keyEncryptionKey()
-              + "'; expected to be given that key, found none");
+              + "'; expected to be given that key, found none; "
+              + KEY_OPTIONS);
     }
     if (!encrypted && !keys.isEmpty()) {
       throw refused(
@@ -175,7 +180,8 @@ public record Encryption(List<KeyEncryptionKey> keys, KeyChange change) {
             + stored.keyEncryptionKey()
             + "'; expected to be given that key, found "
             + keys.stream().map(key -> "'" + key.id() + "'").toList()
-            + "; while keys are changed the former one is needed, too");
+            + "; while keys are changed the former one is needed, too: "
+            + KEY_OPTIONS);
   }
 
   /** Whether a directory is to be encrypted in which there is nothing yet. */

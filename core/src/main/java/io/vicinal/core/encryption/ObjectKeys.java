@@ -116,7 +116,9 @@ public final class ObjectKeys extends DataKeys {
             + " is encrypted under key '"
             + wrappedBy.get(0)
             + "'; expected to be given that key, found "
-            + given.keys().stream().map(key -> "'" + key.id() + "'").toList());
+            + given.keys().stream().map(key -> "'" + key.id() + "'").toList()
+            + "; "
+            + Encryption.KEY_OPTIONS);
   }
 
   /** Stores the first data key. */
