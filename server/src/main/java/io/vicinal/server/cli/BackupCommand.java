@@ -16,6 +16,7 @@ import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** Copies snapshots of a running node to a store of backups, and back. */
@@ -50,8 +51,19 @@ final class BackupCommand extends CommandGroup {
   private static final String BACKUPS = "/v1/backups";
 
   private static String path(NodeTarget target, String address) {
-    SnapshotAddress wanted = target.usage(() -> SnapshotAddress.of(address));
-    return BACKUPS + "/" + NodeTarget.encode(wanted.toString());
+    return BACKUPS + "/" + NodeTarget.encode(address(target, address).toString());
+  }
+
+  /** A name without a collection may be meant for the same command of cluster backups. */
+  private static SnapshotAddress address(NodeTarget target, String text) {
+    return SnapshotAddress.parse(text)
+        .orElseThrow(
+            () ->
+                new ParameterException(
+                    target.commandLine(),
+                    ("backup '%s'; expected COLLECTION@SNAPSHOT, as in books@monday. For a cluster"
+                            + " backup, run 'vicinal backup cluster %s %s'")
+                        .formatted(text, target.commandLine().getCommandName(), text)));
   }
 
   private static String line(BackupDocument backup) {
@@ -61,18 +73,25 @@ final class BackupCommand extends CommandGroup {
         + "  "
         + backup.records()
         + " records  "
-        + megabytes(backup.bytes())
+        + size(backup.bytes())
         + ", of which "
-        + megabytes(backup.addedBytes())
-        + " no earlier backup had";
+        + size(backup.addedBytes())
+        + " was new when it was made";
   }
 
   static String problem(UnreadableBackup backup) {
     return backup.snapshot() + "  cannot be read: " + backup.problem();
   }
 
-  static String megabytes(long bytes) {
-    return String.format(Locale.ROOT, "%.1f MB", bytes / 1e6);
+  /** In a unit in which only nothing is 0. */
+  static String size(long bytes) {
+    if (bytes < 1_000) {
+      return bytes + " B";
+    }
+    // From there on, it would be rounded to 1000.0 kB.
+    return bytes < 999_950
+        ? String.format(Locale.ROOT, "%.1f kB", bytes / 1e3)
+        : String.format(Locale.ROOT, "%.1f MB", bytes / 1e6);
   }
 
   /** Makes one. */
@@ -94,8 +113,7 @@ final class BackupCommand extends CommandGroup {
 
     @Override
     public void run() {
-      SnapshotAddress wanted = target.usage(() -> SnapshotAddress.of(address));
-      BackupReference document = new BackupReference(wanted.toString());
+      BackupReference document = new BackupReference(address(target, address).toString());
       detach
           .post(target, store, BACKUPS, document, BackupDocument.class)
           .ifPresent(backup -> target.print(List.of(line(backup))));
@@ -244,9 +262,21 @@ final class BackupCommand extends CommandGroup {
                           Instant.parse(each.createdAt())))
               .filter(copy -> !ofClusters.contains(copy.name()))
               .toList();
-      target.usage(() -> retention.excess(copies, Instant.now())).stream()
+      retention.choose(target, copies, "backups of '" + collection + "'", whyNone(all)).stream()
           .map(name -> new SnapshotAddress(collection, name).toString())
           .forEach(address -> store.delete(target, path(target, address), address));
+    }
+
+    private String whyNone(BackupList all) {
+      List<String> collections =
+          all.backups().stream()
+              .map(each -> SnapshotAddress.of(each.snapshot()).collection())
+              .distinct()
+              .toList();
+      if (collections.contains(collection)) {
+        return " but the parts of cluster backups, which 'vicinal backup cluster prune' deletes";
+      }
+      return collections.isEmpty() ? " in the store" : "; the store has backups of " + collections;
     }
   }
 

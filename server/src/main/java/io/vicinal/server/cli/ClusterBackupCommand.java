@@ -56,8 +56,8 @@ final class ClusterBackupCommand extends CommandGroup {
         store.list(target, BACKUPS, Listing.class).backups().stream()
             .map(each -> new Retention.Copy(each.name(), Instant.parse(each.createdAt())))
             .toList();
-    target
-        .usage(() -> retention.excess(copies, Instant.now()))
+    retention
+        .choose(target, copies, "cluster backups", " in the store")
         .forEach(name -> store.delete(target, path(name), name));
   }
 

@@ -43,12 +43,12 @@ final class JobsCommand extends CommandGroup {
                 job.state()));
     if (progress.totalBytes() > 0) {
       words.add(
-          BackupCommand.megabytes(progress.doneBytes())
+          BackupCommand.size(progress.doneBytes())
               + " of "
-              + BackupCommand.megabytes(progress.totalBytes()));
+              + BackupCommand.size(progress.totalBytes()));
     }
     if (progress.sentBytes() > 0) {
-      words.add(BackupCommand.megabytes(progress.sentBytes()) + " sent");
+      words.add(BackupCommand.size(progress.sentBytes()) + " sent");
     }
     JobDocument.Failure failure = job.error();
     if (failure != null && job.state().equals(JobDocument.FAILED)) {

@@ -11,6 +11,8 @@ import picocli.CommandLine.Option;
 
 /** Which copies of a collection are too many, or too old. */
 final class Retention {
+  private static final int MOST_NAMED = 10;
+
   @Option(names = "--keep-last", paramLabel = "N", description = "Keep the newest N.")
   private @Nullable Integer kept;
 
@@ -50,15 +52,38 @@ final class Retention {
         Optional.ofNullable(within)
             .map(text -> Durations.parse("--keep-within", text))
             .map(now::minus);
-    List<Copy> counted =
-        copies.stream()
-            .filter(copy -> copy.name().startsWith(prefix))
-            // Somebody is reading it.
-            .filter(copy -> !copy.name().startsWith(NodeTarget.EXPORT_PREFIX))
-            .toList();
+    List<Copy> counted = counted(copies);
     return counted.subList(0, Math.max(0, counted.size() - newest)).stream()
         .filter(copy -> since.isEmpty() || copy.createdAt().isBefore(since.get()))
         .map(Copy::name)
+        .toList();
+  }
+
+  /**
+   * As {@link #excess}, now, and warns if no copy counts. That is no failure, since a schedule may
+   * prune before its first backup.
+   *
+   * @param what names the copies, as in "cluster backups"
+   * @param whyNone ends the warning if there are no copies at all
+   */
+  List<String> choose(NodeTarget target, List<Copy> copies, String what, String whyNone) {
+    List<String> excess = target.usage(() -> excess(copies, Instant.now()));
+    if (copies.isEmpty()) {
+      target.warn("nothing to prune: found no " + what + whyNone);
+    } else if (counted(copies).isEmpty()) {
+      List<Copy> newest = copies.subList(Math.max(0, copies.size() - MOST_NAMED), copies.size());
+      target.warn(
+          "nothing to prune: --prefix '%s' matches none of the %s; the newest are %s"
+              .formatted(prefix, what, newest.stream().map(Copy::name).toList()));
+    }
+    return excess;
+  }
+
+  private List<Copy> counted(List<Copy> copies) {
+    return copies.stream()
+        .filter(copy -> copy.name().startsWith(prefix))
+        // Somebody is reading it.
+        .filter(copy -> !copy.name().startsWith(NodeTarget.EXPORT_PREFIX))
         .toList();
   }
 

@@ -10,7 +10,6 @@ import io.vicinal.protocol.SnapshotDocument;
 import io.vicinal.protocol.SnapshotList;
 import io.vicinal.protocol.SnapshotReference;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -202,8 +201,8 @@ final class SnapshotCommand extends CommandGroup {
               .map(SnapshotDocument::toSnapshot)
               .map(each -> new Retention.Copy(each.name(), each.createdAt()))
               .toList();
-      target
-          .usage(() -> retention.excess(copies, Instant.now()))
+      retention
+          .choose(target, copies, "snapshots of '" + collection + "'", "")
           .forEach(name -> SnapshotCommand.delete(target, new SnapshotAddress(collection, name)));
     }
   }
