@@ -43,14 +43,23 @@ public record ClusterBackupDocument(
    *
    * @param replace whether collections of the same names are replaced; they are not if absent
    * @param keys whether its API keys are added; they are if absent
+   * @param details whether the answer names the API keys and aliases; it does not if absent,
+   *     because the command line of release 0.1 refuses such an answer
    */
-  public record Restore(@Nullable Boolean replace, @Nullable Boolean keys) {}
+  public record Restore(
+      @Nullable Boolean replace, @Nullable Boolean keys, @Nullable Boolean details) {}
 
   /**
    * What was restored.
    *
    * @param collections their names
    * @param skippedKeys the API keys that were left out because others have their names
+   * @param keys the names of the restored API keys; absent unless details were asked for
+   * @param aliases the names of the restored aliases; absent likewise
    */
-  public record Restored(List<String> collections, List<String> skippedKeys) {}
+  public record Restored(
+      List<String> collections,
+      List<String> skippedKeys,
+      @Nullable List<String> keys,
+      @Nullable List<String> aliases) {}
 }

@@ -175,16 +175,23 @@ public record BackupJobs(ConfiguredStore store, ShardedDatabase database) {
         });
   }
 
-  /** See {@link ClusterBackups#restore}. */
-  public Job restoreCluster(String name, Existing existing, Optional<ApiKeys> keys) {
+  /**
+   * See {@link ClusterBackups#restore}.
+   *
+   * @param answer is given the backup, and the names of the keys that were left out
+   */
+  public Job restoreCluster(
+      String name,
+      Existing existing,
+      Optional<ApiKeys> keys,
+      BiFunction<ClusterBackup, List<String>, Record> answer) {
     return submit(
         JobKind.RESTORE,
         name,
         (job, backups) -> {
           ClusterBackup backup = backups.clusters().find(name);
           List<String> skipped = database.clusterBackups(backups).restore(backup, existing, keys);
-          return new ClusterBackupDocument.Restored(
-              List.copyOf(backup.collections().keySet()), skipped);
+          return answer.apply(backup, skipped);
         });
   }
 

@@ -1,5 +1,6 @@
 package io.vicinal.server.cli;
 
+import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.ClusterBackupDocument;
 import io.vicinal.protocol.ClusterBackupDocument.Listing;
 import io.vicinal.protocol.ClusterBackupDocument.Reference;
@@ -190,8 +191,19 @@ final class ClusterBackupCommand extends CommandGroup {
 
     @Override
     public void run() {
+      try {
+        restore(new Restore(replace, !withoutKeys, true));
+      } catch (VicinalException e) {
+        if (!String.valueOf(e.getMessage()).contains("unknown key 'details'")) {
+          throw e;
+        }
+        // A node of release 0.1, which has refused the request before it began.
+        restore(new Restore(replace, !withoutKeys, null));
+      }
+    }
+
+    private void restore(Restore how) {
       String path = path(name) + "/restore";
-      Restore how = new Restore(replace, !withoutKeys);
       if (target.apiKey().isEmpty() && !withoutKeys && !detach.isWanted()) {
         // In one request: the restored keys would shut out the next one.
         report(target.client().patient().post(store.at(path), how, Restored.class));
@@ -204,6 +216,15 @@ final class ClusterBackupCommand extends CommandGroup {
       done.skippedKeys()
           .forEach(key -> target.warn("key '" + key + "' was left out: another one has its name"));
       target.print(List.of("restored the collections " + done.collections()));
+      report("API keys", done.keys());
+      report("aliases", done.aliases());
+    }
+
+    private void report(String what, @Nullable List<String> names) {
+      if (names != null) {
+        target.print(
+            List.of("restored " + (names.isEmpty() ? "no " + what : "the " + what + " " + names)));
+      }
     }
   }
 

@@ -10,6 +10,7 @@ import io.vicinal.protocol.ClusterBackupDocument;
 import io.vicinal.protocol.ClusterBackupDocument.Listing;
 import io.vicinal.protocol.ClusterBackupDocument.Reference;
 import io.vicinal.protocol.ClusterBackupDocument.Restore;
+import io.vicinal.protocol.ClusterBackupDocument.Restored;
 import io.vicinal.protocol.UnreadableBackup;
 import io.vicinal.server.backup.BackupJobs;
 import java.util.ArrayList;
@@ -68,7 +69,20 @@ final class ClusterBackupRoutes {
     return jobs.restoreCluster(
         exchange.pathParameter(PARAMETER),
         Boolean.TRUE.equals(how.replace()) ? Existing.REPLACED : Existing.KEPT,
-        Boolean.FALSE.equals(how.keys()) ? Optional.empty() : Optional.of(keys.get()));
+        Boolean.FALSE.equals(how.keys()) ? Optional.empty() : Optional.of(keys.get()),
+        (backup, skipped) -> restored(backup, skipped, how));
+  }
+
+  private static Restored restored(ClusterBackup backup, List<String> skipped, Restore how) {
+    List<String> collections = List.copyOf(backup.collections().keySet());
+    if (!Boolean.TRUE.equals(how.details())) {
+      return new Restored(collections, skipped, null, null);
+    }
+    List<String> keys =
+        Boolean.FALSE.equals(how.keys())
+            ? List.of()
+            : backup.keys().stream().map(ApiKey::name).filter(n -> !skipped.contains(n)).toList();
+    return new Restored(collections, skipped, keys, List.copyOf(backup.aliases().keySet()));
   }
 
   private static ClusterBackupDocument document(ClusterBackup backup) {
