@@ -32,14 +32,16 @@ final class S3Clients {
 
   private S3Clients() {}
 
+  static Region region(S3Options options, Map<String, String> environment) {
+    return Stream.of(options.region(), environment.getOrDefault("AWS_REGION", ""))
+        .filter(name -> !name.isBlank())
+        .findFirst()
+        .map(Region::of)
+        .orElse(Region.US_EAST_1);
+  }
+
   /** A client that has sent no request yet. */
-  static S3Client create(S3Options options, Map<String, String> environment) {
-    Region region =
-        Stream.of(options.region(), environment.getOrDefault("AWS_REGION", ""))
-            .filter(name -> !name.isBlank())
-            .findFirst()
-            .map(Region::of)
-            .orElse(Region.US_EAST_1);
+  static S3Client create(S3Options options, Region region, S3Credentials credentials) {
     UrlConnectionHttpClient.Builder http =
         UrlConnectionHttpClient.builder()
             .connectionTimeout(CONNECT_TIMEOUT)
@@ -51,7 +53,7 @@ final class S3Clients {
     S3ClientBuilder client =
         S3Client.builder()
             .region(region)
-            .credentialsProvider(S3Credentials.of(options.credentialsFile(), region, environment))
+            .credentialsProvider(credentials)
             .httpClientBuilder(http)
             .forcePathStyle(options.usesPathStyle())
             // Many stores reject trailing checksums and aws-chunked bodies, or store their framing.

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
@@ -23,9 +24,10 @@ import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentia
 /**
  * Where the keys of the store come from. They are renewed without a restart.
  *
- * @param source for messages
+ * @param source what was expected, if there are none
+ * @param origin where those came from that the store refuses
  */
-record S3Credentials(String source, AwsCredentialsProvider provider)
+record S3Credentials(String source, String origin, AwsCredentialsProvider provider)
     implements AwsCredentialsProvider {
   static S3Credentials of(Optional<Path> file, Region region, Map<String, String> environment) {
     String option = Options.BACKUPS_S3_CREDENTIALS_FILE.key();
@@ -33,7 +35,8 @@ record S3Credentials(String source, AwsCredentialsProvider provider)
       String source =
           "aws_access_key_id and aws_secret_access_key under [default] in %s (%s)"
               .formatted(file.get(), option);
-      return new S3Credentials(source, () -> read(file.get(), source));
+      return new S3Credentials(
+          source, file.get() + " (" + option + ")", () -> read(file.get(), source));
     }
     if (environment.containsKey("AWS_WEB_IDENTITY_TOKEN_FILE")
         && !environment.containsKey("AWS_ACCESS_KEY_ID")) {
@@ -46,10 +49,17 @@ record S3Credentials(String source, AwsCredentialsProvider provider)
               .build();
       return new S3Credentials(
           "a token in AWS_WEB_IDENTITY_TOKEN_FILE that may assume AWS_ROLE_ARN",
+          "the node's AWS_WEB_IDENTITY_TOKEN_FILE and AWS_ROLE_ARN",
           StsWebIdentityTokenFileCredentialsProvider.builder().stsClient(sts).build());
     }
+    boolean inVariables =
+        Stream.of("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY")
+            .noneMatch(name -> environment.getOrDefault(name, "").isBlank());
     return new S3Credentials(
         option + ", AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or a role",
+        inVariables
+            ? "the node's AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
+            : "the AWS SDK's default chain (a profile or a role; " + option + " is not set)",
         DefaultCredentialsProvider.builder().build());
   }
 

@@ -20,14 +20,15 @@ final class S3Errors {
    * The error of a request.
    *
    * @param request as in {@code read s3://bucket/key}
+   * @param origin of the credentials
    */
-  static VicinalException of(String request, RuntimeException failure) {
+  static VicinalException of(String request, String origin, RuntimeException failure) {
     return find(failure, VicinalException.class)
         .orElseGet(
             () ->
                 new VicinalException(
                     isTemporary(failure) ? ErrorCode.UNAVAILABLE : ErrorCode.STORAGE_FAILURE,
-                    "cannot " + request + ": " + reason(failure) + "; " + remedy(failure)));
+                    "cannot " + request + ": " + reason(failure) + "; " + remedy(failure, origin)));
   }
 
   static VicinalException noCredentials(String expected, RuntimeException failure) {
@@ -61,7 +62,7 @@ final class S3Errors {
         .orElse("");
   }
 
-  private static String remedy(RuntimeException failure) {
+  private static String remedy(RuntimeException failure, String origin) {
     if (find(failure, CertificateException.class).isPresent()) {
       return "check " + Options.BACKUPS_S3_AUTHORITIES.key();
     }
@@ -69,9 +70,12 @@ final class S3Errors {
       return "repeat this when the store answers";
     }
     return switch (failure instanceof AwsServiceException answer ? answer.statusCode() : 0) {
-      case 401, 403 -> "check the credentials, their permissions, and the node's clock";
+      case 401, 403 ->
+          "check the credentials from " + origin + ", their permissions, and the node's clock";
       case 404 -> "create the bucket, or correct " + Options.BACKUPS_S3_URI.key();
-      default -> "check the region, endpoint and addressing in backups.s3, and the credentials";
+      default ->
+          "check the region, endpoint and addressing in backups.s3, and the credentials from "
+              + origin;
     };
   }
 

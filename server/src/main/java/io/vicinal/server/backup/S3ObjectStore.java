@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
@@ -27,12 +28,14 @@ import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
  */
 final class S3ObjectStore implements ObjectStore, AutoCloseable {
   private final S3Client client;
+  private final String credentialsOrigin;
   private final String location;
   private final String bucket;
   private final String root;
 
-  private S3ObjectStore(S3Client client, URI uri) {
+  private S3ObjectStore(S3Client client, String credentialsOrigin, URI uri) {
     this.client = client;
+    this.credentialsOrigin = credentialsOrigin;
     this.location = uri.toString().replaceFirst("/$", "");
     this.bucket = uri.getAuthority();
     this.root = URI.create(location + "/").getPath().substring(1);
@@ -40,7 +43,12 @@ final class S3ObjectStore implements ObjectStore, AutoCloseable {
 
   /** Sends no request yet. */
   static S3ObjectStore open(S3Options options, Map<String, String> environment) {
-    return new S3ObjectStore(S3Clients.create(options, environment), options.uri().orElseThrow());
+    Region region = S3Clients.region(options, environment);
+    S3Credentials credentials = S3Credentials.of(options.credentialsFile(), region, environment);
+    return new S3ObjectStore(
+        S3Clients.create(options, region, credentials),
+        credentials.origin(),
+        options.uri().orElseThrow());
   }
 
   @Override
@@ -149,7 +157,7 @@ final class S3ObjectStore implements ObjectStore, AutoCloseable {
     try {
       return request.get();
     } catch (RuntimeException e) {
-      throw S3Errors.of(verb + " " + location(key), e);
+      throw S3Errors.of(verb + " " + location(key), credentialsOrigin, e);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.vicinal.server.backup;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
@@ -7,12 +8,29 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import software.amazon.awssdk.regions.Region;
 
 final class S3CredentialsTest {
+  @ParameterizedTest
+  @CsvSource({
+    "AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY, the node's AWS_ACCESS_KEY_ID",
+    "AWS_WEB_IDENTITY_TOKEN_FILE, the node's AWS_WEB_IDENTITY_TOKEN_FILE",
+    "AWS_ACCESS_KEY_ID, the AWS SDK's default chain"
+  })
+  void namesItsOriginWithoutResolvingIt(String variables, String origin) {
+    Map<String, String> environment =
+        Stream.of(variables.split(" ", -1)).collect(Collectors.toMap(name -> name, name -> "hush"));
+
+    assertThat(S3Credentials.of(Optional.empty(), Region.US_EAST_1, environment).origin())
+        .startsWith(origin)
+        .doesNotContain("hush");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "'', the file is missing or unreadable",

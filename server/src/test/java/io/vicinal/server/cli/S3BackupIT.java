@@ -127,6 +127,7 @@ class S3BackupIT {
     String job = run(node, "backup cluster create monday --detach");
     assertThat(error(node, "jobs watch " + job))
         .contains("s3://bucket/p/", "403 AccessDenied")
+        .contains("from " + folder.resolve("credentials") + " (backups.s3.credentials-file)")
         .doesNotContain(FakeS3.SECRET);
     assertThat(node.get("/metrics").body())
         .contains("vicinal_jobs_total{kind=\"backup\",state=\"failed\"} 1");
