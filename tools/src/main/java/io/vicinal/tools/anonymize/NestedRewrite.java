@@ -32,7 +32,7 @@ final class NestedRewrite {
   /** A misspelled key must not leave the values in the file. */
   void requireMatched() {
     if (dependsOnData && !matched) {
-      throw rule.invalid("no record has a value there; check the spelling and the letter case");
+      throw rule.notFound("no record has a value there; check the spelling and the letter case");
     }
   }
 
@@ -51,7 +51,7 @@ final class NestedRewrite {
       JsonRewrite json = new JsonRewrite(rule, () -> matched = true);
       return new Rewrite(ScalarType.JSON, value -> json.apply(value, path));
     } else if (!path.isEmpty()) {
-      throw rule.invalid(
+      throw rule.notFound(
           "no field '%s' in %s; expected a struct, a map, JSON or a variant"
               .formatted(path.first().name(), TypeText.format(type)));
     }
@@ -68,7 +68,8 @@ final class NestedRewrite {
     Step step = path.first();
     List<String> names = type.fields().stream().map(Struct.Field::name).toList();
     if (!path.isEmpty() && names.stream().noneMatch(step::matches)) {
-      throw rule.invalid("no field '" + step.name() + "'; " + NearestName.hint(step.name(), names));
+      throw rule.notFound(
+          "no field '" + step.name() + "'; " + NearestName.hint(step.name(), names));
     }
     List<Struct.Field> fields = new ArrayList<>();
     Map<String, Rewrite> rewrites = new HashMap<>();

@@ -106,6 +106,16 @@ public final class Rule {
     }
   }
 
+  /** The error of a path that leads nowhere, maybe because a mistyped ':lastN' is part of it. */
+  VicinalException notFound(String problem) {
+    int colon = path.lastIndexOf(':');
+    return treatment.equals(new Mask(0)) && colon >= 0 && !path.endsWith("`")
+        ? invalid(
+            "'%s' is not ':lastN', as in card:last4, so it was read as part of the name: %s"
+                .formatted(path.substring(colon), problem))
+        : invalid(problem);
+  }
+
   /** An error that names this rule. */
   VicinalException invalid(String problem) {
     return invalid(flag, problem);

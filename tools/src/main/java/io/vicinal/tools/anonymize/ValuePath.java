@@ -44,7 +44,7 @@ record ValuePath(List<Step> steps) {
       return new ValuePath(List.of(new Step(text, true)));
     }
     if (!columns.contains(first)) {
-      throw rule.invalid("no column '" + first + "'; " + NearestName.hint(first, columns));
+      throw rule.notFound("no column '" + first + "'; " + NearestName.hint(first, columns));
     }
     return new ValuePath(steps);
   }
