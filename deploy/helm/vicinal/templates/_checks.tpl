@@ -21,6 +21,10 @@
 {{- if not (or (dig "limits" "memory" "" (.Values.resources | default dict)) (contains "-Xmx" .Values.javaOptions)) }}
   {{- fail "the heap would take half of the host's memory; expected resources.limits.memory, or -Xmx in javaOptions" }}
 {{- end }}
+{{- include "vicinal.checkResources" (list "resources" .Values.resources) }}
+{{- if .Values.operator.enabled }}
+  {{- include "vicinal.checkResources" (list "operator.resources" .Values.operator.resources) }}
+{{- end }}
 {{- $own := include "vicinal.ownConfig" . | fromYaml }}
 {{- range $section, $options := $config }}
   {{- range $key, $_ := $options }}
@@ -36,9 +40,33 @@
 {{- if and .Values.backups.schedule (not (dig "backups" "s3" "uri" "" $config)) }}
   {{- fail "backups.schedule is set without a store; expected config.backups.s3.uri, as in s3://bucket/prefix" }}
 {{- end }}
+{{- $cron := `^(([0-9*?,/-]+\s+){3}[\w*?,/-]+\s+[\w*?,/-]+|@(yearly|annually|monthly|weekly|daily|midnight|hourly|every \S+))$` }}
+{{- if and .Values.backups.schedule (not (regexMatch $cron (trim .Values.backups.schedule))) }}
+  {{- fail (printf "backups.schedule is '%s'; expected minute, hour, day, month and weekday, as in '17 2 * * *', or a macro such as @daily" .Values.backups.schedule) }}
+{{- end }}
 {{- if and .Values.monitoring.serviceMonitor (not .Values.monitoring.keySecret) }}
   {{- fail "monitoring.serviceMonitor needs an API key; expected monitoring.keySecret" }}
 {{- end }}
+{{- end }}
+
+{{/* Limits below requests, which the API server refuses. Takes a name and its resources. */}}
+{{- define "vicinal.checkResources" }}
+{{- $name := index . 0 }}
+{{- $resources := index . 1 | default dict }}
+{{- range $kind, $limit := $resources.limits }}
+  {{- $request := get ($resources.requests | default dict) $kind }}
+  {{- $most := include "vicinal.quantity" $limit | float64 }}
+  {{- if and $most (lt $most (include "vicinal.quantity" $request | float64)) }}
+    {{- fail (printf "%s.limits.%s is %v, below %s.requests.%s of %v; raise the limit, or lower the request" $name $kind $limit $name $kind $request) }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* A quantity as a number; 0 if its unit is not one of these. */}}
+{{- define "vicinal.quantity" }}
+{{- $units := dict "" 1 "m" 1e-3 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 }}
+{{- $unit := toString . | regexFind "[A-Za-z]*$" }}
+{{- mulf (toString . | trimSuffix $unit) (get $units $unit) }}
 {{- end }}
 
 {{/* Options with which no node would start. Takes the root, a prefix and a section of config. */}}

@@ -120,6 +120,15 @@ def test_a_directory_may_be_on_a_volume_of_its_own() -> None:
     assert "directory: /audit" in template["metadata"]["annotations"]["vicinal.io/config"]
 
 
+def test_accepts_equal_quantities_in_other_units_and_a_schedule_with_names() -> None:
+    resources = {"limits": {"cpu": 0.5, "memory": 2**31, "ephemeral-storage": "1Gi"}}
+    backups = {"schedule": "*/30 1,13 ? JAN-jun MON"}
+
+    objects = render(OWN_TLS, config=STORE, resources=resources, backups=backups)
+
+    assert objects["CronJob-backup"]["spec"]["schedule"] == backups["schedule"]
+
+
 @pytest.mark.parametrize(("values", "message"), [
     ("nodes=2", "survives no failure"),
     ("nodes=1,operator.enabled=true", "standalone node cannot be scaled"),
@@ -133,6 +142,9 @@ def test_a_directory_may_be_on_a_volume_of_its_own() -> None:
     ("config.backups.s3.url=s3://b", "config.backups.s3.url is no option"),
     ("config.audit.directory=/var/lib/vicinal-audit", "which is on no volume"),
     ("backups.schedule=@daily", "expected config.backups.s3.uri"),
+    ("resources.limits.memory=2G", "limits.memory is 2G, below resources.requests.memory of 2Gi"),
+    ("operator.enabled=true,operator.resources.limits.cpu=0.01", "operator.resources.limits.cpu"),
+    ("config.backups.s3.uri=s3://b,backups.schedule=0 2 * *", "backups.schedule is '0 2"),
     ("monitoring.serviceMonitor=true", "expected monitoring.keySecret"),
 ])
 def test_refuses(values: str, message: str) -> None:
