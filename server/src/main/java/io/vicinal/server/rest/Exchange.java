@@ -125,7 +125,7 @@ final class Exchange {
   /**
    * Refuses query parameters that the route does not know.
    *
-   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT}, naming the nearest that it knows
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT}, naming those that it knows
    */
   void allowParameters(String... known) {
     List<String> names = List.of(known);
@@ -133,13 +133,18 @@ final class Exchange {
       if (!names.contains(name)) {
         throw new VicinalException(
             ErrorCode.INVALID_ARGUMENT,
-            "unknown query parameter '"
-                + name
-                + "'; "
-                + NearestName.hint(name, names)
-                + (call.method().equals("POST") ? " (other options belong in the JSON body)" : ""));
+            "unknown query parameter '" + name + "'; " + hint(name, names));
       }
     }
+  }
+
+  /** A key of the body may resemble a parameter, as 'filter' does 'after': a POST gets no guess. */
+  private String hint(String unknown, List<String> known) {
+    if (!call.method().equals("POST")) {
+      return NearestName.hint(unknown, known);
+    }
+    return "options belong in the JSON body"
+        + (known.isEmpty() ? "" : ", except " + String.join(", ", known));
   }
 
   /** The value of a header, or the empty string. */

@@ -258,6 +258,12 @@ class RestErrorsTest {
     String scan = P + "/scan";
     return Stream.of(
         post(
+            scan + "?filter=TRUE",
+            "{}",
+            400,
+            "INVALID_ARGUMENT",
+            "unknown query parameter 'filter'; options belong in the JSON body, except "),
+        post(
             search + "?consistency=quorum",
             "{'vector': [1, 0], 'k': 1}",
             400,
