@@ -44,6 +44,11 @@ final class FilterLexer {
     }
   }
 
+  /** Ends an error that a name without quotes may have caused. */
+  static final String QUOTING =
+      "; a name with other characters than A-Z, a-z, 0-9 and _ needs double quotes, as in"
+          + " \"Unit Price\"";
+
   /** A token, its text and the references to it. */
   private static final int TOKEN_BYTES = 80;
 
@@ -175,11 +180,10 @@ final class FilterLexer {
     }
     if (ONE_CHARACTER_SYMBOLS.indexOf(sql.charAt(start)) < 0) {
       String found = "'" + sql.substring(start, sql.offsetByCodePoints(start, 1)) + "'";
+      boolean inName = isNamePart(at(start - 1)) || Character.isLetter(sql.codePointAt(start));
+      String expected = "a name, a literal or an operator" + (inName ? QUOTING : "");
       throw FilterErrors.syntax(
-          sql,
-          start,
-          found,
-          sql.charAt(start) == '[' ? WITHOUT_BRACKETS : "a name, a literal or an operator");
+          sql, start, found, sql.charAt(start) == '[' ? WITHOUT_BRACKETS : expected);
     }
     position++;
     return token(Kind.SYMBOL, two.substring(0, 1), start);

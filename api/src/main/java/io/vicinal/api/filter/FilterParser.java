@@ -34,6 +34,7 @@ public final class FilterParser {
       "a literal: a number, a 'string', TRUE, FALSE, DATE '…' or TIMESTAMP '…'";
   private static final String OPERATOR =
       "an operator: =, <>, <, <=, >, >=, [NOT] IN, [NOT] BETWEEN, [NOT] LIKE or IS [NOT] NULL";
+  private static final String OPERATOR_OR_QUOTES = OPERATOR + FilterLexer.QUOTING;
 
   /** What no record passes: each has an id. */
   static final Filter NOTHING = new Filter.IsNull(FieldReference.RECORD_ID);
@@ -175,7 +176,7 @@ public final class FilterParser {
     if (endsCondition(peek())) {
       return new Filter.Comparison(field, Operator.EQUAL, true);
     }
-    return membership(field, OPERATOR);
+    return membership(field, peek().kind() == Kind.SYMBOL ? OPERATOR : OPERATOR_OR_QUOTES);
   }
 
   private static boolean endsCondition(Token token) {

@@ -165,6 +165,10 @@ class FilterParserTest {
       value = {
         "year = ) | position 8: found a symbol ) | a literal",
         "year of | position 6: found a name of | an operator",
+        "Note Text = 'a' | position 6: found a name Text | needs double quotes, as in",
+        "Line 2 = 'a' | position 6: found a number 2 | needs double quotes, as in",
+        "unit-price = 1 | position 5: found '-' | needs double quotes, as in",
+        "Übung = 1 | position 1: found 'Ü' | needs double quotes, as in",
         "year = 1 year | position 10: found a name year | AND, OR or the end",
         "year = NULL | found a name NULL | IS NULL",
         "year LIKE '%x!' ESCAPE '!' | pattern '%x!' | after the escape",
