@@ -63,6 +63,12 @@ public final class Counting {
    *     if it can have no facet
    */
   public static AttributeType facetType(CollectionSchema schema, String field) {
+    if (field.equals(schema.idColumn())) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "a facet of '%s', the primary key, would count each value once; expected an attribute"
+              .formatted(field));
+    }
     AttributeType type = schema.attribute(field).type();
     AttributeType values = type instanceof AttributeType.Array list ? list.element() : type;
     if (!values.isOrdered()) {

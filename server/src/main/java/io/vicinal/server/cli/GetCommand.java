@@ -74,7 +74,7 @@ final class GetCommand extends ReadCommand {
             fields.projection(),
             filter,
             Objects.requireNonNullElse(limit, DEFAULT_LIMIT),
-            orderBy.stream().map(GetCommand::sortKey).toList(),
+            orderBy.stream().map(this::sortKey).toList(),
             cursor);
     JsonNode page = show("/scan", scan, this::records);
     if (page.has("next")) {
@@ -92,11 +92,15 @@ final class GetCommand extends ReadCommand {
     }
   }
 
-  private static SortKey sortKey(String text) {
-    return new SortKey(
-        FieldsOption.unquote(text.replaceFirst("(?i):(asc|desc)$", "")),
-        text.toLowerCase(Locale.ROOT).endsWith(DESCENDING),
-        false);
+  private SortKey sortKey(String text) {
+    String field = FieldsOption.unquote(text.replaceFirst("(?i):(asc|desc)$", ""));
+    if (field.contains(":") && !schema().fieldNames().contains(field)) {
+      throw new ParameterException(
+          target().commandLine(),
+          "--order-by is '%s'; expected FIELD, FIELD:asc or FIELD:desc, and found no field '%s'"
+              .formatted(text, field));
+    }
+    return new SortKey(field, text.toLowerCase(Locale.ROOT).endsWith(DESCENDING), false);
   }
 
   private List<String> records(JsonNode answer) {

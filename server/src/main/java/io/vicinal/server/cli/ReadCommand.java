@@ -1,6 +1,7 @@
 package io.vicinal.server.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Projection;
 import io.vicinal.protocol.CollectionDescription;
 import java.util.List;
@@ -31,9 +32,14 @@ abstract class ReadCommand implements Runnable {
 
   /** Records of the collection as lines. */
   List<String> table(JsonNode records, Projection fields) {
+    return TextTable.ofRecords(records, schema(), fields);
+  }
+
+  /** Asks the node for the collection's schema. */
+  CollectionSchema schema() {
     CollectionDescription described =
         target.client().get(target.path(collection), CollectionDescription.class);
-    return TextTable.ofRecords(records, described.collection().toSpec().schema(), fields);
+    return described.collection().toSpec().schema();
   }
 
   NodeTarget target() {

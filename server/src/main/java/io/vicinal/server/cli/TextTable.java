@@ -8,6 +8,7 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.Projection;
 import io.vicinal.api.TableColumn;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -52,14 +53,17 @@ final class TextTable {
     return of(rows, List.of(new Column("value", "", "value"), new Column("count", "", "count")));
   }
 
-  /** Records or neighbors: the id, any distance, and the fields in the schema's order. */
+  /** Records or neighbors: the id, any distance, and the fields as named, or else as declared. */
   static List<String> ofRecords(JsonNode rows, CollectionSchema schema, Projection fields) {
     List<Column> columns = new ArrayList<>(List.of(new Column(schema.idColumn(), "", "id")));
     if (rows.path(0).has("distance")) {
       columns.add(new Column(schema.systemColumn("distance"), "", "distance"));
     }
     Set<String> shown = fields.allFields(schema);
-    for (TableColumn column : schema.columns()) {
+    List<TableColumn> ordered = new ArrayList<>(schema.columns());
+    // Stable; the columns of a composite key are shown unasked, and come first then.
+    ordered.sort(Comparator.comparingInt(column -> fields.names().indexOf(column.name())));
+    for (TableColumn column : ordered) {
       if (shown.contains(column.name())) {
         String group = column instanceof Attribute ? "attributes" : "vectors";
         columns.add(new Column(column.name(), group, column.name()));

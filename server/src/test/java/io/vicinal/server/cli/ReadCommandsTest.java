@@ -140,12 +140,26 @@ class ReadCommandsTest {
   }
 
   @Test
-  void takesQuotedNames() {
+  void takesQuotedNamesAndShowsThemInTheirOrder() {
     Outcome shown = runOn("shop", "get", "--fields=\"a,b\",v", "--order-by=\"a,b\":desc,SKU:desc");
 
     assertThat(shown.out().lines())
         .as(shown.err())
-        .containsExactly("SKU  v      a,b", "2    [2.0]  NULL", "1    [1.0]  NULL");
+        .containsExactly("SKU  a,b   v", "2    NULL  [2.0]", "1    NULL  [1.0]");
+  }
+
+  @Test
+  void namesTheDirectionsOfAnOrder() {
+    Outcome refused = runOn("shop", "get", "--order-by=Qty:descending");
+
+    assertThat(refused.code()).isEqualTo(ExitCodes.USAGE);
+    assertThat(refused.err()).contains("'Qty:descending'; expected FIELD, FIELD:asc or FIELD:desc");
+  }
+
+  @Test
+  void saysWhyThePrimaryKeyHasNoFacet() {
+    assertThat(run("count", "--by=id").err()).contains("a facet of 'id', the primary key, would");
+    assertThat(runOn("shop", "count", "--by=SKU").err()).contains("'SKU', the primary key");
   }
 
   @Test
