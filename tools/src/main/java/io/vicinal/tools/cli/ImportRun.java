@@ -59,7 +59,7 @@ final class ImportRun {
       try (TransferProgress progress = TransferProgress.of(target, data.rows())) {
         records =
             job.run(
-                progress::advance,
+                progress::advanceImport,
                 note -> {
                   progress.clear();
                   target.warn(note);

@@ -16,6 +16,9 @@ final class TransferProgress implements AutoCloseable {
   private static final long TERMINAL_PAUSE = Duration.ofMillis(200).toNanos();
   private static final long LOG_PAUSE = Duration.ofSeconds(10).toNanos();
 
+  /** Fewer records are indexed in a moment, which is worth no line in a log. */
+  private static final long LEAST_LOGGED_INDEX = 10_000;
+
   private final PrintWriter output;
   private final boolean terminal;
   private final long total;
@@ -55,6 +58,20 @@ final class TransferProgress implements AutoCloseable {
       if (terminal) {
         output.print(CLEAR_LINE + bar() + line);
       } else {
+        output.println(line);
+      }
+      output.flush();
+    }
+  }
+
+  /** As {@link #advance}, in an import: after its last record comes the wait for the index. */
+  void advanceImport() {
+    advance();
+    if (moved == total) {
+      String line = "read " + total + " records; building the index";
+      if (terminal) {
+        output.print(CLEAR_LINE + line);
+      } else if (total >= LEAST_LOGGED_INDEX) {
         output.println(line);
       }
       output.flush();

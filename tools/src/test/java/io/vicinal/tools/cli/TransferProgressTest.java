@@ -6,6 +6,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TransferProgressTest {
   private final StringWriter output = new StringWriter();
@@ -32,6 +34,20 @@ class TransferProgressTest {
     assertThat(output.toString().lines())
         .containsExactly(
             "10 of 100000 records, 1/s, 27:46:30 left", "20 of 100000 records, 1/s, 27:46:20 left");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 3, true", "false, 3, false", "false, 10000, true"})
+  void saysWhatAnImportWaitsForAfterItsLastRecord(boolean terminal, int total, boolean said) {
+    try (TransferProgress progress = progress(terminal, total)) {
+      for (int i = 1; i < total; i++) {
+        progress.advanceImport();
+      }
+      assertThat(output.toString()).isEmpty();
+      progress.advanceImport();
+      assertThat(output.toString().replace("\r\u001b[K", "").strip())
+          .isEqualTo(said ? "read " + total + " records; building the index" : "");
+    }
   }
 
   private void advance(TransferProgress progress, int records, long millisForEach) {
