@@ -312,11 +312,23 @@ public final class OpenCollections {
     return opened;
   }
 
+  /** Every import that creates a collection ends by dropping a staged one, which is no loss. */
+  private static void logDrop(String name) {
+    if (StagedName.is(name)) {
+      logger.info("cleaned up the temporary collection '{}' of an import or a bulk write", name);
+    } else {
+      logger.info("collection '{}' was dropped", name);
+    }
+  }
+
   private void drop(OpenCollection dropped, ReplicatedLogs logs, Ending how) {
     try {
       dropped.end(how);
       Futures.forEach(dropped.shards(), shard -> shard.drop(logs, how), context.openers());
       directory.deleteSubdirectory(dropped.entry().directory());
+      if (how == Ending.DROPPED) {
+        logDrop(dropped.entry().spec().name());
+      }
     } catch (RuntimeException e) {
       leave(dropped.entry(), e);
     }

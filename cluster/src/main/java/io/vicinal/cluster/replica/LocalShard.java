@@ -285,9 +285,7 @@ public abstract sealed class LocalShard implements ShardAccess
     close(how);
     logs.delete(group);
     initialized.remove(group);
-    if (how == Ending.DROPPED) {
-      logger.info("{} was dropped", name);
-    } else {
+    if (how != Ending.DROPPED) {
       logger.info("{} was altered, restored, split or moved, and its old log was deleted", name);
     }
   }

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
@@ -20,6 +24,7 @@ import java.time.Duration;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 class StagedCollectionsTest {
   private static final Duration HOUR = Duration.ofHours(1);
@@ -34,6 +39,29 @@ class StagedCollectionsTest {
   private static void assertRefused(ErrorCode code, ThrowingCallable call) {
     assertThatThrownBy(call)
         .isInstanceOfSatisfying(VicinalException.class, e -> assertThat(e.code()).isEqualTo(code));
+  }
+
+  @Test
+  void theLogTellsTheCleanUpAfterAPublicationFromADrop() {
+    Logger logger = (Logger) LoggerFactory.getLogger("io.vicinal.cluster");
+    Level level = logger.getLevel();
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.setLevel(Level.INFO);
+    logger.addAppender(log);
+    try (ShardedDatabase database = open()) {
+      String staged = database.stageCollection(NEW, HOUR).name();
+      database.publishCollection(staged, "points", Existing.KEPT);
+      database.dropCollection("points");
+    } finally {
+      logger.detachAppender(log);
+      logger.setLevel(level);
+    }
+
+    assertThat(log.list.stream().map(ILoggingEvent::getFormattedMessage))
+        .anyMatch(line -> line.startsWith("cleaned up the temporary collection 'points~"))
+        .filteredOn(line -> line.contains("dropped"))
+        .containsExactly("collection 'points' was dropped");
   }
 
   @Test
