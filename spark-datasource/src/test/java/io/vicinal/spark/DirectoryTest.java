@@ -298,6 +298,23 @@ final class DirectoryTest {
   }
 
   @Test
+  void retentionCountsFromWhenAKilledCommitIsFinished() throws IOException {
+    writer(points(10)).save(directory.toString());
+    killAnOverwriteAfterItsClaim();
+    FileTime daysAgo = FileTime.from(Instant.now().minus(Duration.ofDays(3)));
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.toList()) {
+        Files.setLastModifiedTime(file, daysAgo);
+      }
+    }
+
+    append(points(0));
+
+    assertThat(read().count()).isZero();
+    assertThat(version(1).count()).isEqualTo(10);
+  }
+
+  @Test
   void aBadRowIsRefusedWhereverItStandsAndLeavesTheOneBeforeIt() {
     Dataset<Row> rows =
         range(4, "id % 2 AS id", "array(if(id % 3 = 0, NULL, 1f), 1f) AS v", "id AS n");
@@ -403,6 +420,16 @@ final class DirectoryTest {
 
   private static DataFrameWriter<Row> unsteady(Dataset<Row> rows) {
     return writer(rows).options(UNSTEADY);
+  }
+
+  /** The overwrite has no rows. */
+  private void killAnOverwriteAfterItsClaim() {
+    UnsteadyFiles.BEFORE_PUBLICATION.set(
+        () -> {
+          throw new VicinalException(ErrorCode.STORAGE_FAILURE, "no connection");
+        });
+    assertThatThrownBy(() -> unsteady(points(0)).mode("overwrite").save("unsteady://" + directory))
+        .hasMessageContaining("has all rows of the job or none");
   }
 
   private void age(int manifest, int hours) throws IOException {

@@ -91,7 +91,8 @@ record HadoopDirectory(Path root, Broadcast<SerializableConfiguration> configura
         (files, path) -> Instant.ofEpochMilli(files.getFileStatus(path).getModificationTime()));
   }
 
-  ByteBuffer read(String name) {
+  @Override
+  public ByteBuffer read(String name) {
     return call(
         "read",
         name,

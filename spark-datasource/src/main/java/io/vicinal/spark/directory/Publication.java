@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 record Publication(SharedFiles files, long version, UUID job) {
   private static final Logger logger = LoggerFactory.getLogger(Publication.class);
+  private static final Pattern COPY = Pattern.compile("copy-(\\d{1,18})-by-" + Edition.JOB);
 
   /** Finishes the commit of a job that has claimed the version, and says whether there was one. */
   boolean settle() {
@@ -56,6 +58,7 @@ record Publication(SharedFiles files, long version, UUID job) {
     }
     try {
       new Election(files, version, job).clear();
+      clearCopies();
     } catch (VicinalException e) {
       logger.warn("claims stay in {} until its next write", files, e);
     }
@@ -70,7 +73,7 @@ record Publication(SharedFiles files, long version, UUID job) {
       election.disqualify(candidate -> !hasDraft(candidate));
       candidacy.accept(election);
       Optional<UUID> winner = election.decide().filter(any -> isVacant());
-      winner.ifPresent(won -> files.rename(draftOf(won), new Edition(version, won).manifest()));
+      winner.ifPresent(this::install);
       return winner;
     } catch (VicinalException e) {
       if (isVacant()) {
@@ -79,6 +82,31 @@ record Publication(SharedFiles files, long version, UUID job) {
       // Another job was faster, or only the answer was lost.
       return Optional.empty();
     }
+  }
+
+  /**
+   * {@link Cleanup} takes the time of a manifest for that of its publication, but a rename keeps
+   * the time of a draft, and a killed job's may be days old. So another job renames a new copy.
+   * Setting the time would not do: some stores ignore that, and others let only the owner do it.
+   */
+  private void install(UUID winner) {
+    String manifest = new Edition(version, winner).manifest();
+    if (winner.equals(job)) {
+      files.rename(draftOf(job), manifest);
+      return;
+    }
+    String copy = "copy-" + version + "-by-" + job;
+    files.write(copy, files.read(draftOf(winner)));
+    files.rename(copy, manifest);
+    files.delete(draftOf(winner));
+  }
+
+  /** Deletes the copies that were not renamed. Only once the version is published. */
+  private void clearCopies() {
+    files.list(".").stream()
+        .map(COPY::matcher)
+        .filter(name -> name.matches() && Long.parseLong(name.group(1)) <= version)
+        .forEach(name -> files.delete(name.group()));
   }
 
   private boolean isVacant() {

@@ -16,6 +16,8 @@ interface SharedFiles {
    */
   List<String> list(String folder);
 
+  ByteBuffer read(String name);
+
   void write(String name, ByteBuffer content);
 
   /** The target appears whole, and no later than the source goes. */

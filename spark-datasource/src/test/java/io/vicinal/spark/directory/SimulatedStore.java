@@ -99,7 +99,8 @@ final class SimulatedStore implements SharedFiles {
         .toList();
   }
 
-  ByteBuffer read(String name) {
+  @Override
+  public ByteBuffer read(String name) {
     step();
     return Optional.ofNullable(objects.get(name))
         .orElseThrow(() -> new VicinalException(ErrorCode.STORAGE_FAILURE, "no object " + name));
