@@ -314,6 +314,34 @@ final class DirectoryTest {
     assertThat(version(1).count()).isEqualTo(10);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void keepsWhatAnOverwriteReplacesThatIsKilledDuringAnAppend(boolean losesAnswers) {
+    writer(points(10)).save(directory.toString());
+    UnsteadyFiles.BEFORE_DRAFT.set(this::killAnOverwriteAfterItsClaim);
+
+    unsteady(points(0))
+        .mode("append")
+        .option("keep-versions-hours", 0)
+        .option(UnsteadyFiles.LOSES_ANSWERS, losesAnswers)
+        .save("unsteady://" + directory);
+
+    assertThat(version(3).count()).isZero();
+    assertThat(version(1).count()).isEqualTo(10);
+  }
+
+  @Test
+  void aSaveThatWillNotWriteLeavesAKilledOverwriteAlone() {
+    writer(points(10)).save(directory.toString());
+    killAnOverwriteAfterItsClaim();
+
+    writer(points(1)).mode("ignore").save(directory.toString());
+    assertThatThrownBy(() -> writer(points(1)).save(directory.toString()))
+        .hasMessageContaining("has been written");
+
+    assertThat(read().count()).isEqualTo(10);
+  }
+
   @Test
   void aBadRowIsRefusedWhereverItStandsAndLeavesTheOneBeforeIt() {
     Dataset<Row> rows =

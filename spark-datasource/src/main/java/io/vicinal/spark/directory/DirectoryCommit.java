@@ -58,7 +58,12 @@ final class DirectoryCommit {
 
   /** The edition that the job starts from. Fails now if an overwrite could not commit later. */
   Optional<Edition> begin() {
-    hasFinishedAnother = new Publication(files, Edition.after(files.latest()), job).settle();
+    Optional<Edition> found = files.latest();
+    if (!mayFollow(found)) {
+      // A job that will not write must not publish a killed overwrite either.
+      return found;
+    }
+    hasFinishedAnother = new Publication(files, Edition.after(found), job).settle();
     if (mode == SaveMode.Overwrite) {
       pathsAtStart = onLatest(this::overwritten).map(DirectoryManifest::paths).orElse(Set.of());
     }
@@ -194,7 +199,9 @@ final class DirectoryCommit {
     Publication publication = new Publication(files, version, job);
     publication.prepare(manifest.encode());
     mayBeVisible = true;
-    if (!publication.publish()) {
+    Publication.Outcome outcome = publication.publish();
+    if (outcome != Publication.Outcome.PUBLISHED) {
+      hasFinishedAnother |= outcome == Publication.Outcome.FINISHED_ANOTHER;
       mayBeVisible = false;
       return false;
     }

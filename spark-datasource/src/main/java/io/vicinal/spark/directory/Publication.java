@@ -23,14 +23,18 @@ record Publication(SharedFiles files, long version, UUID job) {
   private static final Logger logger = LoggerFactory.getLogger(Publication.class);
   private static final Pattern COPY = Pattern.compile("copy-(\\d{1,18})-by-" + Edition.JOB);
 
+  /** What became of a job's draft. Unless it is published, it never will be. */
+  enum Outcome {
+    PUBLISHED,
+    /** Another job has published the version. */
+    OVERTAKEN,
+    /** This job has published the draft of another, which may be dead. */
+    FINISHED_ANOTHER
+  }
+
   /** Finishes the commit of a job that has claimed the version, and says whether there was one. */
   boolean settle() {
-    Optional<UUID> winner = publishWinner(election -> {});
-    winner.ifPresent(
-        other ->
-            logger.warn(
-                "version {} of {} is the unfinished commit of job {}", version, files, other));
-    return winner.isPresent();
+    return publishWinner(election -> {});
   }
 
   /** Writes the draft, which no job looks at before {@link #publish}. */
@@ -39,14 +43,15 @@ record Publication(SharedFiles files, long version, UUID job) {
   }
 
   /**
-   * Says whether the draft is published. If not, it never will be.
+   * Publishes the draft, or that of the job that wins the version.
    *
    * @throws VicinalException {@link ErrorCode#UNKNOWN_OUTCOME} if it may be, now or by the next job
    */
-  boolean publish() {
+  Outcome publish() {
+    boolean hasFinishedAnother;
     boolean isPublished;
     try {
-      publishWinner(Election::stand);
+      hasFinishedAnother = publishWinner(Election::stand);
       isPublished = isPublished();
     } catch (VicinalException e) {
       throw new VicinalException(
@@ -62,26 +67,34 @@ record Publication(SharedFiles files, long version, UUID job) {
     } catch (VicinalException e) {
       logger.warn("claims stay in {} until its next write", files, e);
     }
-    return isPublished;
+    if (isPublished) {
+      return Outcome.PUBLISHED;
+    }
+    return hasFinishedAnother ? Outcome.FINISHED_ANOTHER : Outcome.OVERTAKEN;
   }
 
-  /** Returns the job whose draft this call has renamed. */
-  private Optional<UUID> publishWinner(Consumer<Election> candidacy) {
+  /** Says whether this call may have published the draft of another job, and warns if so. */
+  private boolean publishWinner(Consumer<Election> candidacy) {
     Election election = new Election(files, version, job);
+    Optional<UUID> winner = Optional.empty();
     try {
       // Users may delete the folder of a killed job while no job is writing.
       election.disqualify(candidate -> !hasDraft(candidate));
       candidacy.accept(election);
-      Optional<UUID> winner = election.decide().filter(any -> isVacant());
+      winner = election.decide().filter(any -> isVacant());
       winner.ifPresent(this::install);
-      return winner;
     } catch (VicinalException e) {
       if (isVacant()) {
         throw e;
       }
       // Another job was faster, or only the answer was lost.
-      return Optional.empty();
     }
+    Optional<UUID> other = winner.filter(won -> !won.equals(job));
+    other.ifPresent(
+        won ->
+            logger.warn(
+                "version {} of {} is the unfinished commit of job {}", version, files, won));
+    return other.isPresent();
   }
 
   /**

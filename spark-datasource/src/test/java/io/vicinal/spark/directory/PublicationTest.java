@@ -91,7 +91,7 @@ final class PublicationTest {
         assertThat(before & (1 << job)).as("a job that was told it had lost").isZero();
         publication = new Publication(store, Edition.after(base), jobs.get(job));
         publication.prepare(ByteBuffer.allocate(Integer.BYTES).putInt(0, before | (1 << job)));
-      } while (!publication.publish());
+      } while (publication.publish() != Publication.Outcome.PUBLISHED);
       promised |= 1 << job;
       // Only one: the format assumes that no two successive listings each span a clean-up.
       if (job == 0) {
