@@ -110,20 +110,32 @@ final class GraphJoin {
     double seconds = result.getDouble(1);
     int parts = Math.min(queries.getNumPartitions(), trial.costs().parts(seconds));
     RDD<InternalRow> rows =
-        CellRdd.grid(queries, parts, targets, 1, cell -> join(join, cell, sides, ef, fallback));
+        CellRdd.grid(queries, parts, targets, 1, new Search(join, sides, ef, fallback));
     Candidate graphs = new Candidate("hnsw", seconds, result.getInt(2), result.getInt(3), rows);
     notes.add("graphs with ef " + ef + " give " + graphs.figures());
     return result.getBoolean(4) ? Optional.of(graphs) : Optional.empty();
   }
 
-  private static Iterator<InternalRow> join(
-      JoinTask task, Cell cell, IvfCosts sides, int ef, CellRdd.Work fallback) {
-    Optional<TargetGraph> graph = build(task, cell, sides);
-    if (graph.isEmpty()) {
-      logger.warn("k-NN join: this task has too little memory for a graph, and scans the targets");
-      return fallback.rows(cell);
+  private record Search(JoinTask task, IvfCosts sides, int ef, CellRdd.Work fallback)
+      implements CellRdd.Work {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public Iterator<InternalRow> rows(Cell cell) {
+      Optional<TargetGraph> graph = build(task, cell, sides);
+      if (graph.isEmpty()) {
+        logger.warn(
+            "k-NN join: this task has too little memory for a graph, and scans the targets");
+        return fallback.rows(cell);
+      }
+      return graph.get().joined(cell.queries(), ef);
     }
-    return graph.get().joined(cell.queries(), ef);
+
+    /** Only one attempt may get the memory for a graph, and two graphs need not be equal. */
+    @Override
+    public boolean isIndeterminate() {
+      return true;
+    }
   }
 
   private static Optional<TargetGraph> build(JoinTask task, Cell cell, IvfCosts sides) {

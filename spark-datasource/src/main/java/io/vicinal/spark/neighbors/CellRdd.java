@@ -14,8 +14,10 @@ import org.apache.spark.NarrowDependency;
 import org.apache.spark.Partition;
 import org.apache.spark.SparkContext;
 import org.apache.spark.TaskContext;
+import org.apache.spark.rdd.DeterministicLevel;
 import org.apache.spark.rdd.RDD;
 import org.apache.spark.sql.catalyst.InternalRow;
+import scala.Enumeration;
 import scala.collection.immutable.Seq;
 import scala.reflect.ClassTag;
 
@@ -33,6 +35,11 @@ public final class CellRdd extends RDD<InternalRow> {
   public interface Work extends Serializable {
     /** The rows that come of a cell. */
     Iterator<InternalRow> rows(Cell cell);
+
+    /** Whether another attempt of a task may find other rows in the same cell. */
+    default boolean isIndeterminate() {
+      return false;
+    }
   }
 
   /** The partitions {@code from} to {@code to − 1} of one side. */
@@ -104,6 +111,14 @@ public final class CellRdd extends RDD<InternalRow> {
         pairs,
         i -> new Pair(i, shares.get(i).queries().of(queries), shares.get(i).targets().of(targets)));
     return pairs;
+  }
+
+  /** Spark must know: after a lost shuffle file it would mix the rows of two attempts. */
+  @Override
+  public Enumeration.Value getOutputDeterministicLevel() {
+    return work.isIndeterminate()
+        ? DeterministicLevel.INDETERMINATE()
+        : super.getOutputDeterministicLevel();
   }
 
   @Override
