@@ -164,6 +164,21 @@ final class SyncTest {
   }
 
   @Test
+  void keepsDoublesBesideAnEmbeddingUnlessAPropertyMakesThemVectors() {
+    commit("id, body, location", "(1, 'a cat', array(0.1d, 0.2d))");
+
+    sync(Map.of("embed", "body"));
+    assertThat(storedLocation()).containsExactly(0.1, 0.2);
+
+    sync(Map.of("reload", "true", "vector.location.metric", "euclidean"));
+    assertThat(storedLocation()).containsExactly((double) 0.1f, (double) 0.2f);
+  }
+
+  private List<Double> storedLocation() {
+    return session.table("vec." + name).select("location").first().getList(0);
+  }
+
+  @Test
   void takesOverOtherRecordsOnlyByAReloadThatSucceeds() {
     spark.sql("CREATE TABLE vec." + name + " AS SELECT 9 AS id, " + V + " AS v");
     commit("id, v", "(1, V), (2, NULL)");

@@ -1,6 +1,7 @@
 package io.vicinal.spark.sync;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ElementType;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.Printable;
@@ -70,6 +71,7 @@ record SourceRows(
     // Not later: a second vector field would break the searches that name none.
     if (mapping.embeds() && target.isEmpty()) {
       onlyArray(copied)
+          .filter(column -> !hasDoubles(column))
           .filter(column -> Dimensions.isUniform(table.rows(), column.name()))
           .ifPresent(column -> vectors.add(column.name()));
     }
@@ -82,6 +84,11 @@ record SourceRows(
             .filter(column -> StoredTypes.vectorElements(column.dataType()).isPresent())
             .toList();
     return arrays.size() == 1 ? Optional.of(arrays.get(0)) : Optional.empty();
+  }
+
+  /** Whether a vector field would round the values of a column. */
+  static boolean hasDoubles(StructField column) {
+    return StoredTypes.vectorElements(column.dataType()).equals(Optional.of(ElementType.FLOAT64));
   }
 
   List<String> names() {

@@ -79,6 +79,7 @@ public final class SyncRun {
   private SyncOutcome create() {
     CollectionSpec spec = source.wanted(collection, options).create();
     warnOfArrays(spec.schema(), List.of());
+    warnOfRounding(spec.schema());
     source.requireUniqueKeys();
     return loaded(null, loadBeside(spec, Optional.empty(), tasks(null)));
   }
@@ -213,6 +214,17 @@ public final class SyncRun {
     }
   }
 
+  private void warnOfRounding(CollectionSchema schema) {
+    for (StructField column : source.copied().fields()) {
+      if (SourceRows.hasDoubles(column) && schema.findVectorField(column.name()).isPresent()) {
+        logger.warn(
+            "column '{}' is a vector field of {}, which rounds its doubles to float32",
+            Printable.of(column.name()),
+            collection);
+      }
+    }
+  }
+
   private SyncOutcome reload(SyncTarget target, String reason) {
     logger.warn(
         "reloading collection {} from {}: {}",
@@ -234,6 +246,7 @@ public final class SyncRun {
     if (!options.reloads()) {
       target.requireSettingsIn(spec.schema());
     }
+    warnOfRounding(spec.schema());
     source.requireUniqueKeys();
     RecordBatches.Settings tasks = tasks(hasEmbeddings(target, spec.schema()) ? collection : null);
     if (spec.equals(kept)
