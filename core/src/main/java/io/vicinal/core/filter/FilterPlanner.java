@@ -3,6 +3,8 @@ package io.vicinal.core.filter;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.core.attribute.AttributeIndexes;
+import io.vicinal.core.attribute.IndexedField;
+import io.vicinal.core.attribute.IndexedField.Kind;
 import io.vicinal.core.attribute.Postings;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.segment.Rows;
@@ -21,7 +23,8 @@ import org.roaringbitmap.RoaringBitmap;
  * <p>An index counts the rows of a lookup before it reads any. The cheapest operand of an AND
  * leads, as Qdrant's primary clause does. Each other operand is read from its index if that is
  * cheaper than testing the rows that are left, which is the choice of Lucene's {@code
- * IndexOrDocValuesQuery}. Whatever an index leaves in doubt is tested by {@link RowFilter}.
+ * IndexOrDocValuesQuery}. Of an operand that most rows pass, the index lists the exceptions.
+ * Whatever an index leaves in doubt is tested by {@link RowFilter}.
  */
 public final class FilterPlanner {
   /** Tests that cost no more than this are not worth another index. */
@@ -45,10 +48,20 @@ public final class FilterPlanner {
     }
   }
 
-  /** An operand of an AND, and its plan if it has one. */
-  private record Operand(Clause clause, Optional<Plan> plan) {
+  /**
+   * An operand of an AND, and its plan if it has one.
+   *
+   * @param exceptions the rows on which it may not be true, where they are the fewer
+   */
+  private record Operand(Clause clause, Optional<Plan> plan, Optional<Postings> exceptions) {
     long cost() {
       return plan.map(Plan::cost).orElse(Long.MAX_VALUE);
+    }
+
+    long exceptionCost() {
+      return exceptions
+          .map(some -> some.certainCount() + some.doubtfulCount())
+          .orElse(Long.MAX_VALUE);
     }
 
     long testCost(long rows) {
@@ -137,7 +150,9 @@ public final class FilterPlanner {
     for (Clause each : clauses) {
       Optional<Plan> plan =
           fewest > NEGLIGIBLE / each.testCost() ? plan(each, rows, indexes) : Optional.empty();
-      operands.add(new Operand(each, plan));
+      boolean isCommon = plan.filter(found -> found.count() > rows.count() / 2).isPresent();
+      operands.add(
+          new Operand(each, plan, isCommon ? exceptions(each, rows, indexes) : Optional.empty()));
       fewest = Math.min(fewest, plan.map(Plan::count).orElse(fewest));
     }
     operands.sort(Comparator.comparingLong(Operand::cost));
@@ -145,10 +160,20 @@ public final class FilterPlanner {
     return operands.get(0).plan().map(lead -> ledBy(lead, others, rows));
   }
 
+  /** A row has one key of a value, null too; so what has none of the other keys passes. */
+  private Optional<Postings> exceptions(Clause clause, Rows rows, AttributeIndexes indexes) {
+    if (!(clause instanceof Clause.Lookup lookup) || lookup.field().kind() != Kind.VALUE) {
+      return Optional.empty();
+    }
+    IndexedField field = lookup.field();
+    return indexes.find(field, lookup.keys().complement(), new ColumnKeys(rows, field), budget);
+  }
+
   private static Plan ledBy(Plan lead, List<Operand> others, Rows rows) {
     long cost = lead.cost();
     for (Operand other : others) {
-      cost += Math.min(other.cost(), other.testCost(lead.count()));
+      long indexed = Math.min(other.cost(), other.exceptionCost());
+      cost += Math.min(indexed, other.testCost(lead.count()));
     }
     return new Plan(lead.count(), cost, () -> narrowed(lead.rows().get(), others, rows));
   }
@@ -156,7 +181,10 @@ public final class FilterPlanner {
   private static RoaringBitmap narrowed(RoaringBitmap found, List<Operand> others, Rows rows) {
     List<Filter> tests = new ArrayList<>();
     for (Operand other : others) {
-      if (other.cost() < other.testCost(found.getLongCardinality())) {
+      long testCost = other.testCost(found.getLongCardinality());
+      if (other.exceptionCost() < testCost) {
+        dropFailing(found, other, rows);
+      } else if (other.cost() < testCost) {
         found.and(other.plan().orElseThrow().rows().get());
       } else {
         tests.add(other.clause().filter());
@@ -165,5 +193,13 @@ public final class FilterPlanner {
     return tests.isEmpty()
         ? found
         : RowFilter.matches(tests.size() == 1 ? tests.get(0) : new Filter.And(tests), rows, found);
+  }
+
+  private static void dropFailing(RoaringBitmap found, Operand operand, Rows rows) {
+    Postings exceptions = operand.exceptions().orElseThrow();
+    RoaringBitmap doubtful = RoaringBitmap.and(found, exceptions.doubtful());
+    found.andNot(exceptions.certain());
+    found.andNot(doubtful);
+    found.or(RowFilter.matches(operand.clause().filter(), rows, doubtful));
   }
 }

@@ -100,6 +100,25 @@ class FilterPlannerTest {
   }
 
   @Test
+  void subtractsTheFewRowsThatFailAnOperand() {
+    Table table =
+        new Table(
+            List.of(
+                new Attribute("tenant", ScalarType.INT64), new Attribute("n", ScalarType.INT64)),
+            10_000,
+            row ->
+                row % 1000 == 7
+                    ? Map.of("tenant", row % 10L)
+                    : Map.of("tenant", row % 10L, "n", (long) row));
+    Plan plan = table.indexed(FilterParser.parse("n >= 100 AND tenant = 7")).orElseThrow();
+
+    assertThat(plan.rows().get().toArray())
+        .containsExactly(
+            IntStream.range(100, 10_000).filter(row -> row % 10 == 7 && row % 1000 != 7).toArray());
+    assertThat(plan.cost()).as("neither reads 9,900 rows nor tests 1,000").isLessThan(1200);
+  }
+
+  @Test
   void leavesAScanOfTheFirstFewOfManyMatchesToTests() {
     Table table = new Table(List.of(), 10_000, row -> Map.of());
     Filter many = FilterParser.parse("id >= 100");
@@ -173,7 +192,10 @@ class FilterPlannerTest {
     }
     Table table = new Table(List.of(new Attribute("x", type)), rows.size(), rows::get);
     FieldReference x = FieldReference.of("x");
-    assertThat(table.indexed(new Filter.IsNull(x))).isPresent();
+    Filter absent = new Filter.IsNull(x);
+    Filter half = FilterParser.parse("id < " + rows.size() / 2);
+    assertThat(table.indexed(absent)).isPresent();
+    assertThat(table.indexed(half)).isPresent();
     for (Object literal : literals) {
       List<Filter> conditions = new ArrayList<>();
       for (Filter.Operator operator : Filter.Operator.values()) {
@@ -187,6 +209,8 @@ class FilterPlannerTest {
       for (Filter condition : conditions) {
         table.checked(condition);
         table.checked(new Filter.Not(condition));
+        // Most rows have no value, so this one is answered by its exceptions.
+        table.checked(new Filter.And(List.of(new Filter.Or(List.of(condition, absent)), half)));
       }
     }
   }
