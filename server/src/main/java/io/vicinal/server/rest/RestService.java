@@ -37,7 +37,8 @@ public final class RestService implements AutoCloseable {
     this.configuration = configuration;
     this.tls = tls;
     this.handler = handler;
-    QueuedThreadPool threads = new QueuedThreadPool(MAX_REQUESTS + SPARE_THREADS);
+    QueuedThreadPool threads =
+        new QueuedThreadPool(MAX_REQUESTS + Connectors.MOST_LINGERING + SPARE_THREADS);
     threads.setName("rest");
     this.server = new Server(threads);
     this.connector = Connectors.of(configuration, tls, server);

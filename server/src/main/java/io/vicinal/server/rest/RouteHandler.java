@@ -68,6 +68,7 @@ final class RouteHandler extends Handler.Abstract {
     try {
       call.trace().run(() -> answer(call));
       call.finish();
+      LingeringEndPoint.answered(request.getConnectionMetaData().getConnection().getEndPoint());
       callback.succeeded();
     } catch (IOException gone) {
       logger.debug("the client of request {} did not take its answer", call.id(), gone);
