@@ -13,11 +13,12 @@ import java.util.concurrent.Executor;
 /**
  * Chooses the threads of a call. gRPC would wake one for each event: headers, message, end and
  * completion, which together cost more than a search. So an action is received on the transport's
- * thread, and only its work goes to the pool. That thread thus copies the body, which the limit of
- * messages bounds. All events of other calls go to the pool.
+ * thread, which also sends the {@linkplain DeferredAnswer answer}; only the work goes to the pool.
+ * That thread thus copies the body, which the limit of messages bounds. All events of other calls
+ * go to the pool.
  *
- * <p>A search on the transport's thread would cost a quarter less. But a search may wait for
- * memory, a log or a peer, and would then stall every connection of that thread.
+ * <p>The work may wait for memory, a log or a peer, which on the transport's thread would stall
+ * every connection of that thread.
  */
 final class CallDispatch implements ServerCallExecutorSupplier, ServerInterceptor {
   private static final Executor TRANSPORT = Runnable::run;
@@ -43,10 +44,10 @@ final class CallDispatch implements ServerCallExecutorSupplier, ServerIntercepto
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    ServerCall.Listener<Q> listener = next.startCall(call, headers);
     if (!isReceivedByTransport(call, headers)) {
-      return listener;
+      return next.startCall(call, headers);
     }
+    ServerCall.Listener<Q> listener = next.startCall(DeferredAnswer.of(call), headers);
     return new SimpleForwardingServerCallListener<>(listener) {
       @Override
       public void onHalfClose() {
