@@ -18,7 +18,6 @@ import org.apache.spark.MapOutputTrackerMaster;
 import org.apache.spark.ShuffleDependency;
 import org.apache.spark.SparkEnv;
 import org.apache.spark.api.java.JavaRDD;
-import org.apache.spark.rdd.DeterministicLevel;
 import org.apache.spark.rdd.RDD;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -104,19 +103,14 @@ final class IvfJoinTest {
 
     Dataset<Row> byGraphs = check(join, "knn_hnsw", Metric.COSINE, condition, truth);
     assertThat(SparkFixture.plan(byGraphs)).contains("at run time: hnsw, for", "graphs with ef");
-    assertThat(isIndeterminate(byGraphs)).isTrue();
+    assertThat(NearestTables.isIndeterminate(byGraphs)).isTrue();
     session.conf().set(NearestSettings.BLOCK, 1);
     Dataset<Row> without = check(join, "knn_hnsw", Metric.COSINE, condition, truth);
     assertThat(SparkFixture.plan(without))
         .contains("a graph needs more executor memory or blockMegabytes");
-    assertThat(isIndeterminate(without)).isFalse();
+    assertThat(NearestTables.isIndeterminate(without)).isFalse();
     assertThat(SparkFixture.plan(join.perGroup("tenant").join().hint("knn_hnsw")))
         .contains("the hint KNN_HNSW does not apply");
-  }
-
-  private static boolean isIndeterminate(Dataset<Row> rows) {
-    RDD<?> computed = rows.queryExecution().toRdd();
-    return computed.outputDeterministicLevel().equals(DeterministicLevel.INDETERMINATE());
   }
 
   /** The first targets are small, and the neighbours of the last queries take 36 MB. */

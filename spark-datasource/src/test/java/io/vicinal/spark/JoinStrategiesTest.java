@@ -103,6 +103,15 @@ final class JoinStrategiesTest {
     assertThat(pairs(join, "scan")).containsExactlyInAnyOrderElementsOf(expected);
   }
 
+  /** After a lost shuffle file, Spark would mix the neighbours of two replicas or two states. */
+  @ParameterizedTest
+  @ValueSource(strings = {"probe", "segments", "scan"})
+  void tellsSparkThatARetriedProbeMayFindOtherNeighbors(String strategy) {
+    Dataset<Row> joined = join(targetsFor(strategy)).join().hint(hint(strategy));
+
+    assertThat(NearestTables.isIndeterminate(joined)).isEqualTo(strategy.equals("probe"));
+  }
+
   @Test
   void scansForAConditionThatTheStoreCannotEvaluate() {
     String condition = "(t.id + q.id) % 5 = 0";

@@ -6,6 +6,8 @@ import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.join.NearestSettings;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.spark.rdd.DeterministicLevel;
+import org.apache.spark.rdd.RDD;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.execution.SparkPlan;
@@ -44,6 +46,12 @@ final class NearestTables {
   /** A metric of the k-NN join in a query that has run. */
   static long metric(Dataset<Row> query, String name) {
     return metric(query.queryExecution().executedPlan(), name).findFirst().orElseThrow();
+  }
+
+  /** Whether Spark knows that a retried task may give other rows. */
+  static boolean isIndeterminate(Dataset<Row> rows) {
+    RDD<?> computed = rows.queryExecution().toRdd();
+    return computed.outputDeterministicLevel().equals(DeterministicLevel.INDETERMINATE());
   }
 
   private static Stream<Long> metric(SparkPlan plan, String name) {

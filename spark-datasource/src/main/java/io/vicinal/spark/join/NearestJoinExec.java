@@ -12,6 +12,7 @@ import io.vicinal.spark.neighbors.JoinTask;
 import io.vicinal.spark.neighbors.NearestSpec;
 import io.vicinal.spark.neighbors.NeighborSource;
 import io.vicinal.spark.neighbors.PartialRows;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -97,9 +98,22 @@ public final class NearestJoinExec extends PhysicalNode {
             .filter(read -> read.getNumPartitions() > 0)
             .orElseGet(() -> CellRdd.noRows(sparkContext(), source.parts()));
     RDD<InternalRow> asked = queries().execute();
-    CellRdd.Work work =
-        partial.isEmpty() ? task::joined : cell -> task.partial(cell, task.metrics().rows());
+    CellRdd.Work work = new Search(task, !partial.isEmpty());
     return CellRdd.grid(asked, asked.getNumPartitions(), rows, rows.getNumPartitions(), work);
+  }
+
+  private record Search(JoinTask task, boolean partial) implements CellRdd.Work {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public Iterator<InternalRow> rows(Cell cell) {
+      return partial ? task.partial(cell, task.metrics().rows()) : task.joined(cell);
+    }
+
+    @Override
+    public boolean isIndeterminate() {
+      return task.source().isIndeterminate();
+    }
   }
 
   private IvfPlanner.Outcome planFromRows(JoinTask task, SparkPlan targets) {

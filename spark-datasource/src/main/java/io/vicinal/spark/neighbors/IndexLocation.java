@@ -9,4 +9,7 @@ public interface IndexLocation extends Serializable {
 
   /** The way of a task to its part, which the task closes. */
   SearchChannel open(Cell cell);
+
+  /** Whether another attempt of a task may find other neighbours. */
+  boolean isIndeterminate();
 }

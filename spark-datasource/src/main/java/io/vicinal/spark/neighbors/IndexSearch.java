@@ -24,6 +24,11 @@ public final class IndexSearch extends NeighborSource {
   }
 
   @Override
+  public boolean isIndeterminate() {
+    return location.isIndeterminate();
+  }
+
+  @Override
   NeighborCursor open(JoinTask task, Cell cell) {
     SearchChannel channel = location.open(cell);
     TaskCompletionListener closing = ended -> channel.close();

@@ -14,6 +14,11 @@ public abstract sealed class NeighborSource implements Serializable
     return 1;
   }
 
+  /** Whether another attempt of a task may find other neighbours. */
+  public boolean isIndeterminate() {
+    return false;
+  }
+
   /** The queries of a cell, in their order, with their neighbours among its targets. */
   abstract NeighborCursor open(JoinTask task, Cell cell);
 }

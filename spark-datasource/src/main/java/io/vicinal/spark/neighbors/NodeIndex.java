@@ -34,6 +34,12 @@ public record NodeIndex(String collection, List<ConnectionSettings> nodes)
     return new NodeChannel(Connections.to(node).collection(collection), node.retry());
   }
 
+  /** Each replica has its own graphs and breaks ties its own way, and the records may change. */
+  @Override
+  public boolean isIndeterminate() {
+    return true;
+  }
+
   @Override
   public String toString() {
     return "collection "

@@ -28,6 +28,11 @@ public record SegmentIndex(String path, List<SegmentShipment> shipments) impleme
   }
 
   @Override
+  public boolean isIndeterminate() {
+    return false;
+  }
+
+  @Override
   public String toString() {
     return "segments of " + path + (parts() == 1 ? "" : " in " + parts() + " parts");
   }
