@@ -103,6 +103,18 @@ public final class StreamingScan {
     }
   }
 
+  /** The rows of a comparison, by place, where they want neighbours among the queries, too. */
+  public interface Rows {
+    /** The distance beyond which a row wants no query any more, or infinity. */
+    float farthest(int place);
+
+    /** Whether a row would take a query that is near enough; asked before their distance. */
+    boolean considers(int place, int query);
+
+    /** Takes a query. Each considered one within {@link #farthest} is offered, and some beyond. */
+    void offer(int place, int query, float distance);
+  }
+
   /**
    * A scan without rows, which is fastest for queries that want k of them.
    *
@@ -173,6 +185,11 @@ public final class StreamingScan {
    * @return the number of pairs
    */
   public long compare(Queries queries, int[] asking) {
+    return compare(queries, asking, null);
+  }
+
+  /** As above, and the same products offer the queries to the rows. */
+  public long compare(Queries queries, int[] asking, @Nullable Rows wanting) {
     if (size == 0) {
       return 0;
     }
@@ -181,12 +198,16 @@ public final class StreamingScan {
       centreAmong(rows[0], rows[size / 2], rows[size - 1]);
     }
     panels.fill((row, place) -> place.set(rows[row], 0), places, 0, size, centre);
+    Mirror mirror = wanting == null ? null : new Mirror(wanting);
     for (int from = 0; from < asking.length; from += numbers.length) {
       int count = Math.min(numbers.length, asking.length - from);
       System.arraycopy(asking, from, numbers, 0, count);
       gather(queries, count);
       load(queries, count);
-      compareBlock(queries);
+      if (mirror != null) {
+        mirror.load();
+      }
+      compareBlock(queries, mirror);
     }
     long compared = (long) size * asking.length;
     size = 0;
@@ -201,9 +222,12 @@ public final class StreamingScan {
     block.centreOn(centre);
   }
 
-  private void compareBlock(Queries queries) {
+  private void compareBlock(Queries queries, @Nullable Mirror mirror) {
     for (int panel = 0; panel * tiles.panelQueries() < size; panel++) {
       block.compare(panels.packed(panel));
+      if (mirror != null) {
+        mirror.offerReaching(panel);
+      }
       int count = findReached(panels.penalties(panel));
       int most = 0;
       for (int i = 0; i < count; i++) {
@@ -371,5 +395,69 @@ public final class StreamingScan {
     float full = metric.greatestRank(distance);
     float rank = projector == null ? full : projector.bound(full);
     limits[index] = bounds.limit(rank, slacks[index], bounds.base(block.squares(index)));
+  }
+
+  /**
+   * Tests the sums of a tile against the distances of the rows. The limit of a score is linear in
+   * the rank, so it falls into a part of the query and a part of the row, as the tiles need it.
+   */
+  private final class Mirror {
+    private final Rows wanting;
+    private final int lanes = tiles.panelQueries();
+    private final float[][] thresholds = new float[(size + lanes - 1) / lanes][lanes];
+    private final float[] biases = new float[numbers.length];
+
+    /** For the rows in the panels. */
+    Mirror(Rows wanting) {
+      this.wanting = wanting;
+      Arrays.fill(thresholds[thresholds.length - 1], Float.POSITIVE_INFINITY);
+      for (int place = 0; place < size; place++) {
+        setThreshold(place);
+      }
+    }
+
+    /** For the queries in the block. */
+    void load() {
+      for (int i = 0; i < block.size(); i++) {
+        double length = bounds.length(block.squares(i));
+        if (length + panels.longest() <= RankBounds.LONGEST) {
+          double slack = bounds.slack(length, panels.longest());
+          biases[i] = -bounds.limit(0, slack, bounds.base(block.squares(i)));
+        } else {
+          biases[i] = Float.NaN; // Its scores may overflow, and none reaches a threshold.
+          for (int place = 0; place < size; place++) {
+            offer(i, place);
+          }
+        }
+      }
+    }
+
+    void offerReaching(int panel) {
+      float[] own = thresholds[panel];
+      for (int i = 0; i < block.size(); i++) {
+        if (tiles.reaches(block.sums, i, biases[i], own)) {
+          for (int bits = tiles.reaching(block.sums, i, biases[i], own);
+              bits != 0;
+              bits &= bits - 1) {
+            offer(i, panel * lanes + Integer.numberOfTrailingZeros(bits));
+          }
+        }
+      }
+    }
+
+    private void offer(int index, int place) {
+      if (place < size && wanting.considers(place, numbers[index])) {
+        float rank = metric.rank(rows[place], offset, gathered[index], offset, width);
+        wanting.offer(place, numbers[index], metric.toDistance(rank));
+        setThreshold(place);
+      }
+    }
+
+    private void setThreshold(int place) {
+      float full = metric.greatestRank(wanting.farthest(place));
+      float limit = bounds.limit(projector == null ? full : projector.bound(full), 0, 0);
+      thresholds[place / lanes][place % lanes] =
+          Math.nextDown(panels.penalties(place / lanes)[place % lanes] + limit);
+    }
   }
 }

@@ -42,6 +42,9 @@ public record IvfCosts(double queries, double targets, int dimension) implements
   /** Fetching a query for a list costs as much as so many pairs. */
   private static final int PROBE_PAIRS = 200;
 
+  /** A symmetric join shuffles each row with its bound, and then sorts its partial result twice. */
+  private static final double SYMMETRIC_SHUFFLES = 4;
+
   /** The share of a plan's time that is lost at most on the trial of a better one. */
   static final double STAKE = 0.15;
 
@@ -75,6 +78,14 @@ public record IvfCosts(double queries, double targets, int dimension) implements
   /** Of one query that ranks so many lists, and probes some that hold so many targets together. */
   public double probe(int lists, int probes, double probedTargets) {
     return compare(2.0 * lists + (double) probes * PROBE_PAIRS + probedTargets);
+  }
+
+  /**
+   * What symmetry adds for one row of a self-join: it ranks so many lists again, searches its own
+   * of so many rows for a bound, and gets so many partial results from other rows' probes.
+   */
+  public double symmetry(int lists, double listRows, double partialResults) {
+    return probe(lists, 1, listRows) + shuffle(SYMMETRIC_SHUFFLES + 2 * partialResults);
   }
 
   /** Of comparing so many pairs. */

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.IntUnaryOperator;
 
 /**
  * Finds how many lists a query must probe, from the true neighbours of sampled queries. Lists are
@@ -22,13 +23,26 @@ public final class ProbeCalibration {
    * @param neighborLists the list of each of its true neighbours
    */
   public void add(int[] order, int[] neighborLists) {
+    add(order, neighborLists, neighbor -> Integer.MAX_VALUE);
+  }
+
+  /**
+   * As above, in a self-join where a pair is found if either row probes the list of the other.
+   *
+   * @param mirrored by the index of a neighbour, the probes that it takes to reach the query's list
+   */
+  public void add(int[] order, int[] neighborLists, IntUnaryOperator mirrored) {
     if (neighborLists.length > 0) {
-      needed.add(Arrays.stream(neighborLists).map(list -> probesToReach(list, order)).toArray());
+      int[] probes = new int[neighborLists.length];
+      Arrays.setAll(
+          probes, i -> Math.min(probesToReach(neighborLists[i], order), mirrored.applyAsInt(i)));
+      needed.add(probes);
       mostProbes = Math.max(mostProbes, order.length);
     }
   }
 
-  private static int probesToReach(int list, int[] order) {
+  /** How many probes in an order it takes to reach a list; the greatest int if none does. */
+  public static int probesToReach(int list, int[] order) {
     for (int i = 0; i < order.length; i++) {
       if (order[i] == list) {
         return i + 1;

@@ -36,7 +36,15 @@ public final class ReductionChoice {
    *
    * @param savedSeconds by each query
    */
-  public record Chosen(Reduction reduction, double savedSeconds) {}
+  public record Chosen(Reduction reduction, double savedSeconds) {
+    /** For queries that meet so many targets less, but rescore as many; empty unless it pays. */
+    public Optional<Chosen> without(double pairs, IvfCosts costs) {
+      double lost = costs.compare(pairs) - costs.compare(pairs, reduction.dimension());
+      return lost < savedSeconds
+          ? Optional.of(new Chosen(reduction, savedSeconds - lost))
+          : Optional.empty();
+    }
+  }
 
   /** A choice from a sample, in random order, of so many targets. */
   public ReductionChoice(Metric metric, IvfCosts costs, List<float[]> sample, double population) {

@@ -96,6 +96,62 @@ final class StreamingScanTest {
     }
   }
 
+  /** The same bounds with the sides exchanged. Every third query is not considered. */
+  @ParameterizedTest
+  @CsvSource({
+    "EUCLIDEAN, 300, 0", "COSINE, 300, 0", "MANHATTAN, 300, 0",
+    "EUCLIDEAN, 16, 16", "COSINE, 16, 16", "COSINE, 60, 48"
+  })
+  void offersEveryQueryThatARowWants(Metric metric, int mostDimension, int reduced) {
+    for (float offset : new float[] {0, 1e4f, 0x1p56f}) {
+      int dimension = 1 + random.nextInt(mostDimension);
+      List<float[]> given = Stream.generate(() -> vector(dimension, offset)).limit(300).toList();
+      List<float[]> considered =
+          IntStream.range(0, given.size()).filter(i -> i % 3 > 0).mapToObj(given::get).toList();
+      List<float[]> sample =
+          given.stream().map(row -> prepared(MetricDistance.of(metric), row)).toList();
+      Reduction reduction = reduced == 0 ? null : Reduction.train(sample, reduced);
+      StreamingScan scan = new StreamingScan(metric, dimension, 10, reduction);
+      List<Nearest> queries = given.stream().map(one -> query(scan, metric, one, given)).toList();
+      List<Nearest> rows =
+          Stream.generate(() -> query(scan, metric, vector(dimension, offset), considered))
+              .limit(75)
+              .toList();
+
+      scan.reduce(queries.stream().map(Nearest::vector).toList());
+      rows.forEach(row -> scan.add(row.vector()));
+      scan.compare(
+          new Numbered(queries), IntStream.range(0, given.size()).toArray(), new Placed(rows));
+
+      for (Nearest row : rows) {
+        assertThat(row.kept().stream().sorted())
+            .isNotEmpty()
+            .containsExactlyElementsOf(
+                distances(metric, row.given(), considered).stream()
+                    .filter(distance -> distance <= row.within())
+                    .limit(row.k())
+                    .toList());
+      }
+    }
+  }
+
+  private record Placed(List<Nearest> all) implements StreamingScan.Rows {
+    @Override
+    public float farthest(int place) {
+      return all.get(place).farthest();
+    }
+
+    @Override
+    public boolean considers(int place, int query) {
+      return query % 3 > 0;
+    }
+
+    @Override
+    public void offer(int place, int query, float distance) {
+      all.get(place).offer(distance);
+    }
+  }
+
   /** Every other one wants no row beyond one of its nearest. */
   private Nearest query(StreamingScan scan, Metric metric, float[] vector, List<float[]> rows) {
     float within =

@@ -26,4 +26,14 @@ final class ProbeCalibrationTest {
     assertThat(of(99).probesFor(0.5)).isEmpty();
     assertThat(of(1000).probesFor(0.99)).isEmpty();
   }
+
+  @Test
+  void countsAPairThatEitherRowFinds() {
+    ProbeCalibration calibration = new ProbeCalibration();
+    int[] mirrored = {3, 1, 2, Integer.MAX_VALUE};
+    calibration.add(new int[] {7, 8, 9}, new int[] {7, 9, 5, 6}, neighbor -> mirrored[neighbor]);
+
+    assertThat(IntStream.of(1, 2, 3).map(probes -> calibration.recall(probes).found()))
+        .containsExactly(2, 3, 3);
+  }
 }
