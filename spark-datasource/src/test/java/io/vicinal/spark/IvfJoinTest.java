@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.Metric;
-import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.join.NearestSettings;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -13,12 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.apache.spark.Dependency;
-import org.apache.spark.MapOutputTrackerMaster;
-import org.apache.spark.ShuffleDependency;
-import org.apache.spark.SparkEnv;
 import org.apache.spark.api.java.JavaRDD;
-import org.apache.spark.rdd.RDD;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.RowFactory;
@@ -270,24 +264,13 @@ final class IvfJoinTest {
 
     Set<Row> first = new HashSet<>(joined.collect());
     assertThat(calls.value()).isEqualTo(QUERIES + TARGETS);
-    loseAMapOutputOfEachShuffle(joined.rdd());
+    NearestTables.loseAMapOutputOfEachShuffle(joined.rdd());
 
     assertThat(joined.collect())
         .hasSize(QUERIES * K)
         .doesNotHaveDuplicates()
         .allMatch(first::contains);
     assertThat(calls.value()).isGreaterThan(QUERIES + TARGETS);
-  }
-
-  private static void loseAMapOutputOfEachShuffle(RDD<?> rows) {
-    SparkEnv spark = SparkEnv.get();
-    for (Dependency<?> parent : Seqs.toList(rows.dependencies())) {
-      if (parent instanceof ShuffleDependency<?, ?, ?> shuffle) {
-        ((MapOutputTrackerMaster) spark.mapOutputTracker())
-            .unregisterMapOutput(shuffle.shuffleId(), 0, spark.blockManager().shuffleServerId());
-      }
-      loseAMapOutputOfEachShuffle(parent.rdd());
-    }
   }
 
   @Test

@@ -6,6 +6,10 @@ import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.join.NearestSettings;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.spark.Dependency;
+import org.apache.spark.MapOutputTrackerMaster;
+import org.apache.spark.ShuffleDependency;
+import org.apache.spark.SparkEnv;
 import org.apache.spark.rdd.DeterministicLevel;
 import org.apache.spark.rdd.RDD;
 import org.apache.spark.sql.Dataset;
@@ -52,6 +56,17 @@ final class NearestTables {
   static boolean isIndeterminate(Dataset<Row> rows) {
     RDD<?> computed = rows.queryExecution().toRdd();
     return computed.outputDeterministicLevel().equals(DeterministicLevel.INDETERMINATE());
+  }
+
+  static void loseAMapOutputOfEachShuffle(RDD<?> rows) {
+    SparkEnv spark = SparkEnv.get();
+    for (Dependency<?> parent : Seqs.toList(rows.dependencies())) {
+      if (parent instanceof ShuffleDependency<?, ?, ?> shuffle) {
+        ((MapOutputTrackerMaster) spark.mapOutputTracker())
+            .unregisterMapOutput(shuffle.shuffleId(), 0, spark.blockManager().shuffleServerId());
+      }
+      loseAMapOutputOfEachShuffle(parent.rdd());
+    }
   }
 
   private static Stream<Long> metric(SparkPlan plan, String name) {

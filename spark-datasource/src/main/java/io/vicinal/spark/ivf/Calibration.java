@@ -29,6 +29,12 @@ final class Calibration {
   /** A hint has lists trained that do not pay, and so it has a reduction tried. */
   private static final double HINTED_TRIAL_SECONDS = 0.5;
 
+  /** The share of the time of lists that symmetry leaves at best, before its own costs. */
+  private static final double LEAST_SYMMETRIC_SHARE = 0.25;
+
+  /** Symmetry must save this share of the time, as the estimate of its shuffles is rough. */
+  private static final double LEAST_SYMMETRIC_GAIN = 0.1;
+
   private final JoinTask task;
   private final RDD<InternalRow> queries;
   private final QuerySample sample;
@@ -36,10 +42,17 @@ final class Calibration {
   private final IvfCosts costs;
   private final IvfSettings settings;
   private final GroundTruth truth;
+
+  /** For each sampled query the lists that it would probe, best first. */
+  private final int[][] orders;
+
   private final List<String> notes = new ArrayList<>();
 
   /** The best way without a graph for a task that reads all targets. */
   private CellRdd.Work inPlace;
+
+  /** How queries probe, and how many targets each meets. */
+  private record Probing(int probes, double pairs, Optional<ReductionChoice.Chosen> reduced) {}
 
   /** Runs the job that finds the true neighbours. */
   Calibration(
@@ -56,6 +69,7 @@ final class Calibration {
     this.costs = costs;
     this.settings = settings;
     this.truth = GroundTruth.of(task, sample, listed);
+    this.orders = listed.layout().lists().rank(sample.queries(), IvfCosts.MOST_PROBES);
     this.inPlace = task.scanning(TargetScan.Scope.ALL)::joined;
   }
 
@@ -63,10 +77,18 @@ final class Calibration {
    * Notes the recall of the plan in the task's metrics.
    *
    * @param work of the queries whose keys are not clustered
+   * @param selfJoin whether both sides have the same rows and columns
    */
-  IvfPlanner.Outcome choose(Candidate exact, Workload work, TargetSample targets) {
-    Candidate withoutGraphs = better(exact, lists(work, targets), IvfSettings.Hint.LISTS);
-    Candidate best = better(withoutGraphs, graphs(withoutGraphs.seconds()), IvfSettings.Hint.HNSW);
+  IvfPlanner.Outcome choose(
+      Candidate exact, Workload work, TargetSample targets, boolean selfJoin) {
+    Candidate withoutGraphs = scan(exact, work, targets, selfJoin);
+    Candidate best =
+        graphs(withoutGraphs.seconds())
+            .filter(
+                graphs ->
+                    settings.hint() == IvfSettings.Hint.HNSW
+                        || graphs.seconds() < withoutGraphs.seconds())
+            .orElse(withoutGraphs);
     if (best.neighbors() > 0) {
       task.metrics().recalled(best.found(), best.neighbors());
     }
@@ -75,47 +97,109 @@ final class Calibration {
     return new IvfPlanner.Outcome(best.rows(), best.name() + ", for " + String.join("; ", notes));
   }
 
-  private Candidate better(Candidate best, Optional<Candidate> other, IvfSettings.Hint forOther) {
-    return other
-        .filter(one -> settings.hint() == forOther || one.seconds() < best.seconds())
-        .orElse(best);
-  }
-
-  private Optional<Candidate> lists(Workload work, TargetSample targets) {
-    InvertedLists lists = listed.layout().lists();
-    int[][] orders = lists.rank(sample.queries(), IvfCosts.MOST_PROBES);
+  /** The best of the exact scan, lists, and lists that are probed both ways. */
+  private Candidate scan(Candidate exact, Workload work, TargetSample targets, boolean selfJoin) {
     ProbeCalibration calibration = truth.calibrate(orders);
     OptionalInt enough = calibration.probesFor(settings.recallTarget());
     if (enough.isEmpty()) {
       note("the sample does not show that lists reach the recall target");
-      return Optional.empty();
+      return exact;
     }
     int probes = Math.max(LEAST_PROBES, enough.getAsInt());
-    Optional<ReductionChoice.Chosen> reduced = reduction(targets, addProbes(work, orders, probes));
-    double saved = reduced.map(ReductionChoice.Chosen::savedSeconds).orElse(0.0);
-    JoinTask scan = reduced.map(chosen -> task.reducing(chosen.reduction())).orElse(task);
-    IvfJoin join = new IvfJoin(scan, listed.layout(), probes, work.splits(settings.tasks()));
+    Workload oneWay = work.copy();
+    double pairs = addProbes(oneWay, probes);
+    Probing probing = new Probing(probes, pairs, reduction(targets, pairs));
+    IvfJoin join = join(probing, oneWay);
     inPlace = join::joinInPlace;
     SampledRecall recall = calibration.recall(probes);
     Candidate ivf =
         new Candidate(
             "ivf",
-            work.seconds() - saved * sample.population(),
+            seconds(probing, oneWay),
             recall.found(),
             recall.neighbors(),
             join.rows(queries, listed.rows()));
-    note("%d of %d lists give %s", probes, lists.clusters(), ivf.figures());
-    reduced.ifPresent(
-        chosen -> note("they are compared in %d dimensions", chosen.reduction().dimension()));
+    note("%d of %d lists give %s", probes, listed.layout().lists().clusters(), ivf.figures());
+    noteDetails(probing, oneWay);
+    Candidate best = settings.wantsLists() || ivf.seconds() < exact.seconds() ? ivf : exact;
+    if (!allowsSymmetry(selfJoin)) {
+      return best;
+    }
+    double mostSeconds =
+        settings.hint() == IvfSettings.Hint.SYMMETRIC_LISTS
+            ? Double.POSITIVE_INFINITY
+            : (1 - LEAST_SYMMETRIC_GAIN) * best.seconds();
+    Symmetry symmetry = new Symmetry(task, sample, listed, truth, orders);
+    double added = symmetry.seconds(costs, Arrays.stream(oneWay.splits(settings.tasks())).sum());
+    double atBest = added + LEAST_SYMMETRIC_SHARE * ivf.seconds();
+    if (atBest >= mostSeconds) {
+      note("symmetry, at %.1f s or more, is not worth a trial", atBest);
+      return best;
+    }
+    Candidate symmetric = symmetric(symmetry.calibrate(probes), probing, work, added);
+    return symmetric.seconds() < mostSeconds ? symmetric : best;
+  }
+
+  private boolean allowsSymmetry(boolean selfJoin) {
+    boolean hinted = settings.hint() == IvfSettings.Hint.SYMMETRIC_LISTS;
+    if (!hinted && (settings.forced() || !selfJoin)) {
+      return false;
+    }
+    Optional<String> obstacle =
+        selfJoin
+            ? Symmetry.obstacle(task)
+            : Optional.of("the sides do not read the same rows and columns");
+    obstacle.ifPresent(reason -> note("symmetry does not apply, for %s", reason));
+    return obstacle.isEmpty();
+  }
+
+  /** Both ways find no less than one way, so they never need more probes. */
+  private Candidate symmetric(
+      ProbeCalibration calibration, Probing oneWay, Workload work, double addedSeconds) {
+    int enough = calibration.probesFor(settings.recallTarget()).orElse(oneWay.probes());
+    int probes = Math.max(LEAST_PROBES, Math.min(enough, oneWay.probes()));
+    double pairs = addProbes(work, probes);
+    Probing probing =
+        new Probing(
+            probes,
+            pairs,
+            oneWay.reduced().flatMap(chosen -> chosen.without(oneWay.pairs() - pairs, costs)));
+    SampledRecall recall = calibration.recall(probes);
+    Candidate symmetric =
+        new Candidate(
+            "symmetric ivf",
+            seconds(probing, work) + addedSeconds,
+            recall.found(),
+            recall.neighbors(),
+            join(probing, work).symmetricRows(queries, listed.rows()));
+    note("with symmetry, %d lists give %s", probes, symmetric.figures());
+    noteDetails(probing, work);
+    return symmetric;
+  }
+
+  private IvfJoin join(Probing probing, Workload work) {
+    JoinTask scan = probing.reduced().map(chosen -> task.reducing(chosen.reduction())).orElse(task);
+    return new IvfJoin(scan, listed.layout(), probing.probes(), work.splits(settings.tasks()));
+  }
+
+  private double seconds(Probing probing, Workload work) {
+    double saved = probing.reduced().map(ReductionChoice.Chosen::savedSeconds).orElse(0.0);
+    return work.seconds() - saved * sample.population();
+  }
+
+  private void noteDetails(Probing probing, Workload work) {
+    probing
+        .reduced()
+        .ifPresent(
+            chosen -> note("they are compared in %d dimensions", chosen.reduction().dimension()));
     int shards = listed.layout().shards();
     if (shards > 1) {
       note("a query visits %.1f of %d shards", work.visits() / costs.queries(), shards);
     }
-    return Optional.of(ivf);
   }
 
   /** Returns the mean number of targets that a query is compared with. */
-  private double addProbes(Workload work, int[][] orders, int probes) {
+  private double addProbes(Workload work, int probes) {
     InvertedLists lists = listed.layout().lists();
     double pairs = 0;
     for (int query = 0; query < orders.length; query++) {
@@ -147,9 +231,7 @@ final class Calibration {
   }
 
   private Optional<Candidate> graphs(double otherSeconds) {
-    if (!task.keys().isEmpty()
-        || !truth.isConclusive()
-        || settings.hint() == IvfSettings.Hint.LISTS) {
+    if (!task.keys().isEmpty() || !truth.isConclusive() || settings.wantsLists()) {
       return Optional.empty();
     }
     GraphCosts graphs = new GraphCosts(costs, task.parts().spec().k(), settings.tasks());

@@ -15,6 +15,7 @@ import io.vicinal.spark.neighbors.TargetScan;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -29,8 +30,7 @@ import org.apache.spark.sql.types.DataTypes;
 
 /**
  * The true neighbours of sampled queries, by an exact scan of all targets under the join's
- * condition. Only the distance and the list of a neighbour are kept, in one long that sorts by
- * distance.
+ * condition. Only the distance and the {@link ListedTargets#order} of a neighbour are kept.
  */
 final class GroundTruth implements Serializable {
   private static final long serialVersionUID = 1L;
@@ -41,7 +41,7 @@ final class GroundTruth implements Serializable {
   private final NearestSpec spec;
 
   /** For each query its k + 1 nearest at any distance, nearest first. */
-  private final long[][] nearest;
+  private final Neighbor[][] nearest;
 
   /**
    * For each query the neighbours that count toward the recall.
@@ -50,12 +50,29 @@ final class GroundTruth implements Serializable {
    * Where few queries have another neighbour, as with a small greatest distance, each query's
    * nearest other target counts too: it is farther, and so harder to find.
    */
-  private final long[][] counted;
+  private final Neighbor[][] counted;
 
-  private GroundTruth(NearestSpec spec, long[][] nearest) {
+  /** Tasks send each as two longs, which need no registration with Kryo. */
+  private record Neighbor(float distance, long order) implements Serializable {
+    private static final long serialVersionUID = 1L;
+    static final Comparator<Neighbor> NEAREST_FIRST =
+        Comparator.comparingDouble(Neighbor::distance).thenComparingLong(Neighbor::order);
+
+    static Stream<Neighbor> decode(long[] pairs) {
+      return IntStream.range(0, pairs.length / 2)
+          .mapToObj(i -> new Neighbor(FloatOrder.number((int) pairs[2 * i]), pairs[2 * i + 1]));
+    }
+
+    LongStream encode() {
+      return LongStream.of(FloatOrder.sortable(distance), order);
+    }
+  }
+
+  private GroundTruth(NearestSpec spec, long[][] encoded) {
     this.spec = spec;
-    this.nearest = nearest;
-    this.counted = new long[nearest.length][];
+    this.nearest = new Neighbor[encoded.length][];
+    Arrays.setAll(nearest, query -> Neighbor.decode(encoded[query]).toArray(Neighbor[]::new));
+    this.counted = new Neighbor[nearest.length][];
     Arrays.setAll(counted, query -> counted(query, 0));
     if (!isConclusive()) {
       Arrays.setAll(counted, query -> counted(query, 1));
@@ -102,16 +119,15 @@ final class GroundTruth implements Serializable {
         .iterator();
   }
 
-  /** The rows end in the number of the query, the distance and the list. */
+  /** The rows end in the number of the query, the distance and the order. */
   private static long[][] collect(Iterator<InternalRow> joined, int queries, int distanceColumn) {
     List<LongStream.Builder> found = Stream.generate(LongStream::builder).limit(queries).toList();
     joined.forEachRemaining(
         row -> {
           if (!row.isNullAt(distanceColumn)) {
-            long distance = FloatOrder.sortable(row.getFloat(distanceColumn));
-            found
-                .get(row.getInt(distanceColumn - 1))
-                .add(distance << Integer.SIZE | row.getInt(distanceColumn + 1));
+            new Neighbor(row.getFloat(distanceColumn), row.getLong(distanceColumn + 1))
+                .encode()
+                .forEach(found.get(row.getInt(distanceColumn - 1)));
           }
         });
     return found.stream().map(some -> some.build().toArray()).toArray(long[][]::new);
@@ -121,9 +137,10 @@ final class GroundTruth implements Serializable {
     Arrays.setAll(
         some,
         i ->
-            LongStream.concat(Arrays.stream(some[i]), Arrays.stream(others[i]))
-                .sorted()
+            Stream.concat(Neighbor.decode(some[i]), Neighbor.decode(others[i]))
+                .sorted(Neighbor.NEAREST_FIRST)
                 .limit(k)
+                .flatMapToLong(Neighbor::encode)
                 .toArray());
     return some;
   }
@@ -143,24 +160,33 @@ final class GroundTruth implements Serializable {
   float radius(int query) {
     return nearest[query].length < spec.k()
         ? spec.maxDistance()
-        : Math.min(spec.maxDistance(), distance(nearest[query][spec.k() - 1]));
+        : Math.min(spec.maxDistance(), nearest[query][spec.k() - 1].distance());
   }
 
   /** Compares the truth with the order in which each query probes lists. */
   ProbeCalibration calibrate(int[][] orders) {
     ProbeCalibration calibration = new ProbeCalibration();
     for (int query = 0; query < counted.length; query++) {
-      calibration.add(
-          orders[query], Arrays.stream(counted[query]).mapToInt(found -> (int) found).toArray());
+      calibration.add(orders[query], lists(query));
     }
     return calibration;
   }
 
+  /** The lists of the neighbours that count. */
+  int[] lists(int query) {
+    return Arrays.stream(orders(query)).mapToInt(ListedTargets::listOf).toArray();
+  }
+
+  /** The {@link ListedTargets#order} of each of them. */
+  long[] orders(int query) {
+    return Arrays.stream(counted[query]).mapToLong(Neighbor::order).toArray();
+  }
+
   /** Adds to a recall the targets of a search that are as near as the query's true neighbours. */
   void score(int query, HnswResult result, SampledRecall recall) {
-    long[] own = counted[query];
+    Neighbor[] own = counted[query];
     if (own.length > 0) {
-      float last = distance(own[own.length - 1]);
+      float last = own[own.length - 1].distance();
       float limit = last + ROUNDING * (spec.metric() == Metric.COSINE ? 1 : Math.abs(last));
       long found =
           IntStream.range(0, result.size())
@@ -173,18 +199,21 @@ final class GroundTruth implements Serializable {
   /** As {@link #score}, for copies of the query: lists always find them, but a graph may not. */
   void scoreCopies(int query, HnswResult result, SampledRecall recall) {
     long copies =
-        Arrays.stream(nearest[query]).limit(spec.k()).filter(one -> isCopy(distance(one))).count();
+        Arrays.stream(nearest[query]).limit(spec.k()).filter(one -> isCopy(one.distance())).count();
     long found = IntStream.range(0, result.size()).filter(i -> isCopy(result.distance(i))).count();
     recall.add((int) Math.min(found, copies), (int) copies);
   }
 
-  private long[] counted(int query, int atAnyDistance) {
-    long[] own = Arrays.stream(nearest[query]).filter(found -> !isCopy(distance(found))).toArray();
+  private Neighbor[] counted(int query, int atAnyDistance) {
+    Neighbor[] own =
+        Arrays.stream(nearest[query])
+            .filter(found -> !isCopy(found.distance()))
+            .toArray(Neighbor[]::new);
     int wanted = spec.k() - (nearest[query].length - own.length);
     return IntStream.range(0, needsRescan(query) ? 0 : own.length)
-        .filter(i -> i < atAnyDistance || (i < wanted && distance(own[i]) <= spec.maxDistance()))
-        .mapToLong(i -> own[i])
-        .toArray();
+        .filter(i -> i < atAnyDistance || (i < wanted && own[i].distance() <= spec.maxDistance()))
+        .mapToObj(i -> own[i])
+        .toArray(Neighbor[]::new);
   }
 
   private boolean isCopy(float distance) {
@@ -193,9 +222,5 @@ final class GroundTruth implements Serializable {
       case COSINE -> distance <= ROUNDING;
       case DOT -> false;
     };
-  }
-
-  private static float distance(long neighbor) {
-    return FloatOrder.number((int) (neighbor >> Integer.SIZE));
   }
 }

@@ -34,6 +34,9 @@ import scala.collection.immutable.Seq;
  * shard that has some of its lists, and the {@link PartialRows} are merged. A busy shard is split:
  * several tasks read it, each for some of its queries. Where a row goes depends on its content
  * alone, so any task can be run again.
+ *
+ * <p>In a <em>symmetric</em> self-join, the {@link BoundedTargets} also find neighbours among the
+ * queries that probe them. These are more partial rows, so even one shard needs the merge.
  */
 final class IvfJoin implements Serializable {
   private static final long serialVersionUID = 1L;
@@ -47,6 +50,7 @@ final class IvfJoin implements Serializable {
 
   private enum Round {
     PROBE,
+    PROBE_BOTH_WAYS,
     RESCAN
   }
 
@@ -72,11 +76,21 @@ final class IvfJoin implements Serializable {
   /** The joined rows. */
   RDD<InternalRow> rows(RDD<InternalRow> queries, RDD<InternalRow> targets) {
     if (layout.shards() == 1) {
-      return CellRdd.grid(
-          queries, Math.min(tasks(), queries.getNumPartitions()), targets, 1, this::joinInPlace);
+      return inPlace(queries, targets, this::joinInPlace);
     }
+    return mergedRows(queries, targets, Round.PROBE);
+  }
+
+  /** The joined rows of a join that has no {@link Symmetry#obstacle}. */
+  RDD<InternalRow> symmetricRows(RDD<InternalRow> queries, RDD<InternalRow> targets) {
+    RDD<InternalRow> bounded = BoundedTargets.of(task, targets, layout, probes);
+    return mergedRows(queries, bounded, Round.PROBE_BOTH_WAYS);
+  }
+
+  private RDD<InternalRow> mergedRows(
+      RDD<InternalRow> queries, RDD<InternalRow> targets, Round first) {
     JoinTask join = task; // The merges need no centroids.
-    JavaRDD<InternalRow> probed = partialRows(queries.toJavaRDD(), targets, Round.PROBE);
+    JavaRDD<InternalRow> probed = partialRows(queries.toJavaRDD(), targets, first);
     if (!rescans(join.parts().spec()) || layout.lists().clusters() == 0) {
       return merged(join, probed).rdd();
     }
@@ -94,13 +108,20 @@ final class IvfJoin implements Serializable {
 
   /** The joined rows of a cell that has all targets. */
   Iterator<InternalRow> joinInPlace(Cell cell) {
-    Iterator<InternalRow> queries =
-        new FlatIterator<>(
-            route(cell.queries(), Round.PROBE),
-            query -> List.of(withLists(query.keyed(), query.lists(), Round.PROBE)).iterator());
     TargetScan.Scope scope =
         rescans(task.parts().spec()) ? TargetScan.Scope.LISTS_THEN_ALL : TargetScan.Scope.LISTS;
-    return task.scanning(scope).joined(cell.withQueries(queries));
+    return task.scanning(scope).joined(probing(cell));
+  }
+
+  private CellRdd inPlace(RDD<InternalRow> queries, RDD<InternalRow> targets, CellRdd.Work work) {
+    return CellRdd.grid(queries, Math.min(tasks(), queries.getNumPartitions()), targets, 1, work);
+  }
+
+  private Cell probing(Cell cell) {
+    return cell.withQueries(
+        new FlatIterator<>(
+            route(cell.queries(), Round.PROBE),
+            query -> List.of(withLists(query, query.lists(), Round.PROBE)).iterator()));
   }
 
   private static JavaRDD<InternalRow> merged(JoinTask task, JavaRDD<InternalRow> partial) {
@@ -112,9 +133,30 @@ final class IvfJoin implements Serializable {
   private JavaRDD<InternalRow> partialRows(
       JavaRDD<InternalRow> queries, RDD<InternalRow> targets, Round round) {
     int tasks = tasks();
+    JoinTask scan = task.scanning(TargetScan.Scope.LISTS);
+    Seq<Attribute> columns = PartialRows.columns(task.parts());
+    CellRdd.Work work =
+        round == Round.PROBE_BOTH_WAYS
+            ? cell -> RowShuffles.withAside(columns, aside -> scan.partialBothWays(cell, aside))
+            : cell -> scan.partial(cell, scan.metrics().partialRows());
+    CellRdd cells =
+        layout.shards() == 1 && round != Round.RESCAN
+            ? inPlace(queries.rdd(), targets, cell -> work.rows(probing(cell)))
+            : inShards(queries, targets, round, work);
+    JavaRDD<Tuple2<Integer, InternalRow>> found =
+        cells
+            .toJavaRDD()
+            .map(row -> new Tuple2<>(Math.floorMod(PartialRows.hash(row), tasks), row.copy()));
+    return RowShuffles.shuffle(found, columns.size(), tasks)
+        .mapPartitions(
+            rows -> RowShuffles.sort(rows, columns, PartialRows::hash, PartialRows.order(columns)));
+  }
+
+  private CellRdd inShards(
+      JavaRDD<InternalRow> queries, RDD<InternalRow> targets, Round round, CellRdd.Work work) {
     JavaRDD<InternalRow> sent =
         RowShuffles.shuffle(
-            queries.mapPartitions(rows -> send(rows, round)), task.queries().size() + 1, tasks);
+            queries.mapPartitions(rows -> send(rows, round)), task.queries().size() + 2, tasks());
     List<CellRdd.Share> shares = new ArrayList<>();
     for (int shard = 0; shard < layout.shards(); shard++) {
       CellRdd.Span span = CellRdd.Span.part(shard, layout.shards(), targets);
@@ -122,25 +164,14 @@ final class IvfJoin implements Serializable {
         shares.add(new CellRdd.Share(new CellRdd.Span(i, i + 1), span));
       }
     }
-    JoinTask scan = task.scanning(TargetScan.Scope.LISTS);
-    JavaRDD<Tuple2<Integer, InternalRow>> found =
-        new CellRdd(
-                sent.rdd(),
-                targets,
-                shares,
-                cell -> scan.partial(cell, scan.metrics().partialRows()))
-            .toJavaRDD()
-            .map(row -> new Tuple2<>(Math.floorMod(PartialRows.hash(row), tasks), row.copy()));
-    Seq<Attribute> columns = PartialRows.columns(task.parts());
-    return RowShuffles.shuffle(found, columns.size(), tasks)
-        .mapPartitions(
-            rows -> RowShuffles.sort(rows, columns, PartialRows::hash, PartialRows.order(columns)));
+    return new CellRdd(sent.rdd(), targets, shares, work);
   }
 
   private Iterator<Tuple2<Integer, InternalRow>> send(Iterator<InternalRow> queries, Round round) {
     DataType lists = DataTypes.createArrayType(DataTypes.IntegerType, false);
+    Seq<Attribute> probing = RowShuffles.append(task.queries(), "lists", lists);
     UnsafeProjection binary =
-        Projections.toBinary(RowShuffles.append(task.queries(), "lists", lists));
+        Projections.toBinary(RowShuffles.append(probing, "best", DataTypes.IntegerType));
     return new FlatIterator<>(route(queries, round), query -> copies(query, round, binary));
   }
 
@@ -148,7 +179,7 @@ final class IvfJoin implements Serializable {
   private Iterator<Tuple2<Integer, InternalRow>> copies(
       Router.Routed query, Round round, UnsafeProjection binary) {
     int hash = query.keyed().row().hashCode();
-    int[] lists = query.lists();
+    int[] lists = query.lists().clone();
     Arrays.sort(lists);
     List<Tuple2<Integer, InternalRow>> copies = new ArrayList<>();
     int from = 0;
@@ -159,7 +190,7 @@ final class IvfJoin implements Serializable {
       while (to < lists.length && layout.shardOf(lists[to]) == shard) {
         to++;
       }
-      InternalRow row = withLists(query.keyed(), Arrays.copyOfRange(lists, from, to), round);
+      InternalRow row = withLists(query, Arrays.copyOfRange(lists, from, to), round);
       int split = Math.floorMod(hash, firstTasks[shard + 1] - firstTasks[shard]);
       copies.add(new Tuple2<>(firstTasks[shard] + split, binary.apply(row).copy()));
       from = to;
@@ -173,15 +204,16 @@ final class IvfJoin implements Serializable {
         queries,
         SideReader.ofQueries(task),
         lists,
-        batch -> round == Round.PROBE ? lists.probe(batch, probes) : lists.all(batch));
+        batch -> round == Round.RESCAN ? lists.all(batch) : lists.probe(batch, probes));
   }
 
   /** A query as {@link TargetScan.Scope#LISTS} wants it. */
-  private InternalRow withLists(KeyedRow query, int[] lists, Round round) {
-    InternalRow added = new GenericInternalRow(1);
-    if (round == Round.PROBE && layout.lists().isClustered(query.key())) {
+  private InternalRow withLists(Router.Routed query, int[] lists, Round round) {
+    InternalRow added = new GenericInternalRow(2);
+    if (round != Round.RESCAN && layout.lists().isClustered(query.keyed().key())) {
       added.update(0, UnsafeArrayData.fromPrimitiveArray(lists));
+      added.setInt(1, lists.length == 0 ? 0 : query.lists()[0]);
     }
-    return new JoinedRow(query.row(), added);
+    return new JoinedRow(query.keyed().row(), added);
   }
 }

@@ -117,7 +117,7 @@ public final class IvfPlanner {
         lists.clusters() == 0
             ? new Outcome(byKeys(listed, work), "exact scan, for no join key has enough targets")
             : new Calibration(task, queries.rows(), asked.clustered(lists), listed, costs, settings)
-                .choose(exact, work, sample);
+                .choose(exact, work, sample, queries.isSameAs(targets));
     boolean capped = costs.lists((int) (costs.targets() / sample.weight())) < costs.lists();
     String advice = "; more spark.driver.memory and maxResultSize would allow more lists";
     return new Outcome(outcome.rows(), outcome.reason() + (capped ? advice : ""));

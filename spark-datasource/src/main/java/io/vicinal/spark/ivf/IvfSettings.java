@@ -13,10 +13,15 @@ public record IvfSettings(double recallTarget, int tasks, long shardBytes, Hint 
   public enum Hint {
     NONE,
     LISTS,
+    SYMMETRIC_LISTS,
     HNSW
   }
 
   boolean forced() {
     return hint != Hint.NONE;
+  }
+
+  boolean wantsLists() {
+    return hint == Hint.LISTS || hint == Hint.SYMMETRIC_LISTS;
   }
 }

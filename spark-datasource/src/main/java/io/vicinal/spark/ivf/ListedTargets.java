@@ -22,8 +22,8 @@ import scala.Tuple2;
 import scala.collection.immutable.Seq;
 
 /**
- * The targets in the order of their lists, each with the number of its list as one more column.
- * Within a list, equal keys are together, or, in a k-means list, equal vectors.
+ * The targets in the order of their lists, each with two more columns: the number of its list, and
+ * its {@link #order}. Within a list, equal keys are together, or, in a k-means list, equal vectors.
  *
  * <p>They are shuffled by range of lists, sorted, and written to a second shuffle, from which each
  * block of queries reads them without sorting again. A <em>shard</em> is a span of partitions that
@@ -66,7 +66,7 @@ record ListedTargets(RDD<InternalRow> rows, Seq<Attribute> columns, Layout layou
             .mapPartitions(
                 rows -> RowShuffles.sort(rows, columns, row -> row.getLong(width - 1), List.of()))
             .map(row -> new Tuple2<>(TaskContext.getPartitionId(), row.copy()));
-    return new ListedTargets(RowShuffles.shuffle(sorted, width, partitions).rdd(), listed, layout);
+    return new ListedTargets(RowShuffles.shuffle(sorted, width, partitions).rdd(), columns, layout);
   }
 
   private static Iterator<Tuple2<Integer, InternalRow>> assign(
@@ -80,11 +80,19 @@ record ListedTargets(RDD<InternalRow> rows, Seq<Attribute> columns, Layout layou
           }
           int list = target.lists()[0];
           KeyedRow keyed = target.keyed();
-          long order = (long) list << Integer.SIZE | Integer.toUnsignedLong(hash(keyed));
-          InternalRow added = new GenericInternalRow(new Object[] {list, order});
+          InternalRow added = new GenericInternalRow(new Object[] {list, order(list, keyed)});
           InternalRow row = binary.apply(new JoinedRow(keyed.row(), added)).copy();
           return List.of(new Tuple2<>(layout.partitionOf(list), row)).iterator();
         });
+  }
+
+  /** What the targets are sorted by. It nearly always tells the vectors of a k-means list apart. */
+  static long order(int list, KeyedRow target) {
+    return (long) list << Integer.SIZE | Integer.toUnsignedLong(hash(target));
+  }
+
+  static int listOf(long order) {
+    return (int) (order >> Integer.SIZE);
   }
 
   /** Not {@code Arrays.hashCode}: whole numbers as floats differ in their high bits only. */

@@ -3,9 +3,14 @@ package io.vicinal.spark.ivf;
 import io.vicinal.spark.interop.Conversions;
 import io.vicinal.spark.interop.Plans;
 import io.vicinal.spark.interop.Seqs;
+import io.vicinal.spark.neighbors.FlatIterator;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.apache.spark.HashPartitioner;
 import org.apache.spark.SparkEnv;
@@ -63,26 +68,63 @@ final class RowShuffles {
       ToLongFunction<InternalRow> prefix,
       List<Attribute> ties)
       throws IOException {
-    UnsafeExternalRowSorter sorter =
-        UnsafeExternalRowSorter.create(
-            DataTypeUtils.fromAttributes(columns),
-            RowOrdering.create(Plans.ascending(ties), columns),
-            PrefixComparators.LONG,
-            new UnsafeExternalRowSorter.PrefixComputer() {
-              private final Prefix result = new Prefix();
-
-              @Override
-              public Prefix computePrefix(InternalRow row) {
-                result.value = prefix.applyAsLong(row);
-                return result;
-              }
-            },
-            SparkEnv.get().memoryManager().pageSizeBytes(),
-            /* canUseRadixSort= */ ties.isEmpty());
+    UnsafeExternalRowSorter sorter = sorter(columns, prefix, ties);
     while (rows.hasNext()) {
       sorter.insertRow((UnsafeRow) rows.next());
     }
     return Conversions.toJava(sorter.sort());
+  }
+
+  /**
+   * The rows of a computation, and then those that it has put aside on its way. These wait in
+   * execution memory, or on disk.
+   */
+  static Iterator<InternalRow> withAside(
+      Seq<Attribute> columns, Function<Consumer<InternalRow>, Iterator<InternalRow>> computation) {
+    try {
+      UnsafeExternalRowSorter aside = sorter(columns, row -> 0, List.of());
+      List<Supplier<Iterator<InternalRow>>> both =
+          List.of(() -> computation.apply(row -> insert(row, aside)), () -> sorted(aside));
+      return new FlatIterator<>(both.iterator(), Supplier::get);
+    } catch (IOException e) {
+      throw new UncheckedIOException("k-NN join: cannot put rows aside", e);
+    }
+  }
+
+  private static void insert(InternalRow row, UnsafeExternalRowSorter sorter) {
+    try {
+      sorter.insertRow((UnsafeRow) row);
+    } catch (IOException e) {
+      throw new UncheckedIOException("k-NN join: cannot spill rows", e);
+    }
+  }
+
+  private static Iterator<InternalRow> sorted(UnsafeExternalRowSorter sorter) {
+    try {
+      return Conversions.toJava(sorter.sort());
+    } catch (IOException e) {
+      throw new UncheckedIOException("k-NN join: cannot read spilled rows", e);
+    }
+  }
+
+  private static UnsafeExternalRowSorter sorter(
+      Seq<Attribute> columns, ToLongFunction<InternalRow> prefix, List<Attribute> ties)
+      throws IOException {
+    return UnsafeExternalRowSorter.create(
+        DataTypeUtils.fromAttributes(columns),
+        RowOrdering.create(Plans.ascending(ties), columns),
+        PrefixComparators.LONG,
+        new UnsafeExternalRowSorter.PrefixComputer() {
+          private final Prefix result = new Prefix();
+
+          @Override
+          public Prefix computePrefix(InternalRow row) {
+            result.value = prefix.applyAsLong(row);
+            return result;
+          }
+        },
+        SparkEnv.get().memoryManager().pageSizeBytes(),
+        /* canUseRadixSort= */ ties.isEmpty());
   }
 
   /** Some columns, and then a new one. */

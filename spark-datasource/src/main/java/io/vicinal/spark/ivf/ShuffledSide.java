@@ -51,6 +51,11 @@ public record ShuffledSide(RDD<InternalRow> rows, long count, long bytes) {
         .sample(false, Math.min(1, fraction * all / read), seed);
   }
 
+  /** Whether Spark reuses one shuffle for both, which then have the same rows and columns. */
+  boolean isSameAs(ShuffledSide other) {
+    return rows.id() == other.rows.id();
+  }
+
   double rowBytes() {
     return (double) bytes / Math.max(1, count);
   }

@@ -19,6 +19,14 @@ final class Workload {
     this.seconds = new double[layout.shards()];
   }
 
+  /** The same work, to which more can be added apart. */
+  Workload copy() {
+    Workload copy = new Workload(layout, costs);
+    System.arraycopy(seconds, 0, copy.seconds, 0, seconds.length);
+    copy.visits = visits;
+    return copy;
+  }
+
   /** Adds so many queries that each spend so many seconds in some lists. */
   void add(double queries, int[] lists, double each) {
     double rows = Arrays.stream(lists).mapToDouble(layout.lists()::size).sum() + lists.length;

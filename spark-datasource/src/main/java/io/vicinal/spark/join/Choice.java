@@ -33,7 +33,7 @@ record Choice(JoinStrategy strategy, String reason, boolean hinted, String forec
     JoinStrategy hinted = join.hint().get();
     boolean applies =
         hinted.isCalibrated()
-            ? allowsLists(join) && (hinted == JoinStrategy.IVF || keys(join).isEmpty())
+            ? allowsLists(join) && (hinted != JoinStrategy.HNSW || keys(join).isEmpty())
             : hinted.isScan()
                 || (access instanceof IndexAccess.Open open
                     && open.index().strategies(join.conf()).contains(hinted));
@@ -91,7 +91,11 @@ record Choice(JoinStrategy strategy, String reason, boolean hinted, String forec
     if (!hinted) {
       return IvfSettings.Hint.NONE;
     }
-    return strategy == JoinStrategy.HNSW ? IvfSettings.Hint.HNSW : IvfSettings.Hint.LISTS;
+    return switch (strategy) {
+      case HNSW -> IvfSettings.Hint.HNSW;
+      case SYMMETRIC_IVF -> IvfSettings.Hint.SYMMETRIC_LISTS;
+      default -> IvfSettings.Hint.LISTS;
+    };
   }
 
   private static boolean allowsLists(NearestJoin join) {

@@ -18,6 +18,9 @@ enum JoinStrategy {
   PARTITIONED_SCAN,
   /** The targets are clustered into lists, and each query is compared with the nearest lists. */
   IVF,
+
+  /** As IVF, and a product serves both rows of a self-join. Unhinted, IVF may turn into this. */
+  SYMMETRIC_IVF,
   /** Each task builds a graph of the targets. Unless it is hinted, IVF may turn into this. */
   HNSW;
 
@@ -37,7 +40,7 @@ enum JoinStrategy {
 
   /** Whether the plan is settled from samples, when the join runs. */
   boolean isCalibrated() {
-    return this == IVF || this == HNSW;
+    return this == IVF || this == SYMMETRIC_IVF || this == HNSW;
   }
 
   /** Whether a task sees a part of the targets only. */

@@ -112,9 +112,10 @@ final class BlockNeighbors implements StreamingScan.Queries {
     return block.vector(query);
   }
 
+  /** A query beyond the window is compared only for the sake of {@link MirroredNeighbors}. */
   @Override
   public float farthest(int query) {
-    return nearest.farthest(query);
+    return query < to ? nearest.farthest(query) : 0;
   }
 
   @Override
@@ -124,6 +125,9 @@ final class BlockNeighbors implements StreamingScan.Queries {
 
   @Override
   public void offer(int query, int place, float distance) {
+    if (query >= to) {
+      return;
+    }
     int end = targets.end(place);
     for (int row = targets.start(place); row < end && nearest.wants(query, distance); row++) {
       if (!targets.hasCondition() || targets.passes(row, block.row(query))) {

@@ -1,6 +1,7 @@
 package io.vicinal.spark.neighbors;
 
 import java.io.Serializable;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +41,13 @@ public record JoinMetrics(Map<String, SQLMetric> named) implements Serializable 
             SQLMetrics.createMetric(spark, "true neighbours found"),
             "recall",
             SQLMetrics.createAverageMetric(spark, "recall in percent")));
+  }
+
+  /** New metrics for a step before the join, whose distances count among these. */
+  public JoinMetrics sharingDistances(SparkContext spark) {
+    Map<String, SQLMetric> own = new HashMap<>(create(spark).named());
+    own.put("numDistanceComputations", distances());
+    return new JoinMetrics(Map.copyOf(own));
   }
 
   /** The rows that come out. */

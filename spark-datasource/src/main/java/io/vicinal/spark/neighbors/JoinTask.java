@@ -1,11 +1,19 @@
 package io.vicinal.spark.neighbors;
 
 import io.vicinal.core.hnsw.Reduction;
+import io.vicinal.spark.interop.Seqs;
 import java.io.Serializable;
 import java.util.Iterator;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.BasePredicate;
+import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
+import org.apache.spark.sql.catalyst.expressions.JoinedRow;
+import org.apache.spark.sql.catalyst.expressions.Predicate;
 import org.apache.spark.sql.execution.metric.SQLMetric;
+import org.jspecify.annotations.Nullable;
 import scala.collection.immutable.Seq;
 
 /**
@@ -31,6 +39,15 @@ public record JoinTask(
     return JoinKeys.of(parts.condition(), queries);
   }
 
+  /** Whether the condition holds for a query and a target. For one thread. */
+  public BiPredicate<InternalRow, InternalRow> condition() {
+    BasePredicate condition =
+        Predicate.create(
+            parts.condition(), Seqs.concat(Seqs.toList(queries), Seqs.toList(targets)));
+    JoinedRow pair = new JoinedRow();
+    return (query, target) -> condition.eval(pair.apply(query, target));
+  }
+
   /** This task, whose source is a scan, with another scope. */
   public JoinTask scanning(TargetScan.Scope scope) {
     return new JoinTask(parts, queries, targets, ((TargetScan) source).over(scope), metrics);
@@ -53,5 +70,36 @@ public record JoinTask(
     return cell.queries().hasNext()
         ? new PartialRows(source.open(this, cell), this, cell.targetPart(), count)
         : cell.queries();
+  }
+
+  /**
+   * As {@link #partial}, by a scan of lists in a self-join.
+   *
+   * @param mirrored takes the partial rows of {@link MirroredNeighbors}, while the others are read;
+   *     each is valid until the next
+   */
+  public Iterator<InternalRow> partialBothWays(Cell cell, Consumer<InternalRow> mirrored) {
+    ScanCursor cursor = new ScanCursor(this, cell, (TargetScan) source, mirrored);
+    return new PartialRows(cursor, this, cell.targetPart(), metrics.partialRows());
+  }
+
+  /** Each query of a cell, and then the distance beyond which it wants no more targets. */
+  public Iterator<InternalRow> bounded(Cell cell) {
+    NeighborCursor cursor = source.open(this, cell);
+    return new RowIterator(metrics.rows()) {
+      @Override
+      @Nullable InternalRow advance() {
+        InternalRow query = cursor.nextQuery();
+        if (query == null) {
+          return null;
+        }
+        InternalRow last = cursor.nextNeighbor();
+        for (int i = 1; last != null && i < parts.spec().k(); i++) {
+          last = cursor.nextNeighbor();
+        }
+        float bound = last == null ? parts.spec().maxDistance() : last.getFloat(0);
+        return new JoinedRow(query, new GenericInternalRow(new Object[] {bound}));
+      }
+    };
   }
 }

@@ -64,13 +64,13 @@ final class MergeCursor implements NeighborCursor {
   /** Takes the rows of one query. Each part has one for each copy of it, all with the same. */
   private void mergeRun(InternalRow first) {
     byte[] content = first.getBinary(PartialRows.QUERY);
-    int firstPart = first.getInt(PartialRows.PART);
+    long firstPart = first.getLong(PartialRows.PART);
     query.pointTo(content, content.length);
     nearest.clear();
-    int mergedPart = -1;
+    long mergedPart = -1;
     while (ahead != null && Arrays.equals(ahead.getBinary(PartialRows.QUERY), content)) {
-      int part = ahead.getInt(PartialRows.PART);
-      if (part == firstPart) {
+      long part = ahead.getLong(PartialRows.PART);
+      if (part == firstPart && !PartialRows.isMirrored(part)) {
         copies++;
       }
       if (part != mergedPart) {

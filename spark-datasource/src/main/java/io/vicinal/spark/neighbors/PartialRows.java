@@ -23,7 +23,7 @@ import scala.collection.immutable.Seq;
  * <pre>
  * hash       of the query
  * query      its row, in Spark's binary form
- * part       the number of the part
+ * part       the number of the part, or of a block of {@link MirroredNeighbors}, which is greater
  * neighbors  an array, nearest first
  * </pre>
  *
@@ -37,18 +37,27 @@ public final class PartialRows extends RowIterator {
   static final int NEIGHBORS = 3;
 
   private final NeighborCursor cursor;
-  private final int part;
+  private final long part;
   private final UnsafeProjection queries;
   private final UnsafeProjection neighbors;
   private final UnsafeProjection projection;
 
-  PartialRows(NeighborCursor cursor, JoinTask task, int part, SQLMetric count) {
+  PartialRows(NeighborCursor cursor, JoinTask task, long part, SQLMetric count) {
     super(count);
     this.cursor = cursor;
     this.part = part;
     this.queries = Projections.toBinary(task.queries());
     this.neighbors = Projections.toBinary(task.parts().neighbor());
     this.projection = Projections.toBinary(columns(task.parts()));
+  }
+
+  /** The part of what targets find in a block of a task. */
+  static long mirroredPart(int task, int block) {
+    return (task + 1L) << Integer.SIZE | block;
+  }
+
+  static boolean isMirrored(long part) {
+    return part > Integer.MAX_VALUE;
   }
 
   /** New columns for such rows of a join. */
@@ -58,7 +67,7 @@ public final class PartialRows extends RowIterator {
         new StructType()
             .add("hash", DataTypes.IntegerType, false)
             .add("query", DataTypes.BinaryType, false)
-            .add("part", DataTypes.IntegerType, false)
+            .add("part", DataTypes.LongType, false)
             .add("neighbors", DataTypes.createArrayType(neighbor, false), false);
     return Seqs.of(Seqs.toList(DataTypeUtils.toAttributes(columns)));
   }

@@ -28,6 +28,7 @@ final class QueryBlock {
   private final RowPool rows;
   private final List<float[]> added = new ArrayList<>();
   private final List<int[]> probed = new ArrayList<>();
+  private final IntList ownLists = new IntList();
   private final Map<UnsafeRow, IntList> byKey = new HashMap<>();
   private final List<IntList> byList = new ArrayList<>();
   private float[][] vectors = {};
@@ -42,7 +43,7 @@ final class QueryBlock {
 
   /** Copies a query that matches nothing. */
   void add(UnsafeRow row) {
-    add(row, NO_VECTOR, NO_LISTS);
+    add(row, NO_VECTOR, NO_LISTS, 0);
   }
 
   /** Copies a query for all targets of a key, which stays the caller's. */
@@ -51,12 +52,13 @@ final class QueryBlock {
       bytes += KEY_OVERHEAD + key.getSizeInBytes();
     }
     byKey.computeIfAbsent(key.copy(), first -> new IntList()).add(unlisted);
-    add(row, vector, NO_LISTS);
+    add(row, vector, NO_LISTS, 0);
   }
 
   /** Copies a query for the targets of some lists. */
-  void add(UnsafeRow row, float[] vector, int[] lists) {
+  void add(UnsafeRow row, float[] vector, int[] lists, int ownList) {
     rows.add(row);
+    ownLists.add(ownList);
     added.add(vector);
     probed.add(lists);
     unlisted += lists.length == 0 ? 1 : 0;
@@ -112,6 +114,11 @@ final class QueryBlock {
   /** Valid until the next call. */
   UnsafeRow row(int query) {
     return rows.row(rowNumbers[query]);
+  }
+
+  /** The best of all lists of a query that {@link #probes}. */
+  int ownList(int query) {
+    return ownLists.at(rowNumbers[query]);
   }
 
   float[] vector(int query) {

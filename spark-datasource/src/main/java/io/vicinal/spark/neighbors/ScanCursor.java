@@ -8,6 +8,8 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import org.apache.spark.TaskContext;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * The block nested loop: takes as many queries as its memory allows, lets all targets of the cell
  * pass by them, hands out their neighbours, and takes the next. Targets are never held, but for the
  * neighbours; they should come in runs of equal {@link JoinKeys} and lists.
+ *
+ * <p>In a symmetric self-join, the first pass of each block also finds {@link MirroredNeighbors}.
+ * All queries of the block take part in it, whatever becomes of its window.
  */
 final class ScanCursor implements NeighborCursor {
   /** So many targets tell how large one is, until a block has measured its neighbours. */
@@ -33,13 +38,18 @@ final class ScanCursor implements NeighborCursor {
   private final TargetRows targets;
   private final NeighborRow neighbor = new NeighborRow();
   private final @Nullable Reduction reduction;
+  private final @Nullable Consumer<InternalRow> mirrored;
+  private int blocks;
   private int dimension = RowVectors.ANY_DIMENSION;
   private @Nullable StreamingScan scan;
   private BlockNeighbors found;
   private int query = -1;
   private int taken;
 
-  ScanCursor(JoinTask task, Cell cell, TargetScan source) {
+  /** The join is symmetric if something takes the partial rows of its targets. */
+  ScanCursor(
+      JoinTask task, Cell cell, TargetScan source, @Nullable Consumer<InternalRow> mirrored) {
+    this.mirrored = mirrored;
     this.task = task;
     this.cell = cell;
     this.scope = source.scope();
@@ -120,7 +130,8 @@ final class ScanCursor implements NeighborCursor {
     if (scan != null) {
       scan.reduce(block.vectors());
     }
-    memory.reserve(bytesFor(block, neighborBytes) + RUN_BYTES);
+    long runBytes = RUN_BYTES + (mirrored == null ? 0 : MirroredNeighbors.MOST_BYTES);
+    memory.reserve(bytesFor(block, neighborBytes) + runBytes);
     return block;
   }
 
@@ -143,7 +154,8 @@ final class ScanCursor implements NeighborCursor {
     if (scope == TargetScan.Scope.ALL || read.isNullAt(listsColumn)) {
       block.add(row, prepared, querySide.key(row));
     } else {
-      block.add(row, prepared, read.getArray(listsColumn).toIntArray());
+      int[] lists = read.getArray(listsColumn).toIntArray();
+      block.add(row, prepared, lists, read.getInt(listsColumn + 1));
     }
     task.metrics().queries().add(1);
   }
@@ -151,11 +163,19 @@ final class ScanCursor implements NeighborCursor {
   private void answerNextWindow(List<InternalRow> first, Iterator<InternalRow> rest) {
     found.nextWindow();
     if (found.block().needsTargets()) {
-      new Pass(found.block()::queriesOf).run(first, rest);
+      new Pass(found.block()::queriesOf, mirror()).run(first, rest);
     }
     if (scope == TargetScan.Scope.LISTS_THEN_ALL) {
       rescanIncomplete();
     }
+  }
+
+  private @Nullable MirroredNeighbors mirror() {
+    if (mirrored == null || found.from() > 0) {
+      return null;
+    }
+    long part = PartialRows.mirroredPart(TaskContext.getPartitionId(), blocks++);
+    return new MirroredNeighbors(task, found.block(), part, mirrored);
   }
 
   private void rescanIncomplete() {
@@ -169,7 +189,7 @@ final class ScanCursor implements NeighborCursor {
       }
     }
     if (!byKey.isEmpty()) {
-      new Pass((key, list) -> byKey.get(key)).run(List.of(), cell.targets().get());
+      new Pass((key, list) -> byKey.get(key), null).run(List.of(), cell.targets().get());
     }
   }
 
@@ -190,6 +210,7 @@ final class ScanCursor implements NeighborCursor {
   /** The way of the targets past one window. */
   private final class Pass {
     private final Routing routing;
+    private final @Nullable MirroredNeighbors mirror;
     private final int listColumn = task.targets().size();
 
     // Of the targets that wait for their comparison.
@@ -197,8 +218,12 @@ final class ScanCursor implements NeighborCursor {
     private int list;
     private @Nullable IntList queries;
 
-    Pass(Routing routing) {
+    /** Null for the targets of a rare key, whose queries meet all of them. */
+    private @Nullable MirroredNeighbors mirrorOfRun;
+
+    Pass(Routing routing, @Nullable MirroredNeighbors mirror) {
       this.routing = routing;
+      this.mirror = mirror;
     }
 
     void run(List<InternalRow> first, Iterator<InternalRow> rest) {
@@ -215,6 +240,7 @@ final class ScanCursor implements NeighborCursor {
         key = ownKey.copy();
         list = ownList;
         queries = routing.queriesOf(key, list);
+        mirrorOfRun = queries != null && found.block().probes(queries.at(0)) ? mirror : null;
       }
       float[] vector = queries == null ? null : targetSide.vector(target, dimension);
       if (vector == null) {
@@ -223,19 +249,28 @@ final class ScanCursor implements NeighborCursor {
       float[] prepared = scan().prepare(vector);
       if (scan().endsWith(prepared)) {
         targets.addDuplicate(target);
+        if (mirrorOfRun != null) {
+          mirrorOfRun.addDuplicate(target);
+        }
       } else {
         targets.add(target);
         scan().add(prepared);
+        if (mirrorOfRun != null) {
+          mirrorOfRun.add(target);
+        }
       }
-      if (scan().isFull() || found.isOutOfRoom()) {
+      if (scan().isFull() || found.isOutOfRoom() || (mirrorOfRun != null && mirrorOfRun.isFull())) {
         compare();
       }
     }
 
     private void compare() {
       if (queries != null) {
-        int[] inWindow = queries.between(found.from(), found.to());
-        task.metrics().distances().add(scan().compare(found, inWindow));
+        long pairs =
+            mirrorOfRun == null
+                ? scan().compare(found, queries.between(found.from(), found.to()))
+                : mirrorOfRun.compare(scan(), found, queries.between(0, found.block().size()));
+        task.metrics().distances().add(pairs);
         targets.endRun();
         task.metrics().held(found.block().bytes() + targets.bytes());
         found.fitMemory();

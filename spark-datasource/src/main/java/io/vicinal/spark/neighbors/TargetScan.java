@@ -17,8 +17,8 @@ public final class TargetScan extends NeighborSource {
     /** All. */
     ALL,
     /**
-     * Those of some lists. Each side has one more column: a target the number of its list, and a
-     * query an array of the lists that it probes, or null for all.
+     * Those of some lists. Each side has more columns: a target the number of its list, and a query
+     * an array of the lists that it probes, or null for all, and the best of all its lists.
      */
     LISTS,
     /** As {@link #LISTS}, and then all if the query has fewer than k neighbours. */
@@ -60,7 +60,7 @@ public final class TargetScan extends NeighborSource {
 
   @Override
   NeighborCursor open(JoinTask task, Cell cell) {
-    return new ScanCursor(task, cell, this);
+    return new ScanCursor(task, cell, this, null);
   }
 
   @Override
