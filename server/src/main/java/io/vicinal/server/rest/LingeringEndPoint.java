@@ -72,7 +72,8 @@ final class LingeringEndPoint extends SocketChannelEndPoint {
     // Any other thread may be the selector's, which must not wait.
     boolean lingers = isBusy && Thread.currentThread().equals(answerer);
     answerer = null;
-    if (lingers) {
+    // TLS reads on even if its buffer holds the next request already.
+    if (lingers && !buffer.hasRemaining()) {
       awaitInput();
     }
     int filled = super.fill(buffer);

@@ -107,6 +107,14 @@ class LingeringEndPointTest {
       client.converse();
       awaitPermits(0);
       client.converse();
+
+      // Each is a record of its own, and one read brings several.
+      for (int i = 0; i < 50; i++) {
+        client.send(request("pipelined " + i));
+      }
+      for (int i = 0; i < 50; i++) {
+        assertThat(client.answer()).isEqualTo("pipelined " + i);
+      }
     }
   }
 
