@@ -47,11 +47,12 @@ final class CallDispatch implements ServerCallExecutorSupplier, ServerIntercepto
     if (!isReceivedByTransport(call, headers)) {
       return next.startCall(call, headers);
     }
-    ServerCall.Listener<Q> listener = next.startCall(DeferredAnswer.of(call), headers);
+    ServerCall<Q, A> deferred = DeferredAnswer.of(call);
+    ServerCall.Listener<Q> listener = next.startCall(deferred, headers);
     return new SimpleForwardingServerCallListener<>(listener) {
       @Override
       public void onHalfClose() {
-        pool.execute(Context.current().wrap(() -> work(call, listener)));
+        pool.execute(Context.current().wrap(() -> work(deferred, listener)));
       }
     };
   }
