@@ -13,11 +13,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.spark.TaskContext;
 import org.apache.spark.api.java.JavaRDD;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.RowFactory;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.api.java.UDF2;
+import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -121,6 +124,16 @@ final class SymmetricJoinTest {
     NearestTables.loseAMapOutputOfEachShuffle(pairs.rdd());
 
     assertThat(check(pairs.collect(), Double.POSITIVE_INFINITY)).isEqualTo(first);
+  }
+
+  @Test
+  void callsAUsersFunctionOnlyInTasks() {
+    UDF2<Integer, Integer, Boolean> differ =
+        (one, other) -> TaskContext.get().partitionId() >= 0 && !one.equals(other);
+    session.udf().register("differ", differ, DataTypes.BooleanType);
+
+    assertThat(decision(join(rows.drop("text"), "v").where("differ(q.id, t.id)")))
+        .contains("time: symmetric ivf");
   }
 
   @Test

@@ -25,6 +25,7 @@ import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.ExprId;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.UnsafeRow;
+import org.apache.spark.sql.catalyst.expressions.UserDefinedExpression;
 
 /**
  * What a self-join gains and pays if a pair is found whenever either row probes the list of the
@@ -72,7 +73,7 @@ record Symmetry(
   double seconds(IvfCosts costs, int tasks) {
     InvertedLists lists = listed.layout().lists();
     NearestSpec spec = task.parts().spec();
-    BiPredicate<InternalRow, InternalRow> condition = task.condition();
+    BiPredicate<InternalRow, InternalRow> condition = conditionOnDriver();
     Map<UnsafeRow, List<KeyedRow>> byKey =
         sample.queries().stream().collect(Collectors.groupingBy(KeyedRow::key));
     double seconds = 0;
@@ -91,6 +92,14 @@ record Symmetry(
       seconds += costs.symmetry(lists.allOf(row.key()).length, listRows, partial);
     }
     return seconds * sample.weight();
+  }
+
+  /** A user's function may need an executor. Then no row is taken to pass, which costs most. */
+  private BiPredicate<InternalRow, InternalRow> conditionOnDriver() {
+    Expression condition = task.parts().condition();
+    return condition.exists(Functions.of(UserDefinedExpression.class::isInstance))
+        ? (query, target) -> false
+        : task.condition();
   }
 
   /** Runs a job, in which the true neighbours of the sampled queries rank so many lists. */
