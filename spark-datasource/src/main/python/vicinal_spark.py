@@ -64,7 +64,8 @@ knnJoin = knn_join
 def near_duplicates(rows, vector, *, within, id="id", **search):
     """For each row its `id`, the least id of its `cluster`, and the `size` of that.
 
-    A cluster is what links between rows and their neighbours `within` a distance connect.
+    A cluster is what links between rows `within` a distance connect. A row that has `k` such
+    links or more is searched for again.
     """
     session = rows.sparkSession
     duplicates = _applications(session).NearDuplicates.of(rows._jdf, id, vector)

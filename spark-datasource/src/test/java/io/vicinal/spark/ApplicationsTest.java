@@ -65,6 +65,28 @@ final class ApplicationsTest {
   }
 
   @Test
+  void groupsOfMoreThanKCopiesMergeWhereTheConditionAllows() {
+    // Groups of four at 0, 1, 3 and 4, of which the last two are not exact copies. The pairs of
+    // groups merge first. A fifth group, at 5, has another tenant.
+    Map<Long, Double> places = new HashMap<>();
+    double[] groups = {0, 1, 3, 4, 5};
+    LongStream.range(0, 20)
+        .forEach(id -> places.put(id, groups[(int) id / 4] + (id < 8 ? 0 : id * 1e-3)));
+    Dataset<Row> rows = rows(places).selectExpr("*", "id < 16 AS tenant");
+
+    Dataset<Row> clusters =
+        NearDuplicates.of(rows, "id", "v")
+            .searching(NEAREST.where("t.tenant = q.tenant"))
+            .clustersWithin(2.5);
+
+    assertThat(texts(clusters))
+        .containsExactlyInAnyOrderElementsOf(
+            LongStream.range(0, 20)
+                .mapToObj(id -> "[" + id + (id < 16 ? ",0,16]" : ",16,4]"))
+                .toList());
+  }
+
+  @Test
   void aRowThatLosesItsBestMatchGetsItsNextOneToOne() {
     Dataset<Row> left = rows(Map.of(1L, 0.0, 2L, 3.0, 3L, 90.0));
     Dataset<Row> right = rows(Map.of(11L, 1.0, 12L, 7.0, 13L, 40.0));

@@ -35,6 +35,13 @@ final class ConnectedComponents {
     return contracted(alone, edges.select("id", "neighbor"), 0);
   }
 
+  /** A result of {@link #of} after more edges between its vertices, none within a component. */
+  static Dataset<Row> merged(Dataset<Row> members, Dataset<Row> edges) {
+    Dataset<Row> between =
+        replaced(replaced(edges.select("id", "neighbor"), "id", members), "neighbor", members);
+    return contracted(members, between.distinct(), 0);
+  }
+
   /** The members, whose components are vertices of the edges, after this round and all others. */
   private static Dataset<Row> contracted(Dataset<Row> members, Dataset<Row> edges, int round) {
     Dataset<Row> remaining = Checkpoints.of(edges);

@@ -87,7 +87,7 @@ record GraphTable(String name, List<String> key, Neighborhood neighborhood) {
             .select("id");
     Dataset<Row> affected = changed.union(bereft).union(approached(graph, records, changed));
     // A record that is gone has no list, which the outer join shows as nulls.
-    stored(lists(only(records, affected), records).join(changed, "id", "full"))
+    stored(lists(records.only(affected), records).join(changed, "id", "full"))
         .createOrReplaceTempView("graph_update");
     session.sql(
         """
@@ -119,15 +119,10 @@ record GraphTable(String name, List<String> key, Neighborhood neighborhood) {
   private Dataset<Row> approached(Dataset<Row> graph, Points records, Dataset<Row> changed) {
     Column hasRoom = size(col("neighbors")).lt(neighborhood.k());
     return records
-        .othersIn(only(records, changed), neighborhood.and(join -> join.k(1).exact()))
+        .othersIn(records.only(changed), neighborhood.and(join -> join.k(1).exact()))
         .join(graph, "id")
         .where(hasRoom.or(col("distance").leq(get(col("radius"), lit(0)))))
         .select("id");
-  }
-
-  private static Points only(Points records, Dataset<Row> ids) {
-    Column isAmong = records.id().equalTo(col("_wanted_id"));
-    return records.withRows(records.rows().join(ids.toDF("_wanted_id"), isAmong, "left_semi"));
   }
 
   private Dataset<Row> lists(Points some, Points records) {

@@ -16,11 +16,17 @@ import org.apache.spark.sql.expressions.WindowSpec;
  * NearDuplicates.of(documents, "id", "embedding").clustersWithin(0.05).where("id = cluster");
  * }</pre>
  *
- * <p>A row is linked to those of its k nearest that are within the distance, and a cluster is what
- * links connect. So its ends may be farther apart than the distance, and two groups of more than k
- * rows each stay apart if their rows are nearer to their own than to the other's.
+ * <p>A row is linked to the rows within the distance, and a cluster is what links connect. So its
+ * ends may be farther apart than the distance.
+ *
+ * <p>A join finds only k links of a row, and copies of the row may take them all. So each row that
+ * found k searches again, among the other clusters. Every cluster that finds one merges, which
+ * makes the number of joins logarithmic; it is one if no row has k duplicates.
  */
 public final class NearDuplicates {
+  /** Not "component", which the rows may have. */
+  private static final String COMPONENT = "_duplicates_component";
+
   private final Points points;
   private final Neighborhood neighborhood;
 
@@ -45,12 +51,28 @@ public final class NearDuplicates {
    */
   public Dataset<Row> clustersWithin(double maxDistance) {
     Points rows = points.settled();
-    Dataset<Row> links = rows.othersIn(rows, neighborhood.within(maxDistance));
     WindowSpec component = Window.partitionBy("component");
-    return ConnectedComponents.of(Checkpoints.of(rows.ids()), links)
+    return components(rows, neighborhood.within(maxDistance))
         .select(
             col("id"),
             min("id").over(component).as("cluster"),
             count(col("id")).over(component).as("size"));
+  }
+
+  private static Dataset<Row> components(Points rows, Neighborhood near) {
+    Dataset<Row> links = Checkpoints.of(rows.othersIn(rows, near));
+    Dataset<Row> members = ConnectedComponents.of(Checkpoints.of(rows.ids()), links);
+    Neighborhood elsewhere = near.where(col("t." + COMPONENT).notEqual(col("q." + COMPONENT)));
+    while (true) {
+      Dataset<Row> crowded =
+          links.groupBy("id").count().where(col("count").geq(near.k())).select("id");
+      if (crowded.isEmpty()) {
+        return members;
+      }
+      members = Checkpoints.of(members);
+      Points placed = rows.withValues(members, COMPONENT);
+      links = Checkpoints.of(placed.only(crowded).neighborsIn(placed, elsewhere));
+      members = ConnectedComponents.merged(members, links);
+    }
   }
 }

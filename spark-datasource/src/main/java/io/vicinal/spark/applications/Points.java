@@ -48,6 +48,18 @@ record Points(Dataset<?> rows, List<String> key, String vector) {
     return new Points(others, key, vector);
   }
 
+  /** The rows of some ids. */
+  Points only(Dataset<Row> ids) {
+    Column isAmong = id().equalTo(col("_wanted_id"));
+    return withRows(rows.join(ids.toDF("_wanted_id"), isAmong, "left_semi"));
+  }
+
+  /** These rows with one more column, from pairs of an id and its value. */
+  Points withValues(Dataset<Row> pairs, String column) {
+    Column isOwn = id().equalTo(col("_owner_id"));
+    return withRows(rows.join(pairs.toDF("_owner_id", column), isOwn).drop("_owner_id"));
+  }
+
   /** Rows that are the same each time they are read, which those with generated ids are not. */
   Points settled() {
     boolean repeatable = rows.queryExecution().analyzed().deterministic();
