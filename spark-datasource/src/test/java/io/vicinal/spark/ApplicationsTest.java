@@ -1,5 +1,8 @@
 package io.vicinal.spark;
 
+import io.vicinal.spark.join.StoredTables;
+import java.util.function.Predicate;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import static java.util.Comparator.comparingDouble;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -108,6 +111,34 @@ final class ApplicationsTest {
         EntityMatching.of(nameless, "name", "v").with(nameless, "name", "v").searching(NEAREST);
 
     assertThatThrownBy(matching::oneToOne).hasMessageContaining("column 'name' has a null");
+  }
+
+  @Test
+  void repeatedIdsAreRefused() {
+    Dataset<Row> good = rows(Map.of(1L, 0.0, 2L, 1.0, 3L, 2.0));
+    Dataset<Row> bad = good.selectExpr("id % 2 AS n", "v");
+    List<ThrowingCallable> calls =
+        List.of(
+            () -> NearDuplicates.of(bad, "n", "v").searching(NEAREST).clustersWithin(1),
+            OutlierScores.of(bad, "n", "v").searching(NEAREST)::meanDistance,
+            EntityMatching.of(bad, "n", "v").with(good, "id", "v").searching(NEAREST)::candidates,
+            EntityMatching.of(good, "id", "v").with(bad, "n", "v").searching(NEAREST)::candidates,
+            () -> RecallAudit.of(good, "v").queries(bad, "n", "v").at(List.of(10)));
+
+    for (ThrowingCallable call : calls) {
+      assertThatThrownBy(call).hasMessageContaining("column 'n' has the id 1 in 2 rows; expected");
+    }
+  }
+
+  @Test
+  void onlyTheKeyOfACollectionNeedsNoScan(SparkFixture fixture) {
+    new VectorTable(fixture).create("keyed", "cosine", 0);
+    Dataset<Row> table = spark.table("vec.keyed");
+    Predicate<Dataset<Row>> known = rows -> StoredTables.showsKey(rows.queryExecution().analyzed());
+
+    assertThat(known)
+        .accepts(table.as("t").where("size > 1").select("id"))
+        .rejects(table.selectExpr("size AS id"), table.union(table).select("id"));
   }
 
   @Test

@@ -59,7 +59,7 @@ public final class EntityMatching {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT, "a matching without right rows; expected a call of with(…)");
     }
-    return left.neighborsIn(right, neighborhood)
+    return left.checked().neighborsIn(right.checked(), neighborhood)
         .select(col("id").as(LEFT), right.checkedId(col("neighbor")).as(RIGHT), col("distance"));
   }
 

@@ -50,7 +50,7 @@ public final class NearDuplicates {
    * of its {@code cluster}, and the {@code size} of that, which is 1 if it has no duplicate.
    */
   public Dataset<Row> clustersWithin(double maxDistance) {
-    Points rows = points.settled();
+    Points rows = points.settled().checked();
     WindowSpec component = Window.partitionBy("component");
     return components(rows, neighborhood.within(maxDistance))
         .select(

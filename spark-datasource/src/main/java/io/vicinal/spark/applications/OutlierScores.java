@@ -72,7 +72,7 @@ public final class OutlierScores {
   }
 
   private Dataset<Row> pairs() {
-    Points rows = points.settled();
+    Points rows = points.settled().checked();
     return rows.othersIn(rows, neighborhood.and(KnnJoin::leftOuter));
   }
 

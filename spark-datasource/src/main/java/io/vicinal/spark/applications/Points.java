@@ -1,5 +1,9 @@
 package io.vicinal.spark.applications;
 
+import org.apache.spark.sql.functions;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.Printable;
+import io.vicinal.api.ErrorCode;
 import static org.apache.spark.sql.functions.coalesce;
 import static org.apache.spark.sql.functions.col;
 import static org.apache.spark.sql.functions.lit;
@@ -66,6 +70,44 @@ record Points(Dataset<?> rows, List<String> key, String vector) {
     return repeatable ? this : withRows(Checkpoints.of(rows.toDF()));
   }
 
+  /**
+   * These rows, after a scan of their key columns has found no null and no repeated id. A stream
+   * cannot be scanned, and the key of a collection or a directory need not be.
+   */
+  Points checked() {
+    Dataset<Row> keys = rows.select(key.stream().map(functions::col).toArray(Column[]::new));
+    if (keys.isStreaming() || StoredTables.showsKey(keys.queryExecution().analyzed())) {
+      return this;
+    }
+    Column hasNull = key.stream().map(name -> col(name).isNull()).reduce(Column::or).orElseThrow();
+    List<Row> faults =
+        rows.select(id().as("id"), hasNull.as("missing"))
+            .groupBy("id", "missing")
+            .count()
+            .where(col("missing").or(col("count").gt(1)))
+            .select(col("missing"), col("count"), col("id").cast("string"))
+            .takeAsList(1);
+    if (faults.isEmpty()) {
+      return this;
+    }
+    Row fault = faults.get(0);
+    if (fault.getBoolean(0)) {
+      throw invalid(nullId());
+    }
+    throw invalid(
+        ("column '%s' has the id %s in %d rows; expected unique ids: drop the repeated rows, or"
+                + " name the column or columns that identify a row")
+            .formatted(String.join(", ", key), Printable.of(fault.getString(2)), fault.getLong(1)));
+  }
+
+  private String nullId() {
+    return "column '" + String.join(", ", key) + "' has a null; expected an id in each row";
+  }
+
+  private static VicinalException invalid(String message) {
+    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
+  }
+
   /** The one column {@code id}. */
   Dataset<Row> ids() {
     return rows.select(checkedId(id()).as("id"));
@@ -73,9 +115,7 @@ record Points(Dataset<?> rows, List<String> key, String vector) {
 
   /** A column that has ids of these rows, and fails the job at a null. */
   Column checkedId(Column ids) {
-    String id = String.join(", ", key);
-    return coalesce(
-        ids, raise_error(lit("column '" + id + "' has a null; expected an id in each row")));
+    return coalesce(ids, raise_error(lit(nullId())));
   }
 
   /** The columns {@code id}, {@code neighbor} and {@code distance}. */

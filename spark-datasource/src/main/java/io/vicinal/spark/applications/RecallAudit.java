@@ -97,7 +97,7 @@ public final class RecallAudit {
             .orderBy(xxhash64(all.id()))
             .limit(sampleRows);
     // The second limit tells the planner how few they are, which a checkpoint forgets.
-    Points sample = all.withRows(Checkpoints.of(chosen).limit(sampleRows));
+    Points sample = all.withRows(Checkpoints.of(chosen).limit(sampleRows)).checked();
     List<Dataset<Row>> searches =
         widths.stream().map(ef -> IndexHint.force(pairs(sample, neighborhood.ef(ef)))).toList();
     Dataset<Row> truth =

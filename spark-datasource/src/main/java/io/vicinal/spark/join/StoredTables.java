@@ -1,5 +1,6 @@
 package io.vicinal.spark.join;
 
+import org.apache.spark.sql.catalyst.analysis.EliminateSubqueryAliases;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Metric;
 import io.vicinal.api.PrimaryKey;
@@ -82,6 +83,19 @@ public final class StoredTables {
         .filter(shown::containsAll)
         .findFirst()
         .orElse(List.of(CollectionSchema.ID));
+  }
+
+  /** Whether the rows of a plan are known to differ, for they have the key of a table of ours. */
+  public static boolean showsKey(LogicalPlan analyzed) {
+    return below(EliminateSubqueryAliases.apply(analyzed))
+        .filter(
+            relation ->
+                Seqs.toList(relation.output()).stream()
+                    .filter(analyzed.outputSet()::contains)
+                    .map(Attribute::name)
+                    .toList()
+                    .containsAll(key(relation)))
+        .isPresent();
   }
 
   private static List<String> key(DataSourceV2Relation relation) {
