@@ -4,8 +4,8 @@ The module is in the connector's jar: `--packages` makes it importable, and so d
 with the jar beside `--jars`. It calls the JVM, so it does not work over Spark Connect.
 
 Vectors are columns of type ARRAY<FLOAT> or ARRAY<DOUBLE>, or MLlib's vectors; ids differ from row
-to row and are not null. Each join takes these keywords, called `search`, that say which rows
-are the neighbours of a row:
+to row and are not null. A list of id columns is a composite key, whose ids are structs. Each join
+takes these keywords, called `search`, that say which rows are the neighbours of a row:
 
     k              how many; 10 unless given, and 1 in `knn_join`
     metric         "cosine", "euclidean", "dot" or "manhattan"; unless given, that of the vector

@@ -110,6 +110,21 @@ def test_takes_the_keywords_of_groups_and_of_an_audit(spark, points, vicinal_spa
         vicinal_spark.knn_graph(spark, "vec.points", "v", graph="vec.g", checkpoint="c", every=60)
 
 
+def test_applications_take_a_composite_key(spark, vicinal_spark):
+    rows = spark.createDataFrame([("a", 1, [0.0]), ("a", 2, [0.0]), ("b", 1, [9.0])],
+                                 "shop string, n int, v array<double>").coalesce(1)
+    key, search = ["shop", "n"], {"metric": "l2", "k": 1}
+
+    clusters = vicinal_spark.near_duplicates(rows, "v", within=1, id=key, **search)
+    assert sorted(clusters.collect()) == [
+        (("a", 1), ("a", 1), 2), (("a", 2), ("a", 1), 2), (("b", 1), ("b", 1), 1)]
+    scores = vicinal_spark.outlier_scores(rows, "v", id=tuple(key), **search)
+    assert sorted(scores.collect()) == [(("a", 1), 0), (("a", 2), 0), (("b", 1), 9)]
+    matches = vicinal_spark.match_entities(rows.where("shop = 'b'"), rows, "v", left_id="n",
+                                           right_id=key, keep="mutual_best", **search)
+    assert matches.collect() == [(1, ("b", 1), 0)]
+
+
 def test_joins_dense_and_sparse_vectors_of_mllib(spark, vicinal_spark):
     rows = spark.createDataFrame(
         [(1, Vectors.dense(0, 3, 0)), (2, Vectors.sparse(3, {1: 3, 2: 1})),

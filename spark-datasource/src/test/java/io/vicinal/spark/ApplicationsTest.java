@@ -264,6 +264,13 @@ final class ApplicationsTest {
     RecallAudit audit = RecallAudit.of(rows, "v");
     assertThatThrownBy(() -> audit.searching(Neighborhood.of(1).by(Metric.DOT)).at(List.of(10)))
         .hasMessageContaining("searches no index, for the targets are no plain read");
+    assertThatThrownBy(() -> NearDuplicates.of(rows.toDF("n", "v"), "id", "v"))
+        .hasMessageContaining("no id column 'id'; name as id ('id' in Python) those of [n, v]");
+    assertThatThrownBy(() -> EntityMatching.of(rows, "id", "v").with(rows, List.of(), "v"))
+        .hasMessageContaining("id columns is empty; name as id ('right_id' in Python)");
+    Dataset<Row> partly = rows.selectExpr("*", "nullif(id, 1) AS n");
+    assertThatThrownBy(OutlierScores.of(partly, List.of("id", "n"), "v")::meanDistance)
+        .hasMessageContaining("column 'id, n' has a null");
     assertThatThrownBy(() -> audit.sample(0)).hasMessageContaining("a sample of 0 queries");
     assertThatThrownBy(() -> EntityMatching.of(rows, "id", "v").candidates())
         .hasMessageContaining("without right rows");

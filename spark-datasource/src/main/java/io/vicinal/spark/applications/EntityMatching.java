@@ -1,5 +1,6 @@
 package io.vicinal.spark.applications;
 
+import java.util.List;
 import static org.apache.spark.sql.functions.col;
 import static org.apache.spark.sql.functions.row_number;
 
@@ -40,12 +41,22 @@ public final class EntityMatching {
 
   /** Of the left rows, with their columns of ids and of vectors. */
   public static EntityMatching of(Dataset<?> rows, String id, String vector) {
-    return new EntityMatching(new Points(rows, id, vector), null, Neighborhood.DEFAULT);
+    return of(rows, List.of(id), vector);
+  }
+
+  /** The same for a composite key. An id is then a struct of its columns. */
+  public static EntityMatching of(Dataset<?> rows, List<String> key, String vector) {
+    return new EntityMatching(Points.given(rows, key, vector, "left_id"), null, Neighborhood.DEFAULT);
   }
 
   /** With the right rows, whose index is searched if they have one. */
   public EntityMatching with(Dataset<?> rows, String id, String vector) {
-    return new EntityMatching(left, new Points(rows, id, vector), neighborhood);
+    return with(rows, List.of(id), vector);
+  }
+
+  /** The same for a composite key. An id is then a struct of its columns. */
+  public EntityMatching with(Dataset<?> rows, List<String> key, String vector) {
+    return new EntityMatching(left, Points.given(rows, key, vector, "right_id"), neighborhood);
   }
 
   /** With other candidates than the ten nearest at any distance. */

@@ -1,5 +1,6 @@
 package io.vicinal.spark.applications;
 
+import java.util.List;
 import static org.apache.spark.sql.functions.avg;
 import static org.apache.spark.sql.functions.col;
 import static org.apache.spark.sql.functions.greatest;
@@ -35,7 +36,12 @@ public final class OutlierScores {
 
   /** Of these rows, with their columns of ids and of vectors. */
   public static OutlierScores of(Dataset<?> rows, String id, String vector) {
-    return new OutlierScores(new Points(rows, id, vector), Neighborhood.DEFAULT);
+    return of(rows, List.of(id), vector);
+  }
+
+  /** The same for a composite key. An id is then a struct of its columns. */
+  public static OutlierScores of(Dataset<?> rows, List<String> key, String vector) {
+    return new OutlierScores(Points.given(rows, key, vector, "id"), Neighborhood.DEFAULT);
   }
 
   /** With other neighbours than the ten nearest. */

@@ -1,5 +1,6 @@
 package io.vicinal.spark.applications;
 
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.functions;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.Printable;
@@ -27,8 +28,25 @@ record Points(Dataset<?> rows, List<String> key, String vector) {
   /** Not "distance", which the rows may have. */
   private static final String DISTANCE = "_neighbor_distance";
 
-  Points(Dataset<?> rows, String id, String vector) {
-    this(rows, List.of(id), vector);
+  /**
+   * Rows whose key the caller names.
+   *
+   * @param keyword how Python's callers do that
+   */
+  static Points given(Dataset<?> rows, List<String> key, String vector, String keyword) {
+    LogicalPlan plan = rows.queryExecution().analyzed();
+    String remedy =
+        "; name as id ('%s' in Python) those of %s that identify a row"
+            .formatted(keyword, Printable.of(List.of(rows.columns()).toString()));
+    if (key.isEmpty()) {
+      throw invalid("the list of id columns is empty" + remedy);
+    }
+    for (String name : key) {
+      if (plan.resolveQuoted(name, plan.conf().resolver()).isEmpty()) {
+        throw invalid("the rows have no id column '" + Printable.of(name) + "'" + remedy);
+      }
+    }
+    return new Points(rows, List.copyOf(key), vector);
   }
 
   /** The records of a collection or a directory, under their own key. */

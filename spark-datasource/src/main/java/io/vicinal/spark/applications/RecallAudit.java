@@ -62,7 +62,12 @@ public final class RecallAudit {
 
   /** With these queries in place of the records, and their columns of ids and of vectors. */
   public RecallAudit queries(Dataset<?> rows, String id, String vector) {
-    return new RecallAudit(records, new Points(rows, id, vector), neighborhood, sampleRows);
+    return queries(rows, List.of(id), vector);
+  }
+
+  /** The same for a composite key. An id is then a struct of its columns. */
+  public RecallAudit queries(Dataset<?> rows, List<String> key, String vector) {
+    return new RecallAudit(records, Points.given(rows, key, vector, "query_id"), neighborhood, sampleRows);
   }
 
   /** With other neighbours than the ten nearest; {@link #at} says how well they are looked for. */
