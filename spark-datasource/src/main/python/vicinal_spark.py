@@ -20,6 +20,9 @@ takes these keywords, called `search`, that say which rows are the neighbours of
 
 from __future__ import annotations
 
+import functools
+import inspect
+
 from pyspark.sql import Column, DataFrame, Row, SparkSession
 from pyspark.sql.streaming import StreamingQuery
 
@@ -33,6 +36,24 @@ _SCORES = {"mean_distance": "meanDistance", "kth_distance": "kthDistance",
            "lof": "localOutlierFactor"}
 
 
+def _searching(function):
+    """Refuses the keywords that are neither a function's own nor those of `search`."""
+    own = [name for name in inspect.signature(function).parameters if name != "search"]
+    known = list(dict.fromkeys(
+        [*own, "k", "metric", "where", "within", "exact", "ef", "recall_target"]))
+
+    @functools.wraps(function)
+    def checked(*arguments, **keywords):
+        for keyword in keywords:
+            if keyword not in known:
+                raise TypeError(f"{function.__name__}() has no keyword {keyword!r};"
+                                f" expected one of {', '.join(known)}")
+        return function(*arguments, **keywords)
+
+    return checked
+
+
+@_searching
 def knn_join(queries, targets, query_vector, target_vector=None, *, k=1, per_group=None,
              left_outer=False, distance=None, aliases=("q", "t"), **search):
     """Each query with its k nearest targets: the columns of both, nearest first.
@@ -61,6 +82,7 @@ def knn_join(queries, targets, query_vector, target_vector=None, *, k=1, per_gro
 knnJoin = knn_join
 
 
+@_searching
 def near_duplicates(rows, vector, *, within, id="id", **search):
     """For each row its `id`, the least id of its `cluster`, and the `size` of that.
 
@@ -73,6 +95,7 @@ def near_duplicates(rows, vector, *, within, id="id", **search):
     return DataFrame(clusters, session)
 
 
+@_searching
 def match_entities(left, right, left_vector, right_vector=None, *, left_id="id", right_id="id",
                    keep="candidates", **search):
     """Pairs of `left_id` and `right_id`, with their `distance`.
@@ -88,6 +111,7 @@ def match_entities(left, right, left_vector, right_vector=None, *, left_id="id",
     return DataFrame(getattr(matching, _chosen("keep", keep, _MATCHES))(), session)
 
 
+@_searching
 def outlier_scores(rows, vector, *, id="id", score="mean_distance", **search):
     """For each row its `id` and a `score`: greater for a stranger one, null without neighbours.
 
@@ -100,6 +124,7 @@ def outlier_scores(rows, vector, *, id="id", score="mean_distance", **search):
     return DataFrame(getattr(scores, _chosen("score", score, _SCORES))(), session)
 
 
+@_searching
 def knn_graph(spark, table, vector, *, graph, checkpoint, every=None, **search):
     """Starts and returns a streaming query that keeps the neighbours of a collection's records.
 
@@ -116,6 +141,7 @@ def knn_graph(spark, table, vector, *, graph, checkpoint, every=None, **search):
     return StreamingQuery(lists.start(graph, str(checkpoint), trigger))
 
 
+@_searching
 def audit_recall(records, vector, *, ef, sample=1000, queries=None, query_id="id",
                  query_vector=None, **search):
     """For the width or widths `ef` the `recall` of an index, and the `least_recall` of a query.

@@ -125,6 +125,11 @@ def test_applications_take_a_composite_key(spark, vicinal_spark):
     assert matches.collect() == [(1, ("b", 1), 0)]
 
 
+def test_names_the_keywords_that_a_function_has(vicinal_spark):
+    with pytest.raises(TypeError, match=r"match_entities\(\) has no keyword 'id'.* left_id, right_id"):
+        vicinal_spark.match_entities(None, None, "v", id="key")
+
+
 def test_joins_dense_and_sparse_vectors_of_mllib(spark, vicinal_spark):
     rows = spark.createDataFrame(
         [(1, Vectors.dense(0, 3, 0)), (2, Vectors.sparse(3, {1: 3, 2: 1})),

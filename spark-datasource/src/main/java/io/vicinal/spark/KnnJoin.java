@@ -238,7 +238,7 @@ public final class KnnJoin {
                         "column '"
                             + among.vector()
                             + "' of the targets is no vector field, which would have a metric;"
-                            + " expected a call of by(…)"));
+                            + " expected a call of by(…), or in Python the keyword 'metric'"));
     return NearestJoin.of(asking, query, sides.right(), target, condition, spec.by(metric));
   }
 

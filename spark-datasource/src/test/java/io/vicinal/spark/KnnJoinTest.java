@@ -96,7 +96,8 @@ final class KnnJoinTest {
     assertThatThrownBy(() -> join().recallTarget(1)).hasMessageContaining("recallTarget is 1.0");
     assertThatThrownBy(() -> KnnJoin.of(queries, "v").with(queries, "v").join())
         .hasMessageContaining(
-            "is no vector field, which would have a metric; expected a call of by");
+            "is no vector field, which would have a metric; expected a call of by")
+        .hasMessageContaining("in Python the keyword 'metric'");
     assertThatThrownBy(() -> KnnJoin.of(queries, "v").with(targets, "size").join())
         .hasMessageContaining("column 'size' of the targets has type INT");
     assertThatThrownBy(() -> join().where("t.none = q.id").join()).hasMessageContaining("`none`");
