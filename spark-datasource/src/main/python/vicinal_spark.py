@@ -15,7 +15,8 @@ takes these keywords, called `search`, that say which rows are the neighbours of
     within         the greatest distance
     exact          True for the true neighbours
     ef             the width of the search of an index
-    recall_target  in place of `ef`: the share of the true neighbours to find, 0.5 to 0.999
+    recall_target  in place of `ef`: the share of the true neighbours to find, 0.5 to 0.999;
+                   1 is `exact`
 """
 
 from __future__ import annotations

@@ -173,7 +173,7 @@ public final class KnnJoin {
     return wanting(spec.withEf(ef));
   }
 
-  /** This join finding that share of the true neighbours, 0.5 to 0.999. */
+  /** This join finding that share of the true neighbours, 0.5 to 0.999; 1 is {@link #exact}. */
   public KnnJoin recallTarget(double recall) {
     return wanting(spec.withRecallTarget(recall));
   }

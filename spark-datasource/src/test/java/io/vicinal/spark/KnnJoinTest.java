@@ -65,6 +65,22 @@ final class KnnJoinTest {
   }
 
   @Test
+  void aRecallTargetOfOneIsExact() {
+    Dataset<Row> read = spark.session().read().option("recall-target", 1).table("vec.default.knn");
+    Dataset<Row> lateral =
+        spark.sql(
+            "SELECT * FROM knn_queries q,"
+                + " LATERAL vector_search('vec.default.knn', q.v, recall_target => 1)");
+
+    assertThat(SparkFixture.plan(join().recallTarget(1).join())).contains(", exact, k = 1");
+    assertThat(SparkFixture.plan(lateral)).contains(", exact, k = 10");
+    assertThat(SparkFixture.plan(join().with(read, "v").join().hint("knn_probe")))
+        .contains(", exact, k = 1");
+    assertThat(SparkFixture.plan(join().with(read, "v").join().hint("knn_ivf")))
+        .contains("does not apply");
+  }
+
+  @Test
   void filtersTargetsAndKeepsQueriesWithout() {
     Dataset<Row> joined =
         KnnJoin.of(spark.session().table("knn_queries").as("q"), "v")
@@ -93,7 +109,7 @@ final class KnnJoinTest {
     Dataset<Row> targets = spark.session().table("vec.default.knn");
     assertThatThrownBy(() -> KnnJoin.of(queries, "v").join())
         .hasMessageContaining("a k-NN join without targets");
-    assertThatThrownBy(() -> join().recallTarget(1)).hasMessageContaining("recallTarget is 1.0");
+    assertThatThrownBy(() -> join().recallTarget(2)).hasMessageContaining("recallTarget is 2.0");
     assertThatThrownBy(() -> KnnJoin.of(queries, "v").with(queries, "v").join())
         .hasMessageContaining(
             "is no vector field, which would have a metric; expected a call of by")

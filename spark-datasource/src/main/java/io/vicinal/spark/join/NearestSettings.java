@@ -1,5 +1,6 @@
 package io.vicinal.spark.join;
 
+import io.vicinal.api.SearchMode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SearchEffort;
 import io.vicinal.api.SearchRequest;
@@ -69,7 +70,7 @@ public final class NearestSettings {
 
   /**
    * For a join that searches no stored index: its own, that of the targets' read or vector field,
-   * or the session's. It is 1 where an ef is given, which says nothing about lists.
+   * or the session's. It is 1 for an exact join, and where an ef is given, which says nothing about lists.
    */
   static double recallTarget(NearestJoin join) {
     NearestSpec spec = join.parts().spec();
@@ -81,7 +82,7 @@ public final class NearestSettings {
         ofField = ofField.or(() -> recallTarget(index.get(), read));
       }
     }
-    return spec.ef() != null
+    return spec.ef() != null || spec.mode() == SearchMode.EXACT
         ? 1
         : Objects.requireNonNullElse(
             spec.recallTarget(), ofField.orElse(recallTarget(join.conf())));
