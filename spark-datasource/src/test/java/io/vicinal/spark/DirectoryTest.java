@@ -361,6 +361,30 @@ final class DirectoryTest {
         .contains("\"key\":\"0\"", "\"key\":\"1\"");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"part-0.json", "rows.parquet", "day=1", "_delta_log"})
+  void refusesTheFolderOfAnotherFormatInEveryMode(String name) throws IOException {
+    Files.createFile(Files.createDirectory(directory).resolve(name));
+
+    for (String mode : List.of("append", "overwrite", "errorifexists", "ignore")) {
+      assertThatThrownBy(() -> writer(points(1)).mode(mode).save(directory.toString()))
+          .hasMessageContaining("holds data of another format, such as '" + name + "'");
+    }
+
+    assertThat(names(directory)).containsExactly(name);
+  }
+
+  @Test
+  void writesBesideNotesAndGoesOnInAFolderThatItShares() throws IOException {
+    Files.createFile(Files.createDirectory(directory).resolve("README.md"));
+    writer(points(1)).save(directory.toString());
+    Files.createFile(directory.resolve("rows.parquet"));
+
+    writer(points(2)).mode("append").save(directory.toString());
+
+    assertThat(read().count()).isEqualTo(2);
+  }
+
   @Test
   void refusesWhatItCannotDoBeforeAnyTaskRuns() {
     String path = directory.toString();

@@ -1,5 +1,7 @@
 package io.vicinal.spark.directory;
 
+import java.util.regex.Pattern;
+import io.vicinal.api.Printable;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
@@ -57,6 +59,12 @@ public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegme
   private static final String WRITTEN_WHOLE =
       "an overwrite replaces the whole directory, with rows that may be read from it";
 
+  /** Data files, partitions, and the logs of Delta, Spark's streams, Iceberg and Hudi. */
+  private static final Pattern OF_OTHER_TABLE =
+      Pattern.compile(
+          "part-.+|[^.].*\\.(parquet|orc|avro|csv)|[^.=]+=.*"
+              + "|_delta_log|_spark_metadata|metadata|\\.hoodie");
+
   private static final int MAX_KEEP_HOURS = 87_600;
 
   private final HadoopDirectory files;
@@ -87,6 +95,7 @@ public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegme
             mode,
             TableOption.KEEP_VERSIONS.findBetween(options, 0, MAX_KEEP_HOURS),
             DirectoryTable.readBy(rows.queryExecution().analyzed(), files));
+    refuseOtherTable(files);
     Optional<Edition> base = commit.begin();
     if (!commit.mayFollow(base)) {
       return;
@@ -149,6 +158,19 @@ public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegme
             "true",
             "the rows lack the column %s, and %s".formatted(column.toDDL(), WRITTEN_WHOLE));
       }
+    }
+  }
+
+  /** Its readers would trip over our files, and ours would not see its rows. */
+  private static void refuseOtherTable(HadoopDirectory files) {
+    List<String> names = files.list(".");
+    Optional<String> other = names.stream().filter(OF_OTHER_TABLE.asMatchPredicate()).findFirst();
+    if (other.isPresent() && files.latest().isEmpty()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          ("directory %s holds data of another format, such as '%s', which no save mode changes;"
+                  + " write to a new path, or delete that data first")
+              .formatted(files, Printable.of(other.get())));
     }
   }
 
