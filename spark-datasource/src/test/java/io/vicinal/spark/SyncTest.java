@@ -127,6 +127,21 @@ final class SyncTest {
   }
 
   @Test
+  void aNullVectorNamesTheOptionsThatAllowIt() {
+    commit("id, v", "(1, V)");
+    sync();
+    commit("id, v", "(1, V), (2, NULL)");
+
+    assertThatThrownBy(this::sync)
+        .hasMessageStartingWith("record 2 has a null in 'v'")
+        .hasMessageContaining("the options 'vector.v.nullable' and 'reload' set to true");
+    assertThat(sync(Map.of("vector.v.nullable", "true", "reload", "true"))).startsWith("reload +2");
+    commit("id, v", "(1, NULL), (2, NULL)");
+    assertThat(sync()).isEqualTo("update +1 -0");
+    assertEqualToLake();
+  }
+
+  @Test
   void embedsOnlyChangedTextsAlsoInAReload() {
     commit("id, body, n, secret", "(1, 'a cat', 1, 0), (2, 'a dog', 2, 0), (3, NULL, 3, 0)");
     assertThat(run(lake::open, Map.of("embed", "Body", "columns", "id, body, n")).embedded())
@@ -185,7 +200,7 @@ final class SyncTest {
     assertThatThrownBy(() -> sync(Map.of("reload", "true"))).hasStackTraceContaining("record 2");
     commit("id, v", "(1, V)");
 
-    assertThatThrownBy(this::sync).hasMessageContaining("has records of its own");
+    assertThatThrownBy(this::sync).hasMessageContaining("has records of its own; to replace its records with those of lake");
     assertThat(sync(Map.of("reload", "true"))).isEqualTo("load +1 -0");
     assertThat(sync()).isEqualTo("none +0 -0");
   }
@@ -214,7 +229,7 @@ final class SyncTest {
   void refusesBadInputWithItsRemedy() {
     commit("doc, v", "(1, V)");
     assertThatThrownBy(this::sync)
-        .hasMessageContaining("ALTER TABLE lake SET TBLPROPERTIES ('primary-key' = 'doc')");
+        .hasMessageContaining("ALTER TABLE lake SET TBLPROPERTIES ('primary-key' = 'COLUMNS')");
     assertThatThrownBy(() -> sync(Map.of("primary-key", "doc", "embed", "v")))
         .hasMessageContaining("of type ARRAY<FLOAT>; expected a STRING");
     spark.sql("CREATE TABLE vec." + name + " AS SELECT 9 AS id, array(1f) AS v");

@@ -59,9 +59,9 @@ record SourceRows(
     if (key.isEmpty() && !isCopied.test(CollectionSchema.ID)) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          ("source %s has no key; run ALTER TABLE %s SET TBLPROPERTIES ('primary-key' = '%s') with"
-                  + " those of %s that identify a row, or pass the option 'primary-key'")
-              .formatted(table.name(), table.name(), names.get(0), names));
+          ("source %s has no key; run ALTER TABLE %s SET TBLPROPERTIES ('primary-key' = 'COLUMNS')"
+                  + " with those of %s that identify a row, or pass the option 'primary-key'")
+              .formatted(table.name(), table.name(), names));
     }
     List<String> vectors = new ArrayList<>();
     if (mapping.embeds()) {

@@ -1,5 +1,6 @@
 package io.vicinal.spark.sync;
 
+import io.vicinal.spark.write.RefusedRowException;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CommitMode;
@@ -73,7 +74,27 @@ public final class SyncRun {
       SyncRun run =
           new SyncRun(connection, collection, options, SourceRows.of(table, target, options));
       return target.isPresent() ? run.follow(target.get()) : run.create();
+    } catch (Exception e) {
+      // Also Spark's own, which are checked and not declared.
+      for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+        if (cause instanceof RefusedRowException refused && refused.lacksVector()) {
+          throw withRemedy(refused, collection);
+        }
+      }
+      throw e;
     }
+  }
+
+  /** The store's own message says how to create a collection, which a sync does by itself. */
+  private static VicinalException withRemedy(RefusedRowException refused, String collection) {
+    String column = Printable.of(refused.column());
+    return new VicinalException(
+        refused.code(),
+        ("record %s has a null in '%s', which collection '%s' does not allow; to keep such rows,"
+                + " sync once with the options 'vector.%s.nullable' and 'reload' set to true; to"
+                + " leave them out, set 'on-error' to skip")
+            .formatted(Printable.of(String.valueOf(refused.key())), column, collection, column),
+        refused);
   }
 
   private SyncOutcome create() {

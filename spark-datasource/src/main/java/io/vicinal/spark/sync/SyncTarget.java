@@ -41,7 +41,7 @@ record SyncTarget(
     if (!follows(source) && !options.reloads() && !isEmpty()) {
       throw refusal(
           (state.source().isEmpty() ? "has records of its own" : "follows " + state.source())
-              + ("; to replace them with those of " + source.name())
+              + ("; to replace its records with those of " + source.name())
               + ", set the option 'reload' to true once");
     }
   }

@@ -1,5 +1,6 @@
 package io.vicinal.spark.write;
 
+import java.util.Arrays;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
@@ -106,7 +107,11 @@ final class RowCheck {
       }
       return admitted;
     } catch (VicinalException e) {
-      throw new RefusedRowException(admitted.id.toString(), columns.at(ordinal).name(), e);
+      int failed = ordinal;
+      boolean lacksVector =
+          Arrays.stream(vectorOrdinals).anyMatch(each -> each == failed && row.isNullAt(each));
+      throw new RefusedRowException(
+          admitted.id.toString(), columns.at(ordinal).name(), e, lacksVector);
     } catch (CharConversionException e) {
       throw unreadable(admitted.id.toString(), ordinal, e);
     }
