@@ -136,7 +136,7 @@ final class SyncTest {
         .hasMessageStartingWith("record 2 has a null in 'v'")
         .hasMessageContaining("the options 'vector.v.nullable' and 'reload' set to true");
     assertThat(sync(Map.of("vector.v.nullable", "true", "reload", "true"))).startsWith("reload +2");
-    commit("id, v", "(1, NULL), (2, NULL)");
+    commit("id, v", "(1, V), (2, NULL), (3, NULL)");
     assertThat(sync()).isEqualTo("update +1 -0");
     assertEqualToLake();
   }
@@ -200,7 +200,8 @@ final class SyncTest {
     assertThatThrownBy(() -> sync(Map.of("reload", "true"))).hasStackTraceContaining("record 2");
     commit("id, v", "(1, V)");
 
-    assertThatThrownBy(this::sync).hasMessageContaining("has records of its own; to replace its records with those of lake");
+    assertThatThrownBy(this::sync)
+        .hasMessageContaining("has records of its own; to replace its records with those of lake");
     assertThat(sync(Map.of("reload", "true"))).isEqualTo("load +1 -0");
     assertThat(sync()).isEqualTo("none +0 -0");
   }

@@ -1,11 +1,11 @@
 package io.vicinal.spark.applications;
 
-import java.util.List;
 import static org.apache.spark.sql.functions.col;
 import static org.apache.spark.sql.functions.row_number;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import java.util.List;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -46,7 +46,8 @@ public final class EntityMatching {
 
   /** The same for a composite key. An id is then a struct of its columns. */
   public static EntityMatching of(Dataset<?> rows, List<String> key, String vector) {
-    return new EntityMatching(Points.given(rows, key, vector, "left_id"), null, Neighborhood.DEFAULT);
+    return new EntityMatching(
+        Points.given(rows, key, vector, "left_id"), null, Neighborhood.DEFAULT);
   }
 
   /** With the right rows, whose index is searched if they have one. */
@@ -70,7 +71,8 @@ public final class EntityMatching {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT, "a matching without right rows; expected a call of with(…)");
     }
-    return left.checked().neighborsIn(right.checked(), neighborhood)
+    return left.checked()
+        .neighborsIn(right.checked(), neighborhood)
         .select(col("id").as(LEFT), right.checkedId(col("neighbor")).as(RIGHT), col("distance"));
   }
 

@@ -1,12 +1,12 @@
 package io.vicinal.spark.applications;
 
-import java.util.List;
 import static org.apache.spark.sql.functions.avg;
 import static org.apache.spark.sql.functions.col;
 import static org.apache.spark.sql.functions.greatest;
 import static org.apache.spark.sql.functions.max;
 
 import io.vicinal.spark.KnnJoin;
+import java.util.List;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;

@@ -1,10 +1,5 @@
 package io.vicinal.spark.applications;
 
-import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
-import org.apache.spark.sql.functions;
-import io.vicinal.api.VicinalException;
-import io.vicinal.api.Printable;
-import io.vicinal.api.ErrorCode;
 import static org.apache.spark.sql.functions.coalesce;
 import static org.apache.spark.sql.functions.col;
 import static org.apache.spark.sql.functions.lit;
@@ -12,13 +7,18 @@ import static org.apache.spark.sql.functions.raise_error;
 import static org.apache.spark.sql.functions.struct;
 import static org.apache.spark.sql.functions.when;
 
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Printable;
+import io.vicinal.api.VicinalException;
 import io.vicinal.spark.KnnJoin;
 import io.vicinal.spark.join.StoredTables;
 import java.util.List;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.util.QuotingUtils;
+import org.apache.spark.sql.functions;
 
 /**
  * Rows, with the names of their columns of keys and of vectors, as {@code col} takes them. The id

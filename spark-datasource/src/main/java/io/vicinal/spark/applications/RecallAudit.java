@@ -67,7 +67,8 @@ public final class RecallAudit {
 
   /** The same for a composite key. An id is then a struct of its columns. */
   public RecallAudit queries(Dataset<?> rows, List<String> key, String vector) {
-    return new RecallAudit(records, Points.given(rows, key, vector, "query_id"), neighborhood, sampleRows);
+    return new RecallAudit(
+        records, Points.given(rows, key, vector, "query_id"), neighborhood, sampleRows);
   }
 
   /** With other neighbours than the ten nearest; {@link #at} says how well they are looked for. */

@@ -1,8 +1,8 @@
 package io.vicinal.spark.join;
 
-import io.vicinal.api.SearchMode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SearchEffort;
+import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.FilterText;
@@ -70,7 +70,8 @@ public final class NearestSettings {
 
   /**
    * For a join that searches no stored index: its own, that of the targets' read or vector field,
-   * or the session's. It is 1 for an exact join, and where an ef is given, which says nothing about lists.
+   * or the session's. It is 1 for an exact join, and where an ef is given, which says nothing about
+   * lists.
    */
   static double recallTarget(NearestJoin join) {
     NearestSpec spec = join.parts().spec();

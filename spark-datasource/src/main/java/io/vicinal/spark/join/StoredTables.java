@@ -1,6 +1,5 @@
 package io.vicinal.spark.join;
 
-import org.apache.spark.sql.catalyst.analysis.EliminateSubqueryAliases;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Metric;
 import io.vicinal.api.PrimaryKey;
@@ -11,6 +10,7 @@ import io.vicinal.spark.table.TableProperties;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.apache.spark.sql.catalyst.analysis.EliminateSubqueryAliases;
 import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;

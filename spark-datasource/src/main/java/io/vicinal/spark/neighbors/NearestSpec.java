@@ -83,7 +83,9 @@ public record NearestSpec(
 
   /** With a recall target in place of a width; 1 is {@link #exact}. */
   public NearestSpec withRecallTarget(double recall) {
-    return recall == 1 ? exact() : new NearestSpec(metric, k, mode, null, recall, maxDistance, outer);
+    return recall == 1
+        ? exact()
+        : new NearestSpec(metric, k, mode, null, recall, maxDistance, outer);
   }
 
   /** For neighbours that are no farther than a distance. */

@@ -1,6 +1,5 @@
 package io.vicinal.spark.sync;
 
-import io.vicinal.spark.write.RefusedRowException;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CommitMode;
@@ -17,6 +16,7 @@ import io.vicinal.spark.connection.Connections;
 import io.vicinal.spark.table.WantedTable;
 import io.vicinal.spark.write.NumberedJob;
 import io.vicinal.spark.write.OnError;
+import io.vicinal.spark.write.RefusedRowException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.vicinal.spark.write;
 
-import java.util.Arrays;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
@@ -13,6 +12,7 @@ import io.vicinal.spark.columns.MllibVectors;
 import io.vicinal.spark.columns.SparkValues;
 import java.io.CharConversionException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.apache.spark.sql.catalyst.InternalRow;
