@@ -363,13 +363,11 @@ final class DirectoryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"part-0.json", "rows.parquet", "day=1", "_delta_log"})
-  void refusesTheFolderOfAnotherFormatInEveryMode(String name) throws IOException {
+  void refusesAnAppendToTheFolderOfAnotherFormat(String name) throws IOException {
     Files.createFile(Files.createDirectory(directory).resolve(name));
 
-    for (String mode : List.of("append", "overwrite", "errorifexists", "ignore")) {
-      assertThatThrownBy(() -> writer(points(1)).mode(mode).save(directory.toString()))
-          .hasMessageContaining("holds data of another format, such as '" + name + "'");
-    }
+    assertThatThrownBy(() -> writer(points(1)).mode("append").save(directory.toString()))
+        .hasMessageContaining("holds data of another format, such as '" + name + "'");
 
     assertThat(names(directory)).containsExactly(name);
   }

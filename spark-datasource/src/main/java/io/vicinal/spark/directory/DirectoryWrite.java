@@ -95,7 +95,9 @@ public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegme
             mode,
             TableOption.KEEP_VERSIONS.findBetween(options, 0, MAX_KEEP_HOURS),
             DirectoryTable.readBy(rows.queryExecution().analyzed(), files));
-    refuseOtherTable(files);
+    if (mode == SaveMode.Append) {
+      refuseOtherTable(files);
+    }
     Optional<Edition> base = commit.begin();
     if (!commit.mayFollow(base)) {
       return;
@@ -161,14 +163,14 @@ public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegme
     }
   }
 
-  /** Its readers would trip over our files, and ours would not see its rows. */
+  /** Whoever appends expects the rows that are there, which our readers would not see. */
   private static void refuseOtherTable(HadoopDirectory files) {
     List<String> names = files.list(".");
     Optional<String> other = names.stream().filter(OF_OTHER_TABLE.asMatchPredicate()).findFirst();
     if (other.isPresent() && files.latest().isEmpty()) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          ("directory %s holds data of another format, such as '%s', which no save mode changes;"
+          ("directory %s holds data of another format, such as '%s', and takes no append;"
                   + " write to a new path, or delete that data first")
               .formatted(files, Printable.of(other.get())));
     }
