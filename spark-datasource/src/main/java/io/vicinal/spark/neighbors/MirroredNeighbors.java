@@ -115,7 +115,8 @@ final class MirroredNeighbors implements StreamingScan.Rows {
       if (distance <= bound(row)
           && nearest.wants(row, distance)
           && condition.test(rows.row(row), block.row(query))) {
-        nearest.add(row, distance, query);
+        // The roles are mirrored.
+        nearest.add(/* query= */ row, distance, /* row= */ query);
       }
     }
   }
