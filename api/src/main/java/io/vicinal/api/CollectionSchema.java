@@ -233,6 +233,11 @@ public record CollectionSchema(
     return free;
   }
 
+  /** Whether a name is taken by a column that the collection stores beside the table's. */
+  public boolean isSystemName(String name) {
+    return SchemaEvolution.systemNames(this).contains(name) && !layout.order().contains(name);
+  }
+
   /** Whether the key is {@value #ID}, the order that of storage, and nothing else is declared. */
   public boolean hasPlainLayout() {
     return layout.equals(plainLayout(idType, names(vectorFields, sparseFields, attributes)));
@@ -366,7 +371,7 @@ public record CollectionSchema(
     return RecordRules.withKeyColumns(this, record);
   }
 
-  private static <T> List<T> ofKind(Class<T> kind, List<? extends TableColumn> columns) {
+  static <T> List<T> ofKind(Class<T> kind, List<? extends TableColumn> columns) {
     return columns.stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 

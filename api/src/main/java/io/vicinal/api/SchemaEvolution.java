@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What a schema may become while its collection keeps its files and its writers go on. */
+/** Checks a whole new schema against the present one. It may add columns, and changes none. */
 final class SchemaEvolution {
   /** Write batches have these columns beside the user's, and all four give way together. */
   private static final List<String> WRITE_COLUMNS =
@@ -89,7 +89,9 @@ final class SchemaEvolution {
           "the partition key cannot be changed; copy the records to a new collection");
     }
     if (!next.sparseFields().equals(earlier.sparseFields())) {
-      return Optional.of("sparse vector fields cannot be added, changed or dropped");
+      return Optional.of(
+          "sparse vector fields cannot be added, changed or dropped by a whole schema; send a list"
+              + " of changes (updateSchema)");
     }
     return obstacle(next.vectorFields(), earlier.vectorFields())
         .or(() -> obstacle(next.attributes(), earlier.attributes()))
@@ -101,7 +103,8 @@ final class SchemaEvolution {
     for (int i = 0; i < earlier.size(); i++) {
       if (i >= next.size() || !isStoredAlike(next.get(i), earlier.get(i))) {
         return Optional.of(
-            "column '%s' cannot be changed or dropped; expected the present columns, then new ones"
+            ("column '%s' cannot be changed or dropped by a whole schema; expected the present"
+                    + " columns, then new ones, or a list of changes (updateSchema)")
                 .formatted(earlier.get(i).name()));
       }
     }
@@ -125,13 +128,19 @@ final class SchemaEvolution {
         : next.equals(earlier);
   }
 
-  private static Optional<String> takenSystemName(CollectionSchema next, CollectionSchema earlier) {
+  /** The names of the id's column, and of those that writes and segments add. */
+  static List<String> systemNames(CollectionSchema earlier) {
     List<String> taken = new ArrayList<>(WRITE_COLUMNS);
     while (taken.stream().anyMatch(earlier.layout().order()::contains)) {
       taken.replaceAll(name -> "_" + name);
     }
     taken.add(earlier.idColumn());
     taken.add(earlier.systemColumn("_seq"));
+    return taken;
+  }
+
+  private static Optional<String> takenSystemName(CollectionSchema next, CollectionSchema earlier) {
+    List<String> taken = systemNames(earlier);
     return next.layout().order().stream()
         .filter(name -> taken.contains(name) && !earlier.layout().order().contains(name))
         .findFirst()

@@ -15,13 +15,15 @@ import java.util.Optional;
  * @param expiresAt from when on it is gone; it stays until it is deleted if empty
  * @param records how many there are
  * @param sequenceNumber the last write that it contains; see {@link WriteResult}
+ * @param schemaId the {@linkplain VectorCollection#schemaId schema} that its collection had
  */
 public record Snapshot(
     String name,
     Instant createdAt,
     Optional<Instant> expiresAt,
     long records,
-    long sequenceNumber) {
+    long sequenceNumber,
+    int schemaId) {
   /** The longest time that a snapshot can be kept for, unless it is kept until it is deleted. */
   public static final int MOST_DAYS = 36_500;
 
@@ -38,6 +40,21 @@ public record Snapshot(
   /** Refuses illegal names. */
   public Snapshot {
     Names.checkSnapshot(name);
+  }
+
+  /** A snapshot of a collection that has the columns it was created with. */
+  public Snapshot(
+      String name,
+      Instant createdAt,
+      Optional<Instant> expiresAt,
+      long records,
+      long sequenceNumber) {
+    this(name, createdAt, expiresAt, records, sequenceNumber, 0);
+  }
+
+  /** The same snapshot with other counts, such as those of one shard. */
+  public Snapshot withCounts(long otherRecords, long otherSequenceNumber) {
+    return new Snapshot(name, createdAt, expiresAt, otherRecords, otherSequenceNumber, schemaId);
   }
 
   /**

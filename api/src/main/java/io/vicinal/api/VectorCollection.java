@@ -37,6 +37,35 @@ public interface VectorCollection {
     return spec().schema();
   }
 
+  /**
+   * The number of the schema that this handle knows: 0 at first, and one more after each alteration
+   * of columns.
+   *
+   * <p>A handle keeps its schema. Its writes go to the columns that it means, under whichever names
+   * these have by then; values for dropped columns are left out. Its reads may fail once a column
+   * that it knows has been dropped or changed: ask the database for the collection again.
+   */
+  default int schemaId() {
+    return 0;
+  }
+
+  /**
+   * This collection or snapshot for somebody who knows another of its schemas, such as a writer
+   * that restarts. With its own {@link Snapshot#schemaId}, a snapshot has exactly the columns that
+   * it was made with.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if there is no such schema
+   */
+  default VectorCollection atSchema(int id) {
+    if (id != schemaId()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "Cannot find schema %d of collection '%s'; it has only schema %d"
+              .formatted(id, name(), schemaId()));
+    }
+    return this;
+  }
+
   /** The members of a {@linkplain VectorDatabase#createFederation federation}; otherwise none. */
   default List<FederationMember> members() {
     return List.of();

@@ -2,6 +2,7 @@ package io.vicinal.api;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** A set of named collections. Thread safe. Closing it closes its collections. */
@@ -46,14 +47,12 @@ public interface VectorDatabase extends AutoCloseable {
    * snapshots have no value in them. One that it has already stays as it is, so the call can be
    * repeated.
    *
-   * <p>It takes as long as opening the collection does. A node holds writes meanwhile, and handles
-   * from before go on working with the attributes that they know. In a database inside the process
-   * these refuse every call with {@link ErrorCode#UNAVAILABLE} from then on.
+   * <p>It is done as {@link #updateSchema(String, Function)} is.
    *
    * @return the collection with all its attributes
    * @throws VicinalException {@link ErrorCode#UNKNOWN_COLLECTION}; {@link
    *     ErrorCode#INVALID_ARGUMENT} if another field has one's name; {@link ErrorCode#UNAVAILABLE}
-   *     while shards are moved or split, or parts stay staged
+   *     while shards are split
    */
   VectorCollection addAttributes(String name, List<Attribute> attributes);
 
@@ -84,6 +83,45 @@ public interface VectorDatabase extends AutoCloseable {
    */
   default VectorCollection alterCollection(String name, CollectionSchema schema) {
     return alterCollection(name, present -> SchemaEvolution.losingNothing(schema, present));
+  }
+
+  /**
+   * Adds, drops, renames or widens columns and the fields of structs, all or none, durably. It
+   * changes the catalog only, so its time does not depend on the number of records.
+   *
+   * <p>Handles from before keep their {@linkplain VectorCollection#schemaId schema}, and go on
+   * writing. A snapshot keeps the names, types and values of its columns, and has no values in
+   * those that are added later.
+   *
+   * @param plan finds the changes for the present schema. It is called again if another alteration
+   *     comes first, and alters nothing itself
+   * @return the collection with the new schema
+   * @throws VicinalException as {@link SchemaChange#applyAll}, {@link #addAttributes} or the plan
+   *     does; {@link ErrorCode#UNKNOWN_OUTCOME} if the changes may have been made
+   */
+  default VectorCollection updateSchema(
+      String name, Function<CollectionSchema, List<SchemaChange>> plan) {
+    throw new VicinalException(
+        ErrorCode.INVALID_ARGUMENT,
+        "Cannot change the columns of '" + name + "': this database only adds attributes");
+  }
+
+  /** Makes these changes to whichever schema the collection has by then. */
+  default VectorCollection updateSchema(String name, List<? extends SchemaChange> changes) {
+    return updateSchema(name, present -> List.copyOf(changes));
+  }
+
+  /**
+   * Gives a collection another name, durably. It keeps its records, snapshots, writers and aliases.
+   *
+   * @return the collection under its new name
+   * @throws VicinalException {@link ErrorCode#UNKNOWN_COLLECTION} or {@link
+   *     ErrorCode#COLLECTION_EXISTS}; {@link ErrorCode#UNAVAILABLE} while shards are split
+   */
+  default VectorCollection renameCollection(String name, String newName) {
+    throw new VicinalException(
+        ErrorCode.INVALID_ARGUMENT,
+        "Cannot rename '" + name + "' in this database; restore a snapshot under the new name");
   }
 
   /**

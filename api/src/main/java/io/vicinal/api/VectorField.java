@@ -94,6 +94,12 @@ public record VectorField(
     return new VectorField(name, dimension, metric, HnswParameters.DEFAULT);
   }
 
+  /** This field under another name. */
+  public VectorField named(String other) {
+    return new VectorField(
+        other, dimension, metric, hnsw, quantization, storage, recallTarget, elementType, nullable);
+  }
+
   /** This field with the given quantization. */
   public VectorField with(Quantization other) {
     return new VectorField(

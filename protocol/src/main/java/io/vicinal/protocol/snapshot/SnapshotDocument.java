@@ -17,9 +17,15 @@ import org.jspecify.annotations.Nullable;
  * @param expiresAt from when on it is gone; it stays until it is deleted if absent
  * @param records how many there are
  * @param sequenceNumber the last write that it contains
+ * @param schemaId the schema that its collection had; 0 if absent
  */
 public record SnapshotDocument(
-    String name, String createdAt, @Nullable String expiresAt, Long records, Long sequenceNumber) {
+    String name,
+    String createdAt,
+    @Nullable String expiresAt,
+    Long records,
+    Long sequenceNumber,
+    @Nullable Integer schemaId) {
   /** Refuses a document that lacks what every snapshot has. */
   public SnapshotDocument {
     name = Required.present(name, "name");
@@ -35,7 +41,8 @@ public record SnapshotDocument(
         snapshot.createdAt().toString(),
         snapshot.expiresAt().map(Instant::toString).orElse(null),
         snapshot.records(),
-        snapshot.sequenceNumber());
+        snapshot.sequenceNumber(),
+        snapshot.schemaId() == 0 ? null : snapshot.schemaId());
   }
 
   /** The snapshot. */
@@ -45,7 +52,8 @@ public record SnapshotDocument(
         moment("createdAt", createdAt),
         Optional.ofNullable(expiresAt).map(text -> moment("expiresAt", text)),
         records,
-        sequenceNumber);
+        sequenceNumber,
+        schemaId == null ? 0 : schemaId);
   }
 
   private static Instant moment(String key, String text) {

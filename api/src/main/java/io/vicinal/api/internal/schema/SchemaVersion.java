@@ -1,0 +1,127 @@
+package io.vicinal.api.internal.schema;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.SchemaChange;
+import io.vicinal.api.TableColumn;
+import io.vicinal.api.TableLayout;
+import io.vicinal.api.VicinalException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Holds one schema of a collection with the ids of its columns. Data names the version that it was
+ * written in, and is read in any other by these ids. Immutable.
+ *
+ * @param schema the view that users have of it
+ * @param origin what made it
+ */
+public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds ids, Origin origin) {
+  /** What makes a version. The names are a part of the format. */
+  public enum Origin {
+    /** The creation of the collection, or a change of its schema. */
+    ALTERED,
+    /** A failed job took back the version before, whose columns nobody may write any more. */
+    REVERTED,
+    /** A snapshot was restored, so earlier versions need not lead to this one. */
+    RESTORED
+  }
+
+  /** The version that a collection is created with. */
+  public static SchemaVersion first(CollectionSchema schema) {
+    return new SchemaVersion(SchemaRef.FIRST, schema, ColumnIds.first(schema), Origin.ALTERED);
+  }
+
+  /** Its number: 0 for the first version of a collection, and on without gaps. */
+  public int id() {
+    return ref.id();
+  }
+
+  /**
+   * The version after some changes.
+   *
+   * @throws VicinalException as {@link SchemaChange#applyAll} does
+   */
+  public SchemaVersion after(List<? extends SchemaChange> changes) {
+    CollectionSchema next = schema;
+    ColumnIds nextIds = ids;
+    for (SchemaChange change : changes) {
+      next = SchemaChange.applyAll(next, List.of(change));
+      if (change instanceof SchemaChange.Rename rename) {
+        nextIds = nextIds.renamed(rename.path(), rename.name());
+      }
+      nextIds = nextIds.fitting(next);
+    }
+    return successor(next, nextIds, Origin.ALTERED);
+  }
+
+  /**
+   * The version with a schema that {@linkplain CollectionSchema#continues continues} this one's.
+   *
+   * @throws VicinalException as {@link CollectionSchema#checkContinues} does
+   */
+  public SchemaVersion continuedAs(CollectionSchema next) {
+    next.checkContinues(schema);
+    return successor(next, ids.fitting(next), Origin.ALTERED);
+  }
+
+  /** The version that returns to a schema which this one's continues. */
+  public SchemaVersion revertedTo(CollectionSchema before) {
+    return successor(before, ids.fitting(before), Origin.REVERTED);
+  }
+
+  /** Properties, storage and the defaults of searches change within a version. */
+  private SchemaVersion successor(CollectionSchema next, ColumnIds nextIds, Origin cause) {
+    boolean hasSameColumns =
+        nextIds.equals(ids)
+            && next.continues(schema)
+            && next.layout().withProperties(Map.of()).equals(layoutWithoutProperties());
+    return hasSameColumns
+        ? new SchemaVersion(ref, next, ids, origin)
+        : new SchemaVersion(SchemaRef.of(id() + 1), next, nextIds, cause);
+  }
+
+  private TableLayout layoutWithoutProperties() {
+    return schema.layout().withProperties(Map.of());
+  }
+
+  /** Whether it equals another; see {@link CollectionSchema#isIdenticalTo}. */
+  public boolean isIdenticalTo(SchemaVersion other) {
+    return equals(other) && schema.isIdenticalTo(other.schema);
+  }
+
+  /**
+   * This version with the columns of a later one that were added since, if their names are free.
+   */
+  SchemaVersion extendedTo(SchemaVersion later) {
+    if (later.schema.continues(schema) && later.ids.continues(ids)) {
+      return later;
+    }
+    List<SchemaChange> additions = new ArrayList<>();
+    Map<List<String>, Integer> allIds = new HashMap<>(later.ids.byPath());
+    allIds.putAll(ids.byPath());
+    for (TableColumn column : later.schema.columns()) {
+      if (later.ids.of(List.of(column.name())) > ids.last() && isFree(column.name())) {
+        additions.add(new SchemaChange.Add(column));
+        additions.add(
+            new SchemaChange.SetProperty(
+                EmbeddingModel.property(column.name()),
+                EmbeddingModel.nameIn(later.schema, column.name())));
+      }
+    }
+    CollectionSchema extended = SchemaChange.applyAll(schema, additions);
+    return new SchemaVersion(
+        new SchemaRef(id(), later.id()),
+        extended,
+        new ColumnIds(allIds, later.ids.last()).fitting(extended),
+        origin);
+  }
+
+  /** SQL engines ignore the case of names. */
+  private boolean isFree(String name) {
+    return schema.layout().order().stream().noneMatch(name::equalsIgnoreCase)
+        && !schema.isSystemName(name);
+  }
+}
