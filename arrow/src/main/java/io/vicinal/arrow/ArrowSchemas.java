@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
 import org.apache.arrow.vector.complex.MapVector;
 import org.apache.arrow.vector.types.DateUnit;
 import org.apache.arrow.vector.types.FloatingPointPrecision;
@@ -153,6 +154,12 @@ public final class ArrowSchemas {
             FieldType.notNullable(new ArrowType.FloatingPoint(FloatingPointPrecision.SINGLE)),
             null);
     return new Field(field.name(), type, List.of(item));
+  }
+
+  /** The column of a vector field as lists of variable size, in which a null takes four bytes. */
+  public static Field variableSize(Field vectors) {
+    FieldType type = new FieldType(true, new ArrowType.List(), null, vectors.getMetadata());
+    return new Field(vectors.getName(), type, vectors.getChildren());
   }
 
   /** The column of a sparse field. */

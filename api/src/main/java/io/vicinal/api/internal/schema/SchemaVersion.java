@@ -87,6 +87,11 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
     return schema.layout().withProperties(Map.of());
   }
 
+  /** Whether it has the columns of an earlier version unchanged, and perhaps new ones. */
+  public boolean continues(SchemaVersion earlier) {
+    return schema.continues(earlier.schema) && ids.continues(earlier.ids);
+  }
+
   /** Whether it equals another; see {@link CollectionSchema#isIdenticalTo}. */
   public boolean isIdenticalTo(SchemaVersion other) {
     return equals(other) && schema.isIdenticalTo(other.schema);
@@ -96,7 +101,7 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
    * This version with the columns of a later one that were added since, if their names are free.
    */
   SchemaVersion extendedTo(SchemaVersion later) {
-    if (later.schema.continues(schema) && later.ids.continues(ids)) {
+    if (later.continues(this)) {
       return later;
     }
     List<SchemaChange> additions = new ArrayList<>();
