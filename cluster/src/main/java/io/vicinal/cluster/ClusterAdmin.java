@@ -57,7 +57,9 @@ public final class ClusterAdmin {
 
   /** The writers of a collection, and the staged batches of it that this node holds. */
   public WritersDocument writers(String collection) {
-    Writers writers = new ShardedCollection(parts.lifecycle().find(collection)).writers();
+    Writers writers =
+        new ShardedCollection(parts.lifecycle().find(collection), parts.lifecycle()::catchUp)
+            .writers();
     Optional<OpenCollection> open = parts.collections().find(collection);
     Optional<TransactionMaintenance> first = open.flatMap(OpenCollection::transactionsOfFirstShard);
     long now = System.nanoTime();

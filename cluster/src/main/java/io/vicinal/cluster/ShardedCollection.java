@@ -63,28 +63,42 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  * that are on other nodes a write counts what this node was told of, so that only writes through
  * one node can be compared then.
  *
- * <p>A handle follows its collection through splits, so that callers notice only a pause. Each call
- * goes to the newest layout of shards. One that a split refuses had no effect, and is retried.
- * Thread safe.
+ * <p>A handle keeps its {@linkplain #schemaId schema}. It follows its collection through splits, so
+ * that callers notice only a pause. Each call goes to the newest layout of shards. One that a split
+ * refuses had no effect, and is retried. Thread safe.
  */
 public final class ShardedCollection implements VectorCollection {
   /** The layout when this handle was made. */
   private final CollectionLayout first;
 
+  /** Has this node follow the latest catalog. */
+  private final Runnable catchUp;
+
+  private final int schemaId;
   private final Optional<Snapshot> snapshot;
   private final Optional<ReadOptions> options;
   private final QueryEmbedder embedder;
 
-  ShardedCollection(CollectionLayout first) {
-    this(first, Optional.empty(), Optional.empty(), QueryEmbedder.NONE);
+  ShardedCollection(CollectionLayout first, Runnable catchUp) {
+    this(
+        first,
+        catchUp,
+        first.schemas().current().id(),
+        Optional.empty(),
+        Optional.empty(),
+        QueryEmbedder.NONE);
   }
 
   private ShardedCollection(
       CollectionLayout first,
+      Runnable catchUp,
+      int schemaId,
       Optional<Snapshot> snapshot,
       Optional<ReadOptions> options,
       QueryEmbedder embedder) {
     this.first = first;
+    this.catchUp = catchUp;
+    this.schemaId = schemaId;
     this.snapshot = snapshot;
     this.options = options;
     this.embedder = embedder;
@@ -92,10 +106,43 @@ public final class ShardedCollection implements VectorCollection {
 
   /** The snapshot of that name, or of that moment. */
   ShardedCollection at(SnapshotAddress address) {
-    return first.follow(
-        layout ->
-            new ShardedCollection(
-                layout, Optional.of(layout.snapshots().choose(address)), options, embedder));
+    return first
+        .follow(
+            layout ->
+                new ShardedCollection(
+                    layout,
+                    catchUp,
+                    schemaId,
+                    Optional.of(layout.snapshots().choose(address)),
+                    options,
+                    embedder))
+        .knowingItsSchema();
+  }
+
+  /** Another node may have made the snapshot, and its schema, a moment ago. */
+  private ShardedCollection knowingItsSchema() {
+    if (!first.newest().schemas().has(snapshot.orElseThrow().schemaId())) {
+      catchUp.run();
+    }
+    return this;
+  }
+
+  @Override
+  public int schemaId() {
+    return schemaId;
+  }
+
+  @Override
+  public ShardedCollection atSchema(int id) {
+    CollectionLayout layout = first.newest();
+    if (!layout.schemas().has(id)) {
+      catchUp.run();
+      layout = first.newest();
+      layout.schemas().check(id, layout.spec().name());
+    }
+    // The layout that this handle was made with may have ended before that schema.
+    return new ShardedCollection(
+        first.schemas().has(id) ? first : layout, catchUp, id, snapshot, options, embedder);
   }
 
   /** The UUID that the collection was created or restored with. Splits keep it. */
@@ -109,17 +156,17 @@ public final class ShardedCollection implements VectorCollection {
 
   @Override
   public ShardedCollection reading(ReadOptions others) {
-    return new ShardedCollection(first, snapshot, Optional.of(others), embedder);
+    return new ShardedCollection(first, catchUp, schemaId, snapshot, Optional.of(others), embedder);
   }
 
   /** This collection with models for searches by text. */
   public ShardedCollection embeddingWith(QueryEmbedder models) {
-    return new ShardedCollection(first, snapshot, options, models);
+    return new ShardedCollection(first, catchUp, schemaId, snapshot, options, models);
   }
 
   @Override
   public String name() {
-    String collection = first.spec().name();
+    String collection = first.newest().spec().name();
     return snapshot
         .map(each -> new SnapshotAddress(collection, each.name()).toString())
         .orElse(collection);
@@ -127,7 +174,8 @@ public final class ShardedCollection implements VectorCollection {
 
   @Override
   public CollectionSpec spec() {
-    return first.newest().spec();
+    CollectionLayout layout = first.newest();
+    return layout.spec(layout.version(snapshot, schemaId));
   }
 
   /** The number of shards when this handle was made, by which {@link #scanBatches} goes. */
@@ -137,12 +185,12 @@ public final class ShardedCollection implements VectorCollection {
 
   @Override
   public WriteResult write(List<Mutation> mutations) {
-    return changeable().writer().write(mutations, Optional.empty());
+    return changeable().writer(schemaId).write(mutations, Optional.empty());
   }
 
   @Override
   public WriteResult commit(TransactionId transaction, List<Mutation> mutations) {
-    return changeable().writer().write(mutations, Optional.of(transaction));
+    return changeable().writer(schemaId).write(mutations, Optional.of(transaction));
   }
 
   @Override
@@ -157,7 +205,8 @@ public final class ShardedCollection implements VectorCollection {
 
   private FilteredWrite where(Filter filter) {
     WriteGuard guard = WriteGuard.of(filter);
-    return new FilteredWrite(this, filter, batch -> changeable().writer().write(batch, guard));
+    return new FilteredWrite(
+        this, filter, batch -> changeable().writer(schemaId).write(batch, guard));
   }
 
   /**
@@ -169,12 +218,12 @@ public final class ShardedCollection implements VectorCollection {
    *     had one on some shards only
    */
   public WriteResult writeBatch(VectorSchemaRoot batch) {
-    return changeable().writer().writeBatch(batch);
+    return changeable().writer(schemaId).writeBatch(batch);
   }
 
   /** As {@link #writeBatch}, once however often it is called; see {@link #commit}. */
   public WriteResult commitBatch(TransactionId transaction, VectorSchemaRoot batch) {
-    return changeable().writer().commitBatch(transaction, batch);
+    return changeable().writer(schemaId).commitBatch(transaction, batch);
   }
 
   /**
@@ -189,7 +238,7 @@ public final class ShardedCollection implements VectorCollection {
    * @throws VicinalException that of the first. Later ones have had no effect unless it has
    */
   public List<WriteResult> writeLeading(List<VectorSchemaRoot> batches) {
-    return changeable().writer().writeLeading(batches);
+    return changeable().writer(schemaId).writeLeading(batches);
   }
 
   /**
@@ -198,7 +247,7 @@ public final class ShardedCollection implements VectorCollection {
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} of a snapshot
    */
   public ShardedStaging staging() {
-    return changeable().staging();
+    return changeable().staging(schemaId);
   }
 
   @Override
@@ -222,7 +271,7 @@ public final class ShardedCollection implements VectorCollection {
 
   @Override
   public void awaitLatest() {
-    first.followWith(layout -> layout.reader(snapshot, options).awaitLatest());
+    first.followWith(layout -> layout.reader(snapshot, schemaId, options).awaitLatest());
   }
 
   @Override
@@ -306,7 +355,11 @@ public final class ShardedCollection implements VectorCollection {
     return changeable()
         .follow(
             layout ->
-                new ChangeFeed(name(), layout.shards(), layout.snapshots())
+                new ChangeFeed(
+                        name(),
+                        layout.schemas().version(schemaId),
+                        layout.shards(),
+                        layout.snapshots())
                     .scan(range, selection, target));
   }
 
@@ -352,7 +405,7 @@ public final class ShardedCollection implements VectorCollection {
   }
 
   private <T> T read(Function<ShardedReader, T> read) {
-    return first.follow(layout -> read.apply(layout.reader(snapshot, options)));
+    return first.follow(layout -> read.apply(layout.reader(snapshot, schemaId, options)));
   }
 
   /** Refuses a snapshot, which does not change. */

@@ -5,9 +5,11 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.alter.Alterations;
 import io.vicinal.cluster.assembly.NodeAssembly;
 import io.vicinal.cluster.assembly.NodeParts;
 import io.vicinal.cluster.backup.ClusterBackups;
@@ -22,13 +24,13 @@ import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.rebalance.Rebalancer;
 import io.vicinal.core.backup.Backup;
 import io.vicinal.core.backup.BackupStore;
-import io.vicinal.core.catalog.SchemaChange;
 import io.vicinal.core.engine.memory.DatabaseMemory;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.StorageDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.arrow.memory.BufferAllocator;
 
@@ -56,12 +58,15 @@ import org.apache.arrow.memory.BufferAllocator;
 public final class ShardedDatabase implements VectorDatabase {
   private final NodeParts parts;
   private final CollectionLifecycle lifecycle;
+  private final Alterations alterations;
   private final ClusterAdmin admin;
   private final DatabaseStatus status;
 
   ShardedDatabase(NodeParts parts) {
     this.parts = parts;
     this.lifecycle = parts.lifecycle();
+    this.alterations =
+        new Alterations(lifecycle, parts.splits(), parts.context().membership().node());
     this.admin = new ClusterAdmin(parts);
     this.status = new DatabaseStatus(parts);
   }
@@ -100,14 +105,14 @@ public final class ShardedDatabase implements VectorDatabase {
   @Override
   public ShardedCollection createCollection(CollectionSpec spec) {
     spec.checkNew();
-    return new ShardedCollection(lifecycle.create(spec));
+    return handle(lifecycle.create(spec));
   }
 
   @Override
   public ShardedCollection collection(String name) {
     return SnapshotAddress.parse(name)
-        .map(address -> new ShardedCollection(lifecycle.find(address.collection())).at(address))
-        .orElseGet(() -> new ShardedCollection(lifecycle.find(name)));
+        .map(address -> handle(lifecycle.find(address.collection())).at(address))
+        .orElseGet(() -> handle(lifecycle.find(name)));
   }
 
   @Override
@@ -117,33 +122,44 @@ public final class ShardedDatabase implements VectorDatabase {
 
   @Override
   public ShardedCollection alterCollection(String name, UnaryOperator<CollectionSchema> change) {
-    parts
-        .splits()
-        .alter(name, present -> SchemaChange.between(present, change.apply(present.schema())));
+    alterations.alter(name, present -> present.continuedAs(change.apply(present.schema())));
     return collection(name);
+  }
+
+  @Override
+  public ShardedCollection updateSchema(
+      String name, Function<CollectionSchema, List<SchemaChange>> plan) {
+    alterations.alter(name, present -> present.after(plan.apply(present.schema())));
+    return collection(name);
+  }
+
+  @Override
+  public ShardedCollection renameCollection(String name, String newName) {
+    alterations.rename(name, newName);
+    return collection(newName);
   }
 
   @Override
   public ShardedCollection revertAlteration(
       String name, CollectionSchema altered, CollectionSchema before) {
-    parts.splits().alter(name, present -> SchemaChange.reverting(present, altered, before));
+    alterations.revert(name, altered, before);
     return collection(name);
   }
 
   @Override
   public ShardedCollection stageCollection(CollectionSpec spec, Duration keep) {
-    return new ShardedCollection(parts.staged().stage(spec, keep));
+    return handle(parts.staged().stage(spec, keep));
   }
 
   @Override
   public ShardedCollection publishCollection(String staged, String name, Existing existing) {
-    return new ShardedCollection(parts.staged().publish(staged, name, existing));
+    return handle(parts.staged().publish(staged, name, existing));
   }
 
   @Override
   public ShardedCollection restoreCollection(String snapshot, String name, Existing existing) {
     lifecycle.requireOpen();
-    return new ShardedCollection(parts.backups().restoreSnapshot(snapshot, name, existing));
+    return handle(parts.backups().restoreSnapshot(snapshot, name, existing));
   }
 
   /**
@@ -173,13 +189,17 @@ public final class ShardedDatabase implements VectorDatabase {
     lifecycle.requireOpen();
     CollectionLayout restored = parts.backups().restoreBackup(backups, backup, name, existing);
     keepDrained();
-    return new ShardedCollection(restored);
+    return handle(restored);
   }
 
   /** Backs up all collections to a store, and restores them from it. */
   public ClusterBackups clusterBackups(BackupStore backups) {
     return new ClusterBackups(
         lifecycle, parts.backups(), backups, parts.collections().clock(), this::keepDrained);
+  }
+
+  private ShardedCollection handle(CollectionLayout layout) {
+    return new ShardedCollection(layout, lifecycle::catchUp);
   }
 
   private void keepDrained() {

@@ -244,7 +244,7 @@ class PartitionKeyTest {
   void lockOfADeadHolderOutlastsARestartAndIsFencedWhenDiscarded() {
     ShardedCollection points = database.createCollection(Points.partitioned(2));
     StagedBatchHeader lock =
-        new StagedBatchHeader(new UUID(0, 1), HOUR, 0, 0, true, StagedBatchHeader.Role.LOCK);
+        new StagedBatchHeader(new UUID(0, 1), HOUR, 0, 0, true, StagedBatchHeader.Role.LOCK, 0);
     step(new Step.Stage(lock, Optional.empty(), ByteBuffer.allocate(0)));
     points.flush();
     restart();

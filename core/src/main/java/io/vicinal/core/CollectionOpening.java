@@ -1,7 +1,5 @@
 package io.vicinal.core;
 
-import io.vicinal.api.ErrorCode;
-import io.vicinal.api.VicinalException;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.CollectionHome;
 import io.vicinal.core.engine.collection.CollectionEngine;
@@ -24,7 +22,7 @@ record CollectionOpening(
   /** Opens a collection, or creates an empty one, and recovers what was acknowledged. */
   EmbeddedCollection open(CatalogEntry entry, CollectionHome home) {
     CollectionEngine engine =
-        CollectionEngine.open(home.data(), entry.spec().schema(), engineOptions, memory);
+        CollectionEngine.open(home.data(), entry.schemas(), engineOptions, memory);
     try {
       WriteAheadLog log =
           WriteAheadLog.open(
@@ -36,24 +34,6 @@ record CollectionOpening(
     } catch (RuntimeException | Error e) {
       engine.close();
       throw e;
-    }
-  }
-
-  /**
-   * Refuses a closed collection whose log has records beyond its segments, as a failed write may
-   * leave. A log keeps columns without their names: only the present schema can read them.
-   */
-  void requireNothingToReplay(CatalogEntry entry, CollectionHome home, long durable) {
-    try (WriteAheadLog log =
-        WriteAheadLog.open(home.log(), entry.uuid(), durable, options.log(), timer)) {
-      log.replay(
-          durable + 1,
-          (sequence, type, payload) -> {
-            throw new VicinalException(
-                ErrorCode.UNAVAILABLE,
-                "write %d to collection '%s' was not applied yet; try again"
-                    .formatted(sequence, entry.spec().name()));
-          });
     }
   }
 

@@ -27,6 +27,8 @@ import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.CursorFormat;
 import io.vicinal.api.internal.FilteredWrite;
 import io.vicinal.api.internal.MergedPage;
+import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.engine.BatchScan;
@@ -56,9 +58,11 @@ public final class EmbeddedCollection implements VectorCollection {
   private final CollectionReader reader;
   private final LoggedWrites writes;
   private final CollectionUpkeep upkeep;
-  private final WriteBatches batches;
+
   private final DatabaseMemory memory;
-  private final ReentrantLock snapshotChanges = new ReentrantLock();
+
+  /** Shared by all handles of the collection. */
+  private final ReentrantLock snapshotChanges;
 
   EmbeddedCollection(
       CatalogEntry entry,
@@ -66,26 +70,50 @@ public final class EmbeddedCollection implements VectorCollection {
       LoggedWrites writes,
       CollectionUpkeep upkeep,
       DatabaseMemory memory) {
-    this(entry, Optional.empty(), engine, engine.reader(), writes, upkeep, memory);
-  }
-
-  private EmbeddedCollection(
-      CatalogEntry entry,
-      Optional<Snapshot> snapshot,
-      CollectionEngine engine,
-      CollectionReader reader,
-      LoggedWrites writes,
-      CollectionUpkeep upkeep,
-      DatabaseMemory memory) {
     this.entry = entry;
     this.spec = entry.spec();
-    this.snapshot = snapshot;
+    this.snapshot = Optional.empty();
     this.engine = engine;
-    this.reader = reader;
+    this.reader = engine.reader();
     this.writes = writes;
     this.upkeep = upkeep;
-    this.batches = WriteBatches.of(spec.schema());
     this.memory = memory;
+    this.snapshotChanges = new ReentrantLock();
+  }
+
+  /** Another handle of the same collection. */
+  private EmbeddedCollection(
+      EmbeddedCollection same, CatalogEntry entry, Optional<Snapshot> snapshot, int schemaId) {
+    SchemaHistory schemas = same.engine.schemas().history();
+    this.entry = entry;
+    this.snapshot = snapshot;
+    this.engine = same.engine;
+    this.reader =
+        snapshot
+            .map(each -> same.engine.snapshots().reader(each).as(schemas.of(each, schemaId)))
+            .orElseGet(() -> same.engine.reader().as(schemas.version(schemaId)));
+    this.spec = entry.spec().withSchema(reader.schema());
+    this.writes = same.writes;
+    this.upkeep = same.upkeep;
+    this.memory = same.memory;
+    this.snapshotChanges = same.snapshotChanges;
+  }
+
+  /** Has the engine follow the catalog, and returns a handle with the new name and schema. */
+  EmbeddedCollection follow(CatalogEntry latest) {
+    engine.follow(latest.schemas());
+    return new EmbeddedCollection(this, latest, snapshot, latest.schemas().current().id());
+  }
+
+  @Override
+  public int schemaId() {
+    return reader.version().ref().extendedTo();
+  }
+
+  @Override
+  public EmbeddedCollection atSchema(int id) {
+    engine.schemas().history().check(id, spec.name());
+    return new EmbeddedCollection(this, entry, snapshot, id);
   }
 
   @Override
@@ -133,7 +161,9 @@ public final class EmbeddedCollection implements VectorCollection {
   private WriteResult change(
       List<Mutation> mutations, Optional<TransactionId> transaction, Optional<WriteGuard> guard) {
     requireChangeable();
-    mutations.forEach(mutation -> mutation.check(spec.schema()));
+    SchemaVersion version = writable();
+    WriteBatches batches = engine.schemas().batches(version.id());
+    mutations.forEach(mutation -> mutation.check(version.schema()));
     if (mutations.isEmpty() && transaction.isEmpty()) {
       return new WriteResult(engine.appliedSequence(), 0, 0);
     }
@@ -145,7 +175,7 @@ public final class EmbeddedCollection implements VectorCollection {
         guard.isPresent()
             ? batches.encodeCompact(mutations, memory.allocator())
             : batches.encode(mutations, memory.allocator())) {
-      return writes.write(new EntryBatch(batch, transaction, guard));
+      return writes.write(new EntryBatch(batch, transaction, guard, version.id()));
     } finally {
       memory.release();
     }
@@ -162,7 +192,7 @@ public final class EmbeddedCollection implements VectorCollection {
     if (batch.getRowCount() == 0) {
       return new WriteResult(engine.appliedSequence(), 0, 0);
     }
-    return writes.write(EntryBatch.of(batch));
+    return writes.write(EntryBatch.of(batch).inSchema(writable().id()));
   }
 
   @Override
@@ -237,7 +267,14 @@ public final class EmbeddedCollection implements VectorCollection {
           Instant now = engine.snapshots().now();
           return engine
               .snapshots()
-              .create(name, Snapshot.momentAfter(present, now), Snapshot.expiry(now, keepFor));
+              .create(
+                  new Snapshot(
+                      name,
+                      Snapshot.momentAfter(present, now),
+                      Snapshot.expiry(now, keepFor),
+                      0,
+                      0,
+                      engine.schemas().history().current().id()));
         });
   }
 
@@ -276,15 +313,7 @@ public final class EmbeddedCollection implements VectorCollection {
 
   /** The snapshot of that name, or of that moment. */
   EmbeddedCollection at(SnapshotAddress address) {
-    Snapshot chosen = choose(address);
-    return new EmbeddedCollection(
-        entry,
-        Optional.of(chosen),
-        engine,
-        engine.snapshots().reader(chosen),
-        writes,
-        upkeep,
-        memory);
+    return new EmbeddedCollection(this, entry, Optional.of(choose(address)), schemaId());
   }
 
   /** The snapshot that an address means. Others that cannot be read matter to a moment only. */
@@ -294,6 +323,10 @@ public final class EmbeddedCollection implements VectorCollection {
 
   private SnapshotAddress address(String name) {
     return new SnapshotAddress(spec.name(), name);
+  }
+
+  private SchemaVersion writable() {
+    return engine.schemas().history().writable(schemaId());
   }
 
   private void requireChangeable() {
@@ -312,19 +345,6 @@ public final class EmbeddedCollection implements VectorCollection {
 
   CollectionEngine engine() {
     return engine;
-  }
-
-  /**
-   * As {@link #close}, with every write in segments; returns the last record of the log in them.
-   */
-  long closeSealed(CloseReason how) {
-    try {
-      writes.close(how);
-      engine.checkpoint();
-      return engine.durableSequence();
-    } finally {
-      engine.close(how);
-    }
   }
 
   /** Finishes the writes under way, refuses others and releases the files. */

@@ -9,10 +9,13 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.backup.Backup;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.catalog.Catalog;
@@ -35,6 +38,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -240,21 +244,25 @@ public final class EmbeddedDatabase implements VectorDatabase {
       requireNew(name);
     }
     CollectionSpec spec = source.spec().named(name);
+    SchemaHistory schemas = source.engine().schemas().history().restoredTo(chosen);
     if (!name.equals(source.name())) {
       return addWith(
-          spec, home -> source.engine().snapshots().copy(chosen, home.data(), List.of()));
+          spec, schemas, home -> source.engine().snapshots().copy(chosen, home.data(), List.of()));
     }
     // One that cannot be read now, and those that are made meanwhile, would be gone with it.
     source.engine().snapshots().requireAll();
     return source.whileSnapshotsStay(
         snapshots ->
             addWith(
-                spec, home -> source.engine().snapshots().copy(chosen, home.data(), snapshots)));
+                spec,
+                schemas,
+                home -> source.engine().snapshots().copy(chosen, home.data(), snapshots)));
   }
 
   /** Adds a collection whose files something else writes first. */
-  private EmbeddedCollection addWith(CollectionSpec spec, Consumer<CollectionHome> files) {
-    CatalogEntry entry = catalog.prepare(UUID.randomUUID(), spec);
+  private EmbeddedCollection addWith(
+      CollectionSpec spec, SchemaHistory schemas, Consumer<CollectionHome> files) {
+    CatalogEntry entry = catalog.prepare(UUID.randomUUID(), spec).with(schemas);
     // A crash may have left something under the same number.
     directory.deleteSubdirectory(entry.directory());
     EmbeddedCollection restored;
@@ -306,6 +314,7 @@ public final class EmbeddedDatabase implements VectorDatabase {
     requireOneShard(spec);
     return addWith(
         spec,
+        chosen.schemas(),
         home -> {
           backups.restore(chosen, home.directory());
           home.adoptData(BackupStore.FIRST_SHARD);
@@ -324,30 +333,51 @@ public final class EmbeddedDatabase implements VectorDatabase {
   }
 
   @Override
-  public synchronized EmbeddedCollection alterCollection(
-      String name, UnaryOperator<CollectionSchema> change) {
+  public EmbeddedCollection alterCollection(String name, UnaryOperator<CollectionSchema> change) {
+    return alter(name, present -> present.continuedAs(change.apply(present.schema())));
+  }
+
+  @Override
+  public EmbeddedCollection updateSchema(
+      String name, Function<CollectionSchema, List<SchemaChange>> plan) {
+    return alter(name, present -> present.after(plan.apply(present.schema())));
+  }
+
+  private synchronized EmbeddedCollection alter(String name, UnaryOperator<SchemaVersion> change) {
+    OpenCollection open = changeable(name);
+    SchemaHistory schemas = open.entry().schemas();
+    SchemaVersion next = change.apply(schemas.current());
+    if (next.isIdenticalTo(schemas.current())) {
+      return open.collection();
+    }
+    CatalogEntry altered = open.entry().with(schemas.with(next));
+    catalog.replace(altered, catalog.position());
+    return follow(open, altered);
+  }
+
+  @Override
+  public synchronized EmbeddedCollection renameCollection(String name, String newName) {
+    OpenCollection open = changeable(name);
+    CatalogEntry renamed = open.entry().named(newName);
+    requireNew(newName);
+    catalog.rename(open.entry(), newName, catalog.position());
+    return follow(open, renamed);
+  }
+
+  private OpenCollection changeable(String name) {
     requireOpen();
     SnapshotAddress.requireCollection(name);
-    OpenCollection open = find(name);
-    CollectionSchema schema = change.apply(open.entry().spec().schema());
-    schema.checkContinues(open.entry().spec().schema());
-    CatalogEntry wider = open.entry().with(schema);
-    if (!schema.isIdenticalTo(open.entry().spec().schema())) {
-      open.collection().engine().verify();
-      try {
-        long durable = open.collection().closeSealed(CloseReason.WIDENED);
-        opening.requireNothingToReplay(wider, home(wider), durable);
-        catalog.replace(wider, catalog.position());
-      } catch (RuntimeException e) {
-        doubt(open, e);
-        if (!isUnknown(e)) {
-          openCollection(open.entry());
-        }
-        throw e;
-      }
-      openCollection(wider);
-    }
-    return find(name).collection();
+    return find(name);
+  }
+
+  private EmbeddedCollection follow(OpenCollection open, CatalogEntry latest) {
+    EmbeddedCollection handle = open.collection().follow(latest);
+    collections =
+        with(
+            without(collections, open.entry().spec().name()),
+            latest.spec().name(),
+            new OpenCollection(latest, handle));
+    return handle;
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.vicinal.api.QueryVector;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.bulk.SegmentBuilder;
 import io.vicinal.core.directory.DeletionVector;
 import io.vicinal.core.directory.DirectoryManifest;
@@ -89,10 +90,10 @@ public final class IndexDirectory implements AutoCloseable {
             root.subdirectory(path[0]).subdirectory(path[1]),
             SegmentBuilder.ID,
             segment.descriptor(),
-            schema());
+            SchemaHistory.of(schema()));
     segments.add(
         SegmentReader.of(
-            SealedSegment.openMapped(files, segment.descriptor(), allocator), deleted, schema()));
+            SealedSegment.openMapped(files, segment.descriptor(), allocator), deleted));
   }
 
   private static RoaringBitmap deleted(StorageDirectory root, @Nullable DeletionVector deletes) {

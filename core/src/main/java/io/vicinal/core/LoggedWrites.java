@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.arrow.memory.BufferAllocator;
-import org.apache.arrow.vector.types.pojo.Schema;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,7 +75,7 @@ final class LoggedWrites {
   /** Applies what the log has beyond the engine's durable position, and is then ready to write. */
   static LoggedWrites recover(
       String location, CollectionEngine engine, WriteAheadLog log, BufferAllocator allocator) {
-    List<Schema> schemas = WriteBatches.of(engine.schema()).schemas();
+
     log.replay(
         engine.durableSequence() + 1,
         (sequence, type, payload) -> {
@@ -89,7 +88,8 @@ final class LoggedWrites {
                 GUARDED_BATCH,
                 EXTENDED_BATCH -> {
               String record = location + ", record " + sequence + " of its log";
-              EntryBatch batch = EntryBatchFormat.decode(payload, schemas, allocator, record);
+              EntryBatch batch =
+                  EntryBatchFormat.decode(payload, engine.schemas(), allocator, record);
               try {
                 engine.apply(LogPosition.of(sequence), List.of(batch));
               } finally {

@@ -25,6 +25,7 @@ record SnapshotBackup(StorageDirectory directory) {
     try {
       return backups.createFrom(
           source.spec(),
+          source.engine().schemas().history(),
           chosen,
           copy -> {
             StorageDirectory home = directory.subdirectory(links);

@@ -88,7 +88,8 @@ final class PeerRequestHandler implements PeerHandler {
           source,
           wanted.copy().snapshot().toSnapshot(),
           wanted.copy().toInherited());
-      collections.requireReadable(source.schema(), List.of(prepared.shard(files, wanted.shard())));
+      collections.requireReadable(
+          source.engine().schemas().history(), List.of(prepared.shard(files, wanted.shard())));
     }
   }
 
@@ -150,6 +151,10 @@ final class PeerRequestHandler implements PeerHandler {
         if (!handshake.isIn(request.group())) {
           opened().requireLog(request.group());
         }
+        yield done(NOTHING);
+      }
+      case FOLLOW_CATALOG -> {
+        opened().lifecycle().catchUp();
         yield done(NOTHING);
       }
       case JOBS -> done(opened().jobs().answer(request.body()));

@@ -6,6 +6,7 @@ import io.vicinal.api.Existing;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.collection.CollectionLayout;
 import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.collection.OpenCollections;
@@ -76,11 +77,13 @@ public final class BackupRestore {
     Snapshot chosen = source.snapshots().choose(address);
     Optional<CatalogEntry> replaced = replaced(name, existing);
     CollectionSpec spec = source.spec().named(name);
+    SchemaHistory schemas = source.schemas().restoredTo(chosen);
     // Where the records are, so that no file has to be sent.
     List<List<String>> replicas = entry(source).replicas();
     if (!name.equals(source.spec().name())) {
       return createWith(
           spec,
+          schemas,
           () -> replaced(name, existing),
           files -> replicas,
           files -> prepare(files, replicas, source, chosen, List.of()));
@@ -93,6 +96,7 @@ public final class BackupRestore {
             snapshots ->
                 createWith(
                     spec,
+                    schemas,
                     () -> unchanged(source, replaced, snapshots),
                     files -> replicas,
                     files -> prepare(files, replicas, source, chosen, snapshots)));
@@ -102,7 +106,10 @@ public final class BackupRestore {
   private CatalogEntry entry(CollectionLayout source) {
     return lifecycle
         .entry(source.spec().name())
-        .filter(entry -> entry.spec().equals(source.spec()))
+        .filter(
+            entry ->
+                entry.firstUuid().equals(source.firstUuid())
+                    && entry.spec().shards() == source.shards().size())
         .orElseThrow(
             () ->
                 new VicinalException(
@@ -135,7 +142,7 @@ public final class BackupRestore {
         FutureValue.of(peers.ask(node, request.encode()));
       }
     }
-    collections.requireReadable(source.spec().schema(), here);
+    collections.requireReadable(source.schemas(), here);
   }
 
   /** A node whose own files others are to get has every shard first. */
@@ -157,6 +164,7 @@ public final class BackupRestore {
     CollectionSpec spec = chosen.spec().named(name);
     return createWith(
         spec,
+        chosen.schemas(),
         () -> replaced(name, existing),
         files -> placeHere(files, spec.shards()),
         files -> copy(backups, chosen, files));
@@ -183,7 +191,7 @@ public final class BackupRestore {
     backups.restore(backup, preparedFiles.directory(files));
     // Before anything makes room for it.
     collections.requireReadable(
-        backup.spec().schema(),
+        backup.schemas(),
         IntStream.range(0, backup.spec().shards())
             .mapToObj(shard -> preparedFiles.shard(files, shard))
             .toList());
@@ -223,6 +231,7 @@ public final class BackupRestore {
           enter(
               waiting.remove(),
               spec,
+              backup.schemas(),
               () -> replaced(spec.name(), existing),
               files -> placeHere(files, spec.shards()));
         } catch (VicinalException e) {
@@ -262,6 +271,7 @@ public final class BackupRestore {
   private Backup backUpLayout(CollectionLayout source, Snapshot chosen, BackupStore backups) {
     return backups.createFrom(
         source.spec(),
+        source.schemas(),
         chosen,
         new SnapshotSource(
             source, () -> entry(source), chosen, backups, preparedFiles, self, peers));
@@ -304,6 +314,7 @@ public final class BackupRestore {
   /** Creates a collection whose files are written first; other collections can change meanwhile. */
   private CollectionLayout createWith(
       CollectionSpec spec,
+      SchemaHistory schemas,
       Supplier<Optional<CatalogEntry>> place,
       Function<UUID, List<List<String>>> replicas,
       Consumer<UUID> writing) {
@@ -314,16 +325,17 @@ public final class BackupRestore {
       deletePrepared(files, replicas, e);
       throw e;
     }
-    return enter(files, spec, place, replicas);
+    return enter(files, spec, schemas, place, replicas);
   }
 
   private CollectionLayout enter(
       UUID files,
       CollectionSpec spec,
+      SchemaHistory schemas,
       Supplier<Optional<CatalogEntry>> place,
       Function<UUID, List<List<String>>> replicas) {
     try {
-      lifecycle.enter(files, spec, replicas.apply(files), place);
+      lifecycle.enter(files, spec, schemas, replicas.apply(files), place);
     } catch (RuntimeException e) {
       if (!CollectionLifecycle.isUnknown(e) && !isEntered(files)) {
         deletePrepared(files, replicas, e);

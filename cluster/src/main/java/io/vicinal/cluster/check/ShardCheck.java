@@ -97,7 +97,7 @@ final class ShardCheck {
             entry.spec().name(),
             OptionalInt.of(shard),
             home.get(),
-            entry.spec().schema(),
+            entry.schemas(),
             allocator);
     Optional<LogEvidence> evidence =
         engine

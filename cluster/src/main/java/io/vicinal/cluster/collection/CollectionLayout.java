@@ -3,68 +3,94 @@ package io.vicinal.cluster.collection;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.replica.ShardContext;
 import io.vicinal.cluster.search.ShardedReader;
 import io.vicinal.cluster.shard.LayoutEpoch;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.cluster.snapshot.ShardedSnapshots;
+import io.vicinal.cluster.transaction.ExclusiveCommits;
 import io.vicinal.cluster.transaction.ShardedStaging;
 import io.vicinal.cluster.transaction.TwoPhaseCommit;
 import io.vicinal.cluster.write.ShardedWriter;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.io.StorageDirectory;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * One shard layout of an open collection, with the features that work on it. A split ends the
  * layout, and its epoch leads to the next one. Thread safe.
  */
 public final class CollectionLayout {
-  private final CollectionSpec spec;
+  private final Supplier<CatalogEntry> entry;
   private final UUID firstUuid;
   private final List<ShardAccess> shards;
   private final LayoutEpoch<CollectionLayout> epoch;
-  private final ShardedWriter writer;
-  private final ShardedStaging staging;
+  private final Function<Version, Writes> opening;
+  private final Map<Version, Writes> writes = new ConcurrentHashMap<>();
   private final ShardedSnapshots snapshots;
   private final Executor searchers;
+
+  /** What a writer knows of the collection. */
+  private record Version(String name, int schemaId) {}
+
+  private record Writes(ShardedWriter writer, ShardedStaging staging) {}
 
   /**
    * A layout.
    *
+   * @param entry has the name and the schemas, which change within a layout
    * @param shards in their order; an element is replaced when its shard moves
    * @param directory for uploaded segments that are not verified yet
    */
   CollectionLayout(
-      CatalogEntry entry,
+      Supplier<CatalogEntry> entry,
       List<ShardAccess> shards,
       TwoPhaseCommit commits,
       StorageDirectory directory,
       ShardContext context,
       CollectionMode mode,
       LayoutEpoch<CollectionLayout> epoch) {
-    this.spec = entry.spec();
-    this.firstUuid = entry.firstUuid();
+    this.entry = entry;
+    this.firstUuid = entry.get().firstUuid();
     this.shards = shards;
     this.epoch = epoch;
-    this.staging =
-        new ShardedStaging(
-            spec, commits, directory, context.memory(), epoch.map(CollectionLayout::staging));
-    this.writer =
-        new ShardedWriter(
-            spec,
-            shards,
-            context.memory(),
-            epoch.map(CollectionLayout::writer),
-            staging::commitAtOnce);
+    ExclusiveCommits exclusive = new ExclusiveCommits(entry, commits);
+    this.opening =
+        known -> {
+          SchemaVersion version = schemas().writable(known.schemaId());
+          CollectionSpec spec = spec(version);
+          ShardedStaging staging =
+              new ShardedStaging(
+                  spec,
+                  version.id(),
+                  commits,
+                  exclusive,
+                  directory,
+                  context.memory(),
+                  epoch.map(next -> next.staging(known.schemaId())));
+          return new Writes(
+              new ShardedWriter(
+                  spec,
+                  version.id(),
+                  shards,
+                  context.memory(),
+                  epoch.map(next -> next.writer(known.schemaId())),
+                  staging::commitAtOnce),
+              staging);
+        };
     this.snapshots =
         new ShardedSnapshots(
-            spec.name(),
+            entry,
             shards,
             context.engineOptions(),
             mode::mayBeInProgress,
@@ -72,9 +98,28 @@ public final class CollectionLayout {
     this.searchers = context.searchers();
   }
 
-  /** The collection as this layout has it. */
+  /** The collection as this layout has it now. */
   public CollectionSpec spec() {
-    return spec;
+    return entry.get().spec();
+  }
+
+  /** The same in one of its schemas. */
+  @SuppressWarnings("ReferenceEquality") // Only saves a copy.
+  public CollectionSpec spec(SchemaVersion version) {
+    CollectionSpec spec = spec();
+    return spec.schema() == version.schema() ? spec : spec.withSchema(version.schema());
+  }
+
+  /** All schemas that the collection has had. */
+  public SchemaHistory schemas() {
+    return entry.get().schemas();
+  }
+
+  /** The version in which somebody who knows a schema reads a snapshot, or else the present. */
+  public SchemaVersion version(Optional<Snapshot> snapshot, int schemaId) {
+    return snapshot.isPresent()
+        ? schemas().of(snapshot.get(), schemaId)
+        : schemas().version(schemaId);
   }
 
   /** The same in all layouts of the collection, and on all nodes. */
@@ -87,14 +132,18 @@ public final class CollectionLayout {
     return shards;
   }
 
-  /** Writes, which follow splits by themselves. */
-  public ShardedWriter writer() {
-    return writer;
+  /** Writes in a schema, which follow splits by themselves. */
+  public ShardedWriter writer(int schemaId) {
+    return writes(schemaId).writer();
   }
 
   /** Transactions in two phases, which follow splits by themselves. */
-  public ShardedStaging staging() {
-    return staging;
+  public ShardedStaging staging(int schemaId) {
+    return writes(schemaId).staging();
+  }
+
+  private Writes writes(int schemaId) {
+    return writes.computeIfAbsent(new Version(spec().name(), schemaId), opening);
   }
 
   /** The snapshots of this layout. */
@@ -103,8 +152,11 @@ public final class CollectionLayout {
   }
 
   /** Reads of this layout: of a snapshot, or else of the current records. */
-  public ShardedReader reader(Optional<Snapshot> snapshot, Optional<ReadOptions> options) {
-    return new ShardedReader(spec, shards, epoch.sequenceBase(), snapshot, options, searchers);
+  public ShardedReader reader(
+      Optional<Snapshot> snapshot, int schemaId, Optional<ReadOptions> options) {
+    SchemaVersion version = version(snapshot, schemaId);
+    return new ShardedReader(
+        spec(version), version, shards, epoch.sequenceBase(), snapshot, options, searchers);
   }
 
   /** The newest layout of the collection that this node has. */

@@ -5,6 +5,7 @@ import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.membership.ClusterNodes;
 import io.vicinal.cluster.membership.JoinHandshake;
 import io.vicinal.cluster.membership.Membership;
@@ -12,6 +13,7 @@ import io.vicinal.cluster.membership.Zones;
 import io.vicinal.cluster.metadata.Aliases;
 import io.vicinal.cluster.metadata.MetadataLog;
 import io.vicinal.cluster.node.DatabaseThreads;
+import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.placement.Placement;
 import io.vicinal.cluster.placement.ReplicaPlacement;
 import io.vicinal.cluster.raft.ReplicatedLogs;
@@ -29,6 +31,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -109,12 +112,14 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
    * Has the catalog name a collection whose files are prepared.
    *
    * @param files the UUID under which they are
+   * @param schemas in which these name their columns; the collection gets the current one
    * @param replicas the nodes that are to have each shard, as {@link #place} has them
    * @param place finds the collection whose place it takes, if there is one and it may
    */
   public synchronized void enter(
       UUID files,
       CollectionSpec spec,
+      SchemaHistory schemas,
       List<List<String>> replicas,
       Supplier<Optional<CatalogEntry>> place) {
     awaitLatest();
@@ -124,7 +129,14 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
     OptionalLong replaced =
         present.map(entry -> OptionalLong.of(entry.id())).orElse(OptionalLong.empty());
     Optional<String> origin = collections.mode().origin(membership.node());
-    Creation creation = new Creation(files, spec, replaced, origin, ShardNodes.ofAll(replicas));
+    Creation creation =
+        new Creation(
+            files,
+            spec.withSchema(schemas.current().schema()),
+            replaced,
+            origin,
+            ShardNodes.ofAll(replicas),
+            schemas);
     requireCreated(spec, changeOf(present, () -> metadata.create(creation)));
   }
 
@@ -171,6 +183,17 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
     if (changeOf(Optional.of(entry), () -> metadata.drop(entry)) != MetadataResult.DONE) {
       throw unknown(name);
     }
+  }
+
+  /** Submits a change of an open collection, and returns when this node has followed it. */
+  public synchronized MetadataResult update(Function<MetadataLog, MetadataResult> submission) {
+    requireOpen();
+    return change(() -> submission.apply(metadata));
+  }
+
+  /** The way to the other nodes. */
+  public Peers peers() {
+    return logs.peers();
   }
 
   public Aliases aliases() {

@@ -84,7 +84,8 @@ public final class OpenCollection {
     LayoutEpoch<CollectionLayout> epoch =
         new LayoutEpoch<>(
             entry.splits().sequenceBase(), () -> entry().splits().pending().isPresent(), successor);
-    this.layout = new CollectionLayout(entry, accesses, commits, directory, context, mode, epoch);
+    this.layout =
+        new CollectionLayout(this::entry, accesses, commits, directory, context, mode, epoch);
   }
 
   private void put(int number, LocalShard shard) {
@@ -199,8 +200,23 @@ public final class OpenCollection {
 
   /** Uses each shard where the catalog has it now. */
   synchronized void follow(CatalogEntry latest) {
+    if (!isSameSchema(latest)) {
+      // The engines first: whoever learns of a schema may use it at once.
+      shards().forEach(shard -> shard.follow(latest.schemas()));
+    }
     entry = latest;
     homes().forEach(this::update);
+  }
+
+  /**
+   * Whether it has all that the catalog says. Equal entries may differ in the storage of a field.
+   */
+  boolean has(CatalogEntry latest) {
+    return entry.equals(latest) && isSameSchema(latest);
+  }
+
+  private boolean isSameSchema(CatalogEntry latest) {
+    return entry.schemas().current().isIdenticalTo(latest.schemas().current());
   }
 
   private void update(ShardLocation home) {
@@ -210,7 +226,8 @@ public final class OpenCollection {
 
   /** Takes a shard that was missing, unless the collection has ended; says whether it did. */
   synchronized boolean add(int number, LocalShard shard) {
-    if (!closed) {
+    if (!closed) { // The collection may have been altered while the shard was opened.
+      shard.follow(entry.schemas());
       put(number, shard);
       update(home(number));
     }

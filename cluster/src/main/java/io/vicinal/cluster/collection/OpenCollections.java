@@ -1,9 +1,9 @@
 package io.vicinal.cluster.collection;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.StagedName;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.node.Closer;
 import io.vicinal.cluster.node.Futures;
 import io.vicinal.cluster.node.ShardedOptions;
@@ -27,10 +27,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -196,15 +196,17 @@ public final class OpenCollections {
    * in the collections that could not be opened.
    */
   synchronized void follow(List<CatalogEntry> catalog, ReplicatedLogs logs) {
-    SortedMap<String, OpenCollection> next = new TreeMap<>(open);
-    SortedMap<String, UnopenedCollection> broken = new TreeMap<>(unopened);
-    Set<Long> named = catalog.stream().map(CatalogEntry::id).collect(Collectors.toSet());
-    next.values().removeIf(each -> !named.contains(each.entry().id()));
-    broken.values().removeIf(each -> !named.contains(each.entry().id()));
+    Map<Long, CatalogEntry> named =
+        catalog.stream().collect(Collectors.toMap(CatalogEntry::id, each -> each));
+    SortedMap<String, OpenCollection> next = byPresentName(open, OpenCollection::entry, named);
+    SortedMap<String, UnopenedCollection> broken =
+        byPresentName(unopened, UnopenedCollection::entry, named);
+    // First, since a replica may be waiting for a schema.
+    catalog.forEach(entry -> followChanges(entry, next));
     List<OpenCollection> dropped =
-        open.values().stream().filter(each -> !named.contains(each.entry().id())).toList();
+        open.values().stream().filter(each -> !named.containsKey(each.entry().id())).toList();
     List<UnopenedCollection> droppedBroken =
-        unopened.values().stream().filter(each -> !named.contains(each.entry().id())).toList();
+        unopened.values().stream().filter(each -> !named.containsKey(each.entry().id())).toList();
     ShardOpener opening = new ShardOpener(directory, context, logs, recovery::lacksEntries);
     opening.open(
         catalog.stream()
@@ -218,10 +220,10 @@ public final class OpenCollections {
     opening.unopened().forEach(each -> broken.put(each.name(), each));
     dropped.stream()
         .filter(each -> howEnded(each.entry(), catalog) == CloseReason.SPLIT)
-        .forEach(each -> handOver(each, next, broken));
+        .forEach(each -> handOver(each, catalog, next, broken));
     open = Collections.unmodifiableSortedMap(next);
     unopened = Collections.unmodifiableSortedMap(broken);
-    catalog.forEach(this::followMoves);
+
     dropped.forEach(each -> drop(each, logs, howEnded(each.entry(), catalog)));
     droppedBroken.forEach(each -> delete(each.entry(), logs));
     bringAndDiscard(logs);
@@ -229,19 +231,42 @@ public final class OpenCollections {
 
   private static void handOver(
       OpenCollection split,
+      List<CatalogEntry> catalog,
       Map<String, OpenCollection> opened,
       Map<String, UnopenedCollection> broken) {
-    String name = split.entry().spec().name();
+    String name = successor(split.entry(), catalog).orElseThrow().spec().name();
     Optional.ofNullable(opened.get(name)).ifPresent(split::handOver);
     Optional.ofNullable(broken.get(name))
         .ifPresent(successor -> split.failHandOver(successor.error()));
   }
 
-  private void followMoves(CatalogEntry entry) {
-    OpenCollection present = open.get(entry.spec().name());
-    if (present != null && !present.entry().equals(entry)) {
+  /** Those of some collections that the catalog still has, by the names that it has for them. */
+  private static <T> SortedMap<String, T> byPresentName(
+      Map<String, T> collections,
+      Function<T, CatalogEntry> entry,
+      Map<Long, CatalogEntry> catalog) {
+    SortedMap<String, T> kept = new TreeMap<>();
+    for (T each : collections.values()) {
+      CatalogEntry latest = catalog.get(entry.apply(each).id());
+      if (latest != null) {
+        kept.put(latest.spec().name(), each);
+      }
+    }
+    return kept;
+  }
+
+  private static void followChanges(CatalogEntry entry, Map<String, OpenCollection> collections) {
+    OpenCollection present = collections.get(entry.spec().name());
+    if (present != null && !present.has(entry)) {
       present.follow(entry);
     }
+  }
+
+  /** The collection that a split has made of one. */
+  private static Optional<CatalogEntry> successor(CatalogEntry entry, List<CatalogEntry> catalog) {
+    return catalog.stream()
+        .filter(each -> each.splits().former().contains(entry.layout()))
+        .findAny();
   }
 
   /**
@@ -257,12 +282,13 @@ public final class OpenCollections {
    *
    * @throws VicinalException what would keep them closed
    */
-  public void requireReadable(CollectionSchema schema, List<StorageDirectory> shards) {
+  public void requireReadable(SchemaHistory schemas, List<StorageDirectory> shards) {
     Closer closer = new Closer();
     try {
       for (StorageDirectory shard : shards) {
         closer.add(
-            CollectionEngine.open(shard, schema, context.engineOptions(), context.memory())::close);
+            CollectionEngine.open(shard, schemas, context.engineOptions(), context.memory())
+                ::close);
       }
       // Opening decrypts no rows of a large segment.
       context.engineOptions().budget().requireRoomToDecrypt();
@@ -296,7 +322,7 @@ public final class OpenCollections {
   }
 
   private static CloseReason howEnded(CatalogEntry entry, List<CatalogEntry> catalog) {
-    if (catalog.stream().anyMatch(each -> each.splits().former().contains(entry.layout()))) {
+    if (successor(entry, catalog).isPresent()) {
       return CloseReason.SPLIT;
     }
     String name = entry.spec().name();

@@ -9,6 +9,7 @@ import io.vicinal.cluster.raft.LogStatus;
 import io.vicinal.cluster.raft.LogStorage;
 import io.vicinal.cluster.raft.ReplicatedLog;
 import io.vicinal.cluster.raft.entry.AliasChange;
+import io.vicinal.cluster.raft.entry.Alteration;
 import io.vicinal.cluster.raft.entry.FederationEntries;
 import io.vicinal.cluster.raft.entry.KeyReplacement;
 import io.vicinal.cluster.raft.entry.LogEntry;
@@ -16,6 +17,7 @@ import io.vicinal.cluster.raft.entry.MetadataEntries;
 import io.vicinal.cluster.raft.entry.MetadataEntries.Creation;
 import io.vicinal.cluster.raft.entry.MetadataResult;
 import io.vicinal.cluster.raft.entry.NodesChange;
+import io.vicinal.cluster.raft.entry.Renaming;
 import io.vicinal.cluster.raft.entry.ShardMove;
 import io.vicinal.cluster.raft.entry.SplitStep;
 import io.vicinal.core.access.ApiKey;
@@ -139,6 +141,14 @@ public abstract sealed class MetadataLog permits StandaloneMetadataLog, Replicat
 
   public MetadataResult split(SplitStep step) {
     return submit(step.entry());
+  }
+
+  public MetadataResult alter(Alteration alteration) {
+    return submit(alteration.entry());
+  }
+
+  public MetadataResult rename(Renaming renaming) {
+    return submit(renaming.entry());
   }
 
   /** The API keys, the oldest first. */

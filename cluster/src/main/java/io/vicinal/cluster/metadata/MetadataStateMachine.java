@@ -2,6 +2,7 @@ package io.vicinal.cluster.metadata;
 
 import io.vicinal.cluster.raft.ReplicatedStateMachine;
 import io.vicinal.cluster.raft.entry.AliasChange;
+import io.vicinal.cluster.raft.entry.Alteration;
 import io.vicinal.cluster.raft.entry.FederationEntries;
 import io.vicinal.cluster.raft.entry.KeyReplacement;
 import io.vicinal.cluster.raft.entry.LogEntry;
@@ -9,6 +10,7 @@ import io.vicinal.cluster.raft.entry.MetadataEntries;
 import io.vicinal.cluster.raft.entry.MetadataEntries.Creation;
 import io.vicinal.cluster.raft.entry.MetadataResult;
 import io.vicinal.cluster.raft.entry.NodesChange;
+import io.vicinal.cluster.raft.entry.Renaming;
 import io.vicinal.cluster.raft.entry.ShardMove;
 import io.vicinal.cluster.raft.entry.SplitStep;
 import io.vicinal.core.access.ApiKey;
@@ -148,7 +150,11 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
           case SET_ALIAS -> setAlias(position, AliasChange.of(entry, location));
           case MOVE_SHARD -> move(position, ShardMove.of(entry, location));
           case CHANGE_NODES -> changeNodes(position, NodesChange.of(entry, location));
-          case SPLIT -> split(position, SplitStep.of(entry, location));
+          case SPLIT -> published(SplitStep.of(entry, location).apply(catalog, position));
+          case ALTER_COLLECTION ->
+              published(Alteration.of(entry, location).apply(catalog, position));
+          case RENAME_COLLECTION ->
+              published(Renaming.of(entry, location).apply(catalog, position));
           case WRITE,
               SLICE,
               KEEP_SNAPSHOT,
@@ -197,8 +203,10 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
       return MetadataResult.CHANGED_MEANWHILE;
     }
     catalog.add(
-        catalog.prepare(
-            position, creation.uuid(), creation.spec(), creation.origin(), creation.nodes()),
+        catalog
+            .prepare(
+                position, creation.uuid(), creation.spec(), creation.origin(), creation.nodes())
+            .with(creation.schemas()),
         position);
     publish();
     return MetadataResult.DONE;
@@ -229,8 +237,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     return MetadataResult.DONE;
   }
 
-  private MetadataResult split(LogPosition position, SplitStep step) {
-    MetadataResult result = step.apply(catalog, position);
+  private MetadataResult published(MetadataResult result) {
     publish();
     return result;
   }
@@ -256,9 +263,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
   }
 
   private MetadataResult federate(LogPosition position, FederationEntry created) {
-    if (isFederation(created.spec().name())
-        || find(created.spec().name()).isPresent()
-        || aliases.containsKey(created.spec().name())) {
+    if (catalog.hasName(created.spec().name())) {
       return MetadataResult.NAME_TAKEN;
     }
     catalog.setFederations(

@@ -90,6 +90,9 @@ public record PeerRequest(Kind kind, UUID group, ByteBuffer body) {
     CATALOG(25),
     /** To list or cancel jobs of the asked node; {@code Jobs} says more. */
     JOBS(40),
+
+    /** To follow the latest catalog. Nodes know it that know the ids of schemas. */
+    FOLLOW_CATALOG(41),
     /**
      * To write batches without patches and conditions, all or none; the body is an entry of them.
      * Nodes know it that know {@link #WITH_WRITE_ALL}.

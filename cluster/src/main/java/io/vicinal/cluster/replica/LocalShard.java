@@ -1,7 +1,9 @@
 package io.vicinal.cluster.replica;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.api.internal.schema.SchemaRef;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.node.Futures;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.peer.PeerRequest;
@@ -12,7 +14,7 @@ import io.vicinal.cluster.search.ReplicaSearches;
 import io.vicinal.cluster.shard.Freeze;
 import io.vicinal.cluster.shard.ReadPoint;
 import io.vicinal.cluster.shard.SearchTrace;
-import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.cluster.shard.ServedShard;
 import io.vicinal.cluster.snapshot.SnapshotParticipant;
 import io.vicinal.cluster.transaction.SegmentAdmission;
 import io.vicinal.cluster.write.GroupCommit;
@@ -41,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * <p>A write is in the engine when its caller is told so, hence every later read sees it. Thread
  * safe.
  */
-public abstract sealed class LocalShard implements ShardAccess
+public abstract sealed class LocalShard implements ServedShard
     permits StandaloneShard, ReplicatedShard {
   private static final Logger logger = LoggerFactory.getLogger(LocalShard.class);
 
@@ -196,8 +198,16 @@ public abstract sealed class LocalShard implements ShardAccess
   }
 
   @Override
-  public CollectionSchema schema() {
-    return engine.schema();
+  public SchemaVersion schema(SchemaRef ref) {
+    asLeader.awaitSchema(ref.extendedTo());
+    return engine.schemas().history().version(ref);
+  }
+
+  /** Takes the schemas that the catalog has now. */
+  public void follow(SchemaHistory schemas) {
+    engine.follow(schemas);
+    // The defaults of searches change within a version.
+    searches.forget();
   }
 
   @Override
@@ -226,9 +236,10 @@ public abstract sealed class LocalShard implements ShardAccess
   }
 
   @Override
-  public BatchScan scanDisplaced(PendingCommit commit, BufferAllocator allocator) {
+  public BatchScan scanDisplaced(
+      PendingCommit commit, SchemaVersion schema, BufferAllocator allocator) {
     awaitObserved();
-    return engine.scanDisplaced(commit, allocator);
+    return engine.scanDisplaced(commit, schema, allocator);
   }
 
   @Override
@@ -272,6 +283,7 @@ public abstract sealed class LocalShard implements ShardAccess
 
   /** Takes no more writes and finishes those under way. */
   public void closeWrites() {
+    engine.schemas().abandon(CloseReason.CLOSED);
     writes.close(CloseReason.CLOSED);
   }
 
@@ -293,6 +305,7 @@ public abstract sealed class LocalShard implements ShardAccess
   /** Closes it, with a reason for those who come too late. */
   public void close(CloseReason how) {
     ending = how;
+    engine.schemas().abandon(how);
     writer().end(how);
     writes.close(how);
     try {

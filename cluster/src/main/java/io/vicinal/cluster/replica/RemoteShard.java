@@ -1,10 +1,10 @@
 package io.vicinal.cluster.replica;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.leader.Freshness;
 import io.vicinal.cluster.leader.LeaderClient;
 import io.vicinal.cluster.leader.LeaderLocator;
@@ -78,7 +78,7 @@ public final class RemoteShard implements ShardAccess {
     this.reads =
         new RemoteShardReads(
             place,
-            schema(),
+            home.entry().schemas().current(),
             peers,
             home.context().loads(),
             home.context().memory(),
@@ -158,11 +158,6 @@ public final class RemoteShard implements ShardAccess {
   }
 
   @Override
-  public CollectionSchema schema() {
-    return home.entry().spec().schema();
-  }
-
-  @Override
   public WriteAccess writer() {
     return writer;
   }
@@ -199,8 +194,9 @@ public final class RemoteShard implements ShardAccess {
   }
 
   @Override
-  public BatchScan scanDisplaced(PendingCommit commit, BufferAllocator allocator) {
-    return reads.scanDisplaced(commit, allocator);
+  public BatchScan scanDisplaced(
+      PendingCommit commit, SchemaVersion schema, BufferAllocator allocator) {
+    return reads.scanDisplaced(commit, schema, allocator);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.vicinal.cluster.replica;
 
 import io.vicinal.api.WriteResult;
+import io.vicinal.cluster.node.Futures;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.PeerRequest.Kind;
 import io.vicinal.cluster.peer.SnapshotStep;
@@ -13,8 +14,10 @@ import io.vicinal.cluster.shard.Freeze;
 import io.vicinal.cluster.snapshot.SnapshotParticipant;
 import io.vicinal.cluster.transaction.SegmentAdmission;
 import io.vicinal.cluster.write.GroupCommit;
+import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.engine.collection.CollectionEngine;
 import io.vicinal.core.engine.write.BatchOutcome;
+import io.vicinal.core.engine.write.EntryBatchFormat;
 import io.vicinal.core.transaction.Step;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -88,6 +91,7 @@ record ShardLeader(
           PREPARE_SHARD,
           DISCARD_PREPARED,
           JOBS,
+          FOLLOW_CATALOG,
           PREPARE_SPLIT,
           DIVIDE,
           HAS_LOG ->
@@ -108,9 +112,11 @@ record ShardLeader(
 
   /** Every batch passes here before it is logged, however it came. */
   private void admit(Kind kind, ByteBuffer batch) {
-    engine.admission().checkMemory(batch);
+    int schemaId = EntryBatchFormat.schemaId(batch);
+    awaitSchema(schemaId);
+    engine.admission().checkMemory(batch, schemaId);
     if (kind != Kind.WRITE) {
-      engine.admission().checkPatches(batch);
+      engine.admission().checkPatches(batch, schemaId);
     }
   }
 
@@ -119,8 +125,17 @@ record ShardLeader(
     if (step instanceof Step.Stage stage
         && stage.segmentFile().isEmpty()
         && stage.content().hasRemaining()) {
-      engine.admission().checkMemory(stage.content());
-      engine.admission().checkPatches(stage.content());
+      int schemaId = stage.header().schemaId();
+      awaitSchema(schemaId);
+      engine.admission().checkMemory(stage.content(), schemaId);
+      engine.admission().checkPatches(stage.content(), schemaId);
+    }
+  }
+
+  /** Waits a while for a schema that another node has heard of first. */
+  void awaitSchema(int id) {
+    if (!engine.schemas().history().has(id)) {
+      FutureValue.of(Futures.inTime(engine.schemas().known(id), "schema " + id + " of " + name));
     }
   }
 

@@ -135,7 +135,7 @@ public record ShardLocation(
   CollectionEngine openEngine() {
     CollectionEngine engine =
         CollectionEngine.open(
-            directory(), entry.spec().schema(), context.engineOptions(), context.memory());
+            directory(), entry.schemas(), context.engineOptions(), context.memory());
     // The number of a snapshot is the sum over its shards, of which one has the base.
     engine.snapshots().numberFrom(shard == 0 ? entry.splits().sequenceBase() : 0);
     return engine;

@@ -1,8 +1,10 @@
 package io.vicinal.cluster.replica;
 
+import io.vicinal.cluster.node.Futures;
 import io.vicinal.cluster.raft.LogEvidence;
 import io.vicinal.cluster.raft.ReplicatedLog;
 import io.vicinal.cluster.raft.ReplicatedLogs;
+import io.vicinal.core.engine.KnownSchemas;
 import io.vicinal.core.engine.collection.CollectionEngine;
 import io.vicinal.core.engine.collection.EngineOptions;
 import java.util.Set;
@@ -28,6 +30,11 @@ public enum ShardMode {
       LogEvidence evidence = LogEvidence.of(machine);
       (home.context().begun().contains(home.group()) ? evidence.begun() : evidence)
           .requireLog(home.group(), onDisk, home.name(), home.location());
+    }
+
+    @Override
+    void awaitSchema(KnownSchemas schemas, int id, String shard) {
+      // The catalog had it before any entry named it.
     }
 
     @Override
@@ -63,6 +70,13 @@ public enum ShardMode {
     }
 
     @Override
+    void awaitSchema(KnownSchemas schemas, int id, String shard) {
+      if (!schemas.history().has(id)) {
+        Futures.await(schemas.known(id), "schema " + id + " of " + shard);
+      }
+    }
+
+    @Override
     LocalShard create(OpenReplica replica) {
       return new ReplicatedShard(replica);
     }
@@ -94,7 +108,7 @@ public enum ShardMode {
       HighWaterMark mark = HighWaterMark.open(home.directory(), home.group());
       ShardStateMachine machine =
           new ShardStateMachine(
-              home.name(), engine, home.context().memory().allocator(), mark, lacking);
+              home.name(), engine, home.context().memory().allocator(), mark, lacking, this);
       requireLog(home, machine, onDisk);
       ReplicatedLog log = logs.open(home.log(), machine);
       LocalShard shard = create(new OpenReplica(home, engine, machine, log, mark, logs.peers()));
@@ -113,6 +127,9 @@ public enum ShardMode {
 
   /** Refuses a shard whose log is gone. */
   abstract void requireLog(ShardLocation home, ShardStateMachine machine, Set<UUID> onDisk);
+
+  /** Waits until the catalog of this node has a schema that an entry of a shard's log names. */
+  abstract void awaitSchema(KnownSchemas schemas, int id, String shard);
 
   abstract LocalShard create(OpenReplica replica);
 }

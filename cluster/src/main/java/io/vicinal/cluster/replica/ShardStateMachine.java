@@ -1,7 +1,6 @@
 package io.vicinal.cluster.replica;
 
 import io.vicinal.api.Snapshot;
-import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.raft.ReplicatedStateMachine;
 import io.vicinal.cluster.raft.entry.EntrySlices;
 import io.vicinal.cluster.raft.entry.EntryType;
@@ -16,6 +15,10 @@ import io.vicinal.core.engine.write.EntryBatch;
 import io.vicinal.core.engine.write.EntryBatchFormat;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.log.LogPosition;
+import io.vicinal.core.transaction.CommitDecision;
+import io.vicinal.core.transaction.HeldBatch;
+import io.vicinal.core.transaction.Step;
+import io.vicinal.core.transaction.StepOutcome;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,7 +28,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.arrow.memory.BufferAllocator;
-import org.apache.arrow.vector.types.pojo.Schema;
 
 /**
  * The records of a shard, changed by the entries of its log. The position of its manifest is that
@@ -42,7 +44,7 @@ final class ShardStateMachine implements ReplicatedStateMachine {
 
   private final String name;
   private final CollectionEngine engine;
-  private final List<Schema> schemas;
+  private final ShardMode mode;
   private final BufferAllocator allocator;
   private final HighWaterMark mark;
   private final Consumer<String> lacking;
@@ -61,10 +63,11 @@ final class ShardStateMachine implements ReplicatedStateMachine {
       CollectionEngine engine,
       BufferAllocator allocator,
       HighWaterMark mark,
-      Consumer<String> lacking) {
+      Consumer<String> lacking,
+      ShardMode mode) {
     this.name = name;
     this.engine = engine;
-    this.schemas = WriteBatches.of(engine.schema()).schemas();
+    this.mode = mode;
     this.allocator = allocator;
     this.mark = mark;
     this.lacking = lacking;
@@ -75,7 +78,9 @@ final class ShardStateMachine implements ReplicatedStateMachine {
   public ByteBuffer apply(LogPosition position, ByteBuffer bytes) {
     String location = name + ", entry " + position.sequenceNumber();
     LogEntry entry = LogEntry.decode(bytes, location);
-    boolean isFile = entry.type() == EntryType.STAGE && engine.schema().hasMutablePartitionKey();
+    boolean isFile =
+        entry.type() == EntryType.STAGE
+            && engine.schemas().history().current().schema().hasMutablePartitionKey();
     appliedBytes.addAndGet(Math.max(bytes.remaining(), isFile ? CHUNK_FILE_BYTES : 0));
     return apply(position, entry, location);
   }
@@ -98,7 +103,7 @@ final class ShardStateMachine implements ReplicatedStateMachine {
       }
       case STAGE, DECIDE, CLAIM, APPLY, FINISH -> {
         slices.clear();
-        yield StepEntries.result(engine.applyStep(position, StepEntries.decode(entry, location)));
+        yield StepEntries.result(step(position, StepEntries.decode(entry, location)));
       }
       case KEEP_SNAPSHOT ->
           keep(SnapshotEntries.named(entry, location), SnapshotEntries.position(entry, location));
@@ -106,6 +111,8 @@ final class ShardStateMachine implements ReplicatedStateMachine {
       case FREEZE -> freeze.freeze(FreezeEntries.split(entry, location));
       case THAW -> freeze.thaw(FreezeEntries.split(entry, location));
       case CREATE_COLLECTION,
+          ALTER_COLLECTION,
+          RENAME_COLLECTION,
           SPLIT,
           DROP_COLLECTION,
           CREATE_FEDERATION,
@@ -169,8 +176,7 @@ final class ShardStateMachine implements ReplicatedStateMachine {
     return SnapshotEntries.result(
         isTaken
             ? present.filter(each -> each.createdAt().equals(wanted.createdAt()))
-            : Optional.of(
-                engine.snapshots().create(wanted.name(), wanted.createdAt(), wanted.expiresAt())));
+            : Optional.of(engine.snapshots().create(wanted)));
   }
 
   /** Deletes a snapshot, unless there is another of its name by now. */
@@ -184,11 +190,23 @@ final class ShardStateMachine implements ReplicatedStateMachine {
     return SnapshotEntries.result(deleted ? Optional.of(wanted) : Optional.empty());
   }
 
+  private StepOutcome step(LogPosition position, Step step) {
+    if (step instanceof Step.Apply apply) {
+      for (CommitDecision decision : apply.decisions()) {
+        for (HeldBatch part : engine.transactions().held(decision.parts())) {
+          mode.awaitSchema(engine.schemas(), part.header().schemaId(), name);
+        }
+      }
+    }
+    return engine.applyStep(position, step);
+  }
+
   private ByteBuffer write(LogPosition position, LogEntry entry, String location) {
     List<EntryBatch> batches = new ArrayList<>(entry.parts().size());
     try {
       for (ByteBuffer part : entry.parts()) {
-        batches.add(EntryBatchFormat.decode(part, schemas, allocator, location));
+        mode.awaitSchema(engine.schemas(), EntryBatchFormat.schemaId(part), name);
+        batches.add(EntryBatchFormat.decode(part, engine.schemas(), allocator, location));
       }
       return WriteOutcomes.encode(engine.apply(position, batches));
     } finally {

@@ -56,7 +56,7 @@ public record ShardWriter(
     Kind kind = kind(batch);
     CompletableFuture<List<WriteResult>> written =
         kind == Kind.WRITE
-            ? writeAll(List.of(batch.changes()))
+            ? writeAll(List.of(batch.changes()), batch.schemaId())
             : write(kind, EntryBatchFormat.encode(batch));
     return written.thenApply(results -> results.get(0));
   }
@@ -70,11 +70,12 @@ public record ShardWriter(
   }
 
   @Override
-  public CompletableFuture<List<WriteResult>> writeLeading(List<VectorSchemaRoot> batches) {
+  public CompletableFuture<List<WriteResult>> writeLeading(
+      List<VectorSchemaRoot> batches, int schemaId) {
     requireOpen.run();
     return leader.knows(PeerRequest.WITH_WRITE_ALL)
-        ? writeAll(batches)
-        : inAgreedFormat(batches.get(0), first -> writeAll(List.of(first)));
+        ? writeAll(batches, schemaId)
+        : inAgreedFormat(batches.get(0), first -> writeAll(List.of(first), schemaId));
   }
 
   @Override
@@ -87,10 +88,12 @@ public record ShardWriter(
         : AbsentVectors.filledUp(batch, call);
   }
 
-  private CompletableFuture<List<WriteResult>> writeAll(List<VectorSchemaRoot> batches) {
+  private CompletableFuture<List<WriteResult>> writeAll(
+      List<VectorSchemaRoot> batches, int schemaId) {
     return leader.knows(PeerRequest.WITH_WRITE_ALL)
-        ? write(Kind.WRITE_ALL, LogEntry.encodeWrites(batches))
-        : write(Kind.WRITE, EntryBatchFormat.encode(EntryBatch.of(batches.get(0))));
+        ? write(Kind.WRITE_ALL, LogEntry.encodeWrites(batches, schemaId))
+        : write(
+            Kind.WRITE, EntryBatchFormat.encode(EntryBatch.of(batches.get(0)).inSchema(schemaId)));
   }
 
   private CompletableFuture<List<WriteResult>> write(Kind kind, ByteBuffer body) {

@@ -80,12 +80,7 @@ final class StandaloneShard extends LocalShard {
 
     @Override
     public Snapshot create(Snapshot wanted) {
-      return frozen()
-          .whileThawed(
-              () ->
-                  engine()
-                      .snapshots()
-                      .create(wanted.name(), wanted.createdAt(), wanted.expiresAt()));
+      return frozen().whileThawed(() -> engine().snapshots().create(wanted));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.vicinal.cluster.search;
 
+import io.vicinal.api.internal.schema.SchemaRef;
 import io.vicinal.cluster.raft.ReplicatedLog;
 import io.vicinal.cluster.shard.ReplicaState;
 import io.vicinal.cluster.shard.SearchTrace;
@@ -17,6 +18,9 @@ public final class ReplicaSearches {
   /** Stands for the replica in the cache, and keeps nothing of it in memory. */
   private final Object identity = new Object();
 
+  /** The schema says which columns the names in a request mean. */
+  private record Scope(Object replica, SchemaRef schema) {}
+
   /**
    * The searches of the replica that has that log.
    *
@@ -33,11 +37,11 @@ public final class ReplicaSearches {
     if (trace.isReported()) {
       trace.answeredBy(node.map(name -> ReplicaState.of(name, log)).orElse(ReplicaState.ALONE));
     }
-    return cache.around(reader.openSearcher(), identity, trace);
+    return cache.around(reader.openSearcher(), new Scope(identity, reader.version().ref()), trace);
   }
 
   /** Frees its answers in the cache. */
   public void forget() {
-    cache.forget(identity);
+    cache.forget(key -> key instanceof Scope scope && scope.replica().equals(identity));
   }
 }

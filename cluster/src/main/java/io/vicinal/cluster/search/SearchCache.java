@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.function.Predicate;
 
 /**
  * What the replicas on this node answered to repeated searches, the least recently used evicted
@@ -133,9 +134,9 @@ public final class SearchCache {
     charged.set(bytes);
   }
 
-  /** Frees the answers of a replica that was closed. */
-  synchronized void forget(Object replica) {
-    answers.keySet().removeIf(key -> key.replica.equals(replica));
+  /** Frees the answers of a replica that was closed or altered. */
+  synchronized void forget(Predicate<Object> isOfReplica) {
+    answers.keySet().removeIf(key -> isOfReplica.test(key.replica));
     bytes = answers.values().stream().mapToLong(Answer::bytes).sum();
     charged.set(bytes);
   }

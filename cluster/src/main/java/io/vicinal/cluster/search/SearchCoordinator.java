@@ -11,6 +11,7 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.shard.ReadPoint;
 import io.vicinal.cluster.shard.SearchTrace;
 import io.vicinal.cluster.shard.ShardAccess;
@@ -40,6 +41,7 @@ import java.util.stream.Stream;
  * scatters, merges, and reports. Thread safe.
  *
  * @param spec of the collection
+ * @param version of that specification's schema
  * @param shards in their order
  * @param snapshot the reader of each shard, if a snapshot is read
  * @param asked the options of the caller; without any, only explained searches have a report
@@ -47,6 +49,7 @@ import java.util.stream.Stream;
  */
 public record SearchCoordinator(
     CollectionSpec spec,
+    SchemaVersion version,
     List<ShardAccess> shards,
     Optional<Function<ShardAccess, ShardReader>> snapshot,
     Optional<ReadOptions> asked,
@@ -157,10 +160,10 @@ public record SearchCoordinator(
         });
   }
 
-  private static <T> T whileOpen(
+  private <T> T whileOpen(
       List<ShardRead> reads, Function<ShardAccess, ShardReader> view, Supplier<T> search) {
     try {
-      reads.forEach(read -> read.open(view));
+      reads.forEach(read -> read.open(shard -> view.apply(shard).as(version)));
       return search.get();
     } finally {
       reads.forEach(ShardRead::close);

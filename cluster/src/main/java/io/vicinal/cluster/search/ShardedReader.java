@@ -16,6 +16,7 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.OrderedScan;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.placement.Placement;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.cluster.transaction.AtomicRead;
@@ -41,6 +42,7 @@ import org.apache.arrow.memory.BufferAllocator;
  * Reads one shard layout of a collection, or a snapshot of it. Reads of several shards see each
  * transaction whole. Thread safe.
  *
+ * @param version of that specification's schema
  * @param shards in their order; an element is replaced when its shard moves
  * @param sequenceBase the sequence numbers that earlier layouts used
  * @param snapshot that is read in place of the current records
@@ -49,6 +51,7 @@ import org.apache.arrow.memory.BufferAllocator;
  */
 public record ShardedReader(
     CollectionSpec spec,
+    SchemaVersion version,
     List<ShardAccess> shards,
     long sequenceBase,
     Optional<Snapshot> snapshot,
@@ -129,7 +132,7 @@ public record ShardedReader(
   /** The coordinator of searches, at the read level of the options. */
   public SearchCoordinator coordinator() {
     return new SearchCoordinator(
-        spec, shards, snapshot.map(chosen -> this::view), options, searchers);
+        spec, version, shards, snapshot.map(chosen -> this::view), options, searchers);
   }
 
   /** Scans all shards, between the same transactions. */
@@ -230,11 +233,12 @@ public record ShardedReader(
   private <T> T read(AtomicRead how, List<ShardAccess> some, Function<List<ShardReader>, T> read) {
     return snapshot.isPresent()
         ? read.apply(some.stream().map(this::view).toList())
-        : how.of(some, read);
+        : how.of(
+            some, readers -> read.apply(readers.stream().map(each -> each.as(version)).toList()));
   }
 
   private ShardReader view(ShardAccess shard) {
-    return snapshot.isPresent() ? shard.reader(snapshot.get()) : shard.reader();
+    return (snapshot.isPresent() ? shard.reader(snapshot.get()) : shard.reader()).as(version);
   }
 
   private ShardReader reader(int shard) {

@@ -1,10 +1,10 @@
 package io.vicinal.cluster.shard;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.collection.ShardReader;
 import io.vicinal.core.engine.search.ShardSearcher;
@@ -18,10 +18,8 @@ import org.apache.arrow.memory.BufferAllocator;
 
 /** A shard of a collection, on this node or on others. Thread safe. */
 public interface ShardAccess {
-  /** The schema of its collection. */
-  CollectionSchema schema();
 
-  /** Reads of the records as they are at each call. */
+  /** Reads of the records as they are at each call; {@link ShardReader#as} names their schema. */
   ShardReader reader();
 
   /**
@@ -71,7 +69,7 @@ public interface ShardAccess {
   WriteAccess writer();
 
   /** The whole records that a commit would leave here with the partition key of another shard. */
-  BatchScan scanDisplaced(PendingCommit commit, BufferAllocator allocator);
+  BatchScan scanDisplaced(PendingCommit commit, SchemaVersion schema, BufferAllocator allocator);
 
   /** Its snapshots. */
   SnapshotAccess snapshots();

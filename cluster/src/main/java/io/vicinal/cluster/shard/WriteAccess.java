@@ -22,9 +22,10 @@ public interface WriteAccess {
    * Writes valid batches without patches and conditions as one entry, so all of them or none. While
    * a node of the cluster is too old for that, only the first is written. They are copied at once.
    *
+   * @param schemaId the version of the schema that they are in
    * @return what each did that was written
    */
-  CompletableFuture<List<WriteResult>> writeLeading(List<VectorSchemaRoot> batches);
+  CompletableFuture<List<WriteResult>> writeLeading(List<VectorSchemaRoot> batches, int schemaId);
 
   /**
    * Makes a call with a batch in the form that every node of the cluster can apply, or refuses a

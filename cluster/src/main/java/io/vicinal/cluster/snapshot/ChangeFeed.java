@@ -6,6 +6,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.placement.Placement;
 import io.vicinal.cluster.search.ChainedScan;
 import io.vicinal.cluster.search.ShardedScan;
@@ -22,9 +23,14 @@ import org.apache.arrow.memory.BufferAllocator;
  * The changes of a collection between two snapshots. Each shard compares its own parts of them.
  *
  * @param collection its name
+ * @param version of the schema that the changes are told in
  * @param shards in their order
  */
-public record ChangeFeed(String collection, List<ShardAccess> shards, ShardedSnapshots snapshots) {
+public record ChangeFeed(
+    String collection,
+    SchemaVersion version,
+    List<ShardAccess> shards,
+    ShardedSnapshots snapshots) {
   /** The rows are those of {@link ShardReader#scanChanges}. */
   public BatchScan scan(ChangeRange range, ChangeSelection selection, BufferAllocator target) {
     // Another node may have just made the later snapshot.
@@ -33,12 +39,13 @@ public record ChangeFeed(String collection, List<ShardAccess> shards, ShardedSna
     Optional<Snapshot> from = range.from().map(name -> named(name, kept));
     Snapshot to = named(range.to(), kept);
     from.ifPresent(earlier -> requireOrder(earlier, to));
-    CollectionSchema schema = shards.get(0).schema();
+    CollectionSchema schema = version.schema();
     if (!schema.hasMutablePartitionKey() || from.isEmpty() || shards.size() == 1) {
       return scanShards(from, to, selection, target);
     }
-    List<ShardReader> before = shards.stream().map(shard -> shard.reader(from.get())).toList();
-    List<ShardReader> after = shards.stream().map(shard -> shard.reader(to)).toList();
+    List<ShardReader> before =
+        shards.stream().map(shard -> shard.reader(from.get()).as(version)).toList();
+    List<ShardReader> after = shards.stream().map(shard -> shard.reader(to).as(version)).toList();
     BatchScan ofShards = scanShards(from, to, MovesAsUpdates.input(selection), target);
     return new MovesAsUpdates(ofShards, schema, selection, before, after, to, target);
   }
@@ -46,11 +53,11 @@ public record ChangeFeed(String collection, List<ShardAccess> shards, ShardedSna
   private BatchScan scanShards(
       Optional<Snapshot> from, Snapshot to, ChangeSelection selection, BufferAllocator target) {
     Stream<ShardAccess> asked =
-        ShardKeys.of(shards.get(0).schema()).areThoseOfIds()
+        ShardKeys.of(version.schema()).areThoseOfIds()
             ? Placement.overlapping(selection.part(), selection.parts(), shards.size()).stream()
                 .map(shards::get)
             : shards.stream();
-    List<ShardReader> readers = asked.map(shard -> shard.reader(to)).toList();
+    List<ShardReader> readers = asked.map(shard -> shard.reader(to).as(version)).toList();
     List<BatchScan> scans =
         ShardedScan.openAll(
             readers, reader -> reader.scanChanges(from, to, selection, target), BatchScan::close);

@@ -271,10 +271,7 @@ final class ConsistentSnapshot {
   }
 
   private CompletableFuture<Applied> send(Part part, Action action) {
-    Snapshot wanted = part.wanted;
-    Snapshot at =
-        new Snapshot(
-            wanted.name(), wanted.createdAt(), wanted.expiresAt(), 0, part.position.entry());
+    Snapshot at = part.wanted.withCounts(0, part.position.entry());
     SnapshotStep step =
         new SnapshotStep(
             action, id, leaseMillis, action == Action.KEEP ? SnapshotDocument.of(at) : null);

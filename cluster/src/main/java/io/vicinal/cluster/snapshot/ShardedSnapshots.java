@@ -6,6 +6,7 @@ import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.shard.LayoutEpoch;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.engine.collection.EngineOptions;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class ShardedSnapshots {
   private static final Logger logger = LoggerFactory.getLogger(ShardedSnapshots.class);
 
-  private final String collection;
+  private final Supplier<CatalogEntry> entry;
   private final List<ShardAccess> shards;
   private final InstantSource clock;
   private final InstantSource expiryClock;
@@ -44,15 +45,16 @@ public final class ShardedSnapshots {
   /**
    * The snapshots of one shard layout, by the clocks of its engines.
    *
+   * @param entry has the collection's present name and schema
    * @param mayBeInProgress whether another node may still be adding to a part, at a given time
    */
   public ShardedSnapshots(
-      String collection,
+      Supplier<CatalogEntry> entry,
       List<ShardAccess> shards,
       EngineOptions engines,
       BiPredicate<Snapshot, Instant> mayBeInProgress,
       LayoutEpoch<ShardedSnapshots> epoch) {
-    this.collection = collection;
+    this.entry = entry;
     this.epoch = epoch;
     this.shards = shards;
     this.clock = engines.storage().clock();
@@ -65,7 +67,7 @@ public final class ShardedSnapshots {
    * for that.
    */
   public Snapshot create(String name, Optional<Duration> keepFor) {
-    epoch.requireNonePending(collection);
+    epoch.requireNonePending(collection());
     // Also of one shard, which may have decided a commit that it has not applied yet.
     return shards.get(0).snapshots().supportsSteps()
         ? createTogether(List.of(this), name, keepFor).get(0)
@@ -105,6 +107,10 @@ public final class ShardedSnapshots {
                 layout == this ? shard.snapshots().delete(part) : layout.deleteInherited(part));
   }
 
+  private String collection() {
+    return entry.get().spec().name();
+  }
+
   private ShardedSnapshots newest() {
     return epoch.next().map(ShardedSnapshots::newest).orElse(this);
   }
@@ -139,7 +145,13 @@ public final class ShardedSnapshots {
           ErrorCode.SNAPSHOT_EXISTS, "snapshot '" + name + "' exists already");
     }
     deleteLeftOver(name, expiryClock.instant());
-    return new Snapshot(name, Snapshot.momentAfter(present, now), expiresAt, 0, 0);
+    return new Snapshot(
+        name,
+        Snapshot.momentAfter(present, now),
+        expiresAt,
+        0,
+        0,
+        entry.get().schemas().current().id());
   }
 
   private Snapshot createInTurn(Snapshot wanted) {
@@ -230,7 +242,7 @@ public final class ShardedSnapshots {
 
   /** Reads every file of a snapshot. */
   public void verify(String name) {
-    Snapshot snapshot = choose(new SnapshotAddress(collection, name));
+    Snapshot snapshot = choose(new SnapshotAddress(collection(), name));
     shards.forEach(shard -> shard.snapshots().verify(snapshot));
   }
 
@@ -242,9 +254,9 @@ public final class ShardedSnapshots {
    *     not: then there is no such snapshot
    */
   public void delete(String name) {
-    epoch.requireNonePending(collection);
+    epoch.requireNonePending(collection());
     if (!deleteAllParts(name)) {
-      throw new SnapshotAddress(collection, name).unknown(list());
+      throw new SnapshotAddress(collection(), name).unknown(list());
     }
   }
 
@@ -296,6 +308,7 @@ public final class ShardedSnapshots {
         first.createdAt(),
         first.expiresAt(),
         parts.stream().mapToLong(Snapshot::records).sum(),
-        parts.stream().mapToLong(Snapshot::sequenceNumber).sum());
+        parts.stream().mapToLong(Snapshot::sequenceNumber).sum(),
+        parts.stream().mapToInt(Snapshot::schemaId).max().orElseThrow());
   }
 }

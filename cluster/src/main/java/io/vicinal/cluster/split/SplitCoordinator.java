@@ -15,8 +15,8 @@ import io.vicinal.cluster.raft.entry.SplitStep;
 import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.catalog.CatalogEntry;
-import io.vicinal.core.catalog.SchemaChange;
 import io.vicinal.core.catalog.ShardLayout;
+import io.vicinal.core.catalog.SplitAlteration;
 import io.vicinal.core.engine.FutureValue;
 import java.time.Duration;
 import java.util.Optional;
@@ -30,11 +30,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Splits the shards of collections, and changes schemas by a split into as many shards as there
- * are. The node that is asked enters the split in the catalog and makes a {@link SplitAttempt}, and
- * cancels the split if that fails. Nothing depends on that node: the leader of the metadata does
- * the same for every pending split, and the leader of a shard thaws it when its split is pending no
- * more. Thread safe.
+ * Splits the shards of collections, and makes a {@link SplitAlteration} by a split into as many
+ * shards as there are. The node that is asked enters the split in the catalog and makes a {@link
+ * SplitAttempt}, and cancels the split if that fails. Nothing depends on that node: the leader of
+ * the metadata does the same for every pending split, and the leader of a shard thaws it when its
+ * split is pending no more. Thread safe.
  */
 public final class SplitCoordinator implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(SplitCoordinator.class);
@@ -75,37 +75,47 @@ public final class SplitCoordinator implements AutoCloseable {
       return;
     }
     requireMultiple(entry.spec(), shards);
-    if (!split(entry, shards, SchemaChange.NONE)) {
+    if (!split(entry, shards, SplitAlteration.NONE)) {
       throw busy(name);
     }
   }
 
   /**
    * Makes the change that a function finds for a collection. The log of the metadata takes it only
-   * for the entry that it was found for, since every split gives a collection a new number. If
-   * another alteration comes first, the function is asked again when that has ended.
+   * for the number and the schema that it was found for. If another alteration comes first, the
+   * function is asked again when that has ended.
    */
-  public void alter(String name, Function<CollectionSpec, SchemaChange> next) {
+  public void alter(String name, Function<CatalogEntry, SplitAlteration> next) {
     SnapshotAddress.requireCollection(name);
     long start = System.nanoTime();
-    do {
-      CatalogEntry entry = lifecycle.latest(name);
-      SchemaChange change = next.apply(entry.spec());
-      if (change.equals(SchemaChange.NONE) || split(entry, entry.spec().shards(), change)) {
+    for (CatalogEntry entry = lifecycle.latest(name); ; entry = afterAlteration(entry, start)) {
+      SplitAlteration change = next.apply(entry);
+      if (change.equals(SplitAlteration.NONE) || split(entry, entry.spec().shards(), change)) {
         return;
       }
-      if (!awaitAlteration(entry, start)) {
-        break;
-      }
-    } while (isInTime(start));
-    throw busy(name);
+    }
+  }
+
+  /**
+   * What the catalog has when the alteration that overtook one has ended.
+   *
+   * @param start of the first attempt, as of {@link System#nanoTime}
+   * @throws VicinalException {@link ErrorCode#UNAVAILABLE} if the shards are moved or split
+   *     instead, or it takes too long
+   */
+  public CatalogEntry afterAlteration(CatalogEntry overtaken, long start) {
+    if (!awaitAlteration(overtaken, start) || !isInTime(start)) {
+      throw busy(overtaken.spec().name());
+    }
+    return lifecycle.latest(overtaken.spec().name());
   }
 
   /** Waits while a collection is altered; false if it is moved or split instead. */
   private boolean awaitAlteration(CatalogEntry overtaken, long start) {
     CatalogEntry now = lifecycle.latest(overtaken.spec().name());
-    if (now.splits().change().equals(SchemaChange.NONE)) {
-      return now.id() != overtaken.id();
+    if (now.splits().change().equals(SplitAlteration.NONE)) {
+      return now.id() != overtaken.id()
+          || !now.schemas().current().isIdenticalTo(overtaken.schemas().current());
     }
     Optional<ShardLayout> pending = now.splits().pending();
     while (isInTime(start)
@@ -132,7 +142,7 @@ public final class SplitCoordinator implements AutoCloseable {
    *
    * @return false if it cannot begin, since the collection changes or has changed
    */
-  private boolean split(CatalogEntry entry, int shards, SchemaChange change) {
+  private boolean split(CatalogEntry entry, int shards, SplitAlteration change) {
     String name = entry.spec().name();
     Optional<ShardLayout> begun =
         entry
@@ -143,7 +153,8 @@ public final class SplitCoordinator implements AutoCloseable {
     underWay.add(target.uuid());
     try {
       if (begun.isEmpty()
-          && metadata.split(SplitStep.begin(entry.id(), target).with(change))
+          && metadata.split(
+                  SplitStep.begin(entry.id(), target).with(change, entry.schemas().current()))
               != MetadataResult.DONE) {
         return false;
       }

@@ -4,6 +4,8 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.collection.OpenCollection;
 import io.vicinal.cluster.collection.OpenCollections;
@@ -139,7 +141,7 @@ public final class SplitParticipant implements AutoCloseable {
     if (!entry.splits().isPending(target.uuid())) {
       throw notPending(target.uuid());
     }
-    CollectionSchema next = entry.splits().change().applyTo(entry.spec().schema());
+    SchemaHistory next = entry.splits().change().applyTo(entry.schemas());
     UUID draft = UUID.randomUUID();
     try {
       for (ShardLocation home :
@@ -168,7 +170,7 @@ public final class SplitParticipant implements AutoCloseable {
       ShardLocation home,
       LocalShard shard,
       ShardLayout target,
-      CollectionSchema next,
+      SchemaHistory next,
       StorageDirectory draft) {
     if (!shard.frozen().isSettledFor(target.uuid())) {
       throw notPending(target.uuid());
@@ -179,16 +181,20 @@ public final class SplitParticipant implements AutoCloseable {
             .map(child -> draft.subdirectory(ShardLocation.PREFIX + child))
             .toList();
     shard.engine().divideState(children, key -> Placement.child(key, before, target.shards()));
-    CollectionSchema present = home.entry().spec().schema();
-    if (!next.continues(present)) {
-      children.forEach(child -> requireNoOtherColumns(child, next));
+    SchemaHistory present = home.entry().schemas();
+    CollectionSchema schema = next.current().schema();
+    if (!schema.continues(present.current().schema())) {
+      SchemaVersion reverted = present.current().revertedTo(schema);
+      children.forEach(child -> requireNoOtherColumns(child, present, reverted));
     }
   }
 
   /** An alteration is taken back. The new shard has all segments, also those of snapshots. */
-  private static void requireNoOtherColumns(StorageDirectory child, CollectionSchema next) {
+  private static void requireNoOtherColumns(
+      StorageDirectory child, SchemaHistory present, SchemaVersion reverted) {
     for (String segment : child.subdirectories()) {
-      List<String> used = SegmentSchema.surplusColumns(child.subdirectory(segment), next);
+      List<String> used =
+          SegmentSchema.surplusColumns(child.subdirectory(segment), present, reverted);
       if (!used.isEmpty()) {
         throw new VicinalException(
             ErrorCode.CONDITION_FAILED,

@@ -9,8 +9,10 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.shard.ShardAccess;
+import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.segment.Keys;
 import io.vicinal.core.transaction.Conflict;
@@ -27,6 +29,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -45,13 +48,13 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  * <p>The lock is a staged part, so it expires as any other does, and a commit that names an expired
  * lock is refused.
  */
-final class ExclusiveCommits {
+public final class ExclusiveCommits {
   /** A holder that dies stops all writes for so long. A commit that needs longer starts again. */
   private static final Duration FIRST_LEASE = Duration.ofSeconds(10);
 
   private static final Duration LAST_LEASE = FIRST_LEASE.multipliedBy(16);
 
-  private final CollectionSpec spec;
+  private final Supplier<CatalogEntry> entry;
   private final TwoPhaseCommit commits;
 
   /** Callers on this node queue here, so that only one of them polls the log. */
@@ -70,8 +73,9 @@ final class ExclusiveCommits {
       List<RecordId> absent,
       Function<List<UUID>, Step.Request> decision) {}
 
-  ExclusiveCommits(CollectionSpec spec, TwoPhaseCommit commits) {
-    this.spec = spec;
+  /** For one layout of a collection, whose records move in the schema that is current by then. */
+  public ExclusiveCommits(Supplier<CatalogEntry> entry, TwoPhaseCommit commits) {
+    this.entry = entry;
     this.commits = commits;
   }
 
@@ -117,7 +121,7 @@ final class ExclusiveCommits {
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,
           "a commit to collection '%s' took too long and had no effect; move fewer records at once"
-              .formatted(spec.name()));
+              .formatted(entry.get().spec().name()));
     } finally {
       turn.release();
     }
@@ -169,7 +173,8 @@ final class ExclusiveCommits {
       return;
     }
     for (ShardAccess shard : commits.shards()) {
-      List<VectorRecord> found = shard.reader().get(ids, Projection.ID_ONLY);
+      List<VectorRecord> found =
+          shard.reader().as(entry.get().schemas().current()).get(ids, Projection.ID_ONLY);
       if (!found.isEmpty()) {
         throw exists(found.get(0).id());
       }
@@ -178,17 +183,21 @@ final class ExclusiveCommits {
 
   /** Says how many records there are. */
   private long stageDisplaced(Request request, Consumer<UUID> staged, BufferAllocator allocator) {
+    CatalogEntry present = entry.get();
+    CollectionSpec spec = present.spec();
+    SchemaVersion schema = present.schemas().current();
     long records = 0;
     for (int shard = 0; shard < spec.shards(); shard++) {
       PendingCommit commit =
           new PendingCommit(request.mode(), request.parts(), shard, spec.shards());
-      try (BatchScan displaced = commits.shards().get(shard).scanDisplaced(commit, allocator)) {
+      try (BatchScan displaced =
+          commits.shards().get(shard).scanDisplaced(commit, schema, allocator)) {
         while (displaced.loadNext()) {
           try (VectorSchemaRoot upserts =
               WriteBatches.of(spec.schema()).conform(displaced.root(), allocator)) {
             // The caller has kept to the limit of a commit, and cannot know of these.
             StagedBatch batch = StagedBatch.of(upserts, spec, allocator).counting(0);
-            staged.accept(commits.stage(UUID.randomUUID(), batch, LAST_LEASE).id());
+            staged.accept(commits.stage(UUID.randomUUID(), batch, schema.id(), LAST_LEASE).id());
             records += upserts.getRowCount();
           }
         }

@@ -56,6 +56,7 @@ public final class ShardedStaging implements Staging {
   private static final int EVICTED_AT_ONCE = 16_384;
 
   private final CollectionSpec spec;
+  private final int schemaId;
   private final TwoPhaseCommit commits;
   private final ExclusiveCommits exclusive;
   private final BatchValidator validator;
@@ -64,16 +65,24 @@ public final class ShardedStaging implements Staging {
   private final LayoutEpoch<ShardedStaging> epoch;
   private final Supplier<UUID> newIds;
 
-  /** With a directory for segments that are not verified yet. */
+  /**
+   * Stages in one version of the schema.
+   *
+   * @param schemaId the version of that specification's schema
+   * @param directory for segments that are not verified yet
+   */
   public ShardedStaging(
       CollectionSpec spec,
+      int schemaId,
       TwoPhaseCommit commits,
+      ExclusiveCommits exclusive,
       StorageDirectory directory,
       DatabaseMemory memory,
       LayoutEpoch<ShardedStaging> epoch) {
     this.spec = spec;
+    this.schemaId = schemaId;
     this.commits = commits;
-    this.exclusive = new ExclusiveCommits(spec, commits);
+    this.exclusive = exclusive;
     this.validator = new BatchValidator(spec.schema());
     this.directory = directory;
     this.memory = memory;
@@ -83,6 +92,7 @@ public final class ShardedStaging implements Staging {
 
   private ShardedStaging(ShardedStaging layout, Supplier<UUID> newIds) {
     this.spec = layout.spec;
+    this.schemaId = layout.schemaId;
     this.commits = layout.commits;
     this.exclusive = layout.exclusive;
     this.validator = layout.validator;
@@ -125,7 +135,7 @@ public final class ShardedStaging implements Staging {
   }
 
   private StagedPart stageInNewest(VectorSchemaRoot batch, Duration keepFor) {
-    // It may be from before the layout's last attributes.
+    // A split may have changed the columns.
     return follow(
         layout ->
             layout.spec.schema().equals(spec.schema())
@@ -155,7 +165,7 @@ public final class ShardedStaging implements Staging {
   private StagedPart stageValid(EntryBatch batch, Duration keepFor) {
     StagedBatch staged = withMemory(allocator -> StagedBatch.of(batch.changes(), spec, allocator));
     return commits.stage(
-        newIds.get(), batch.guard().map(staged::guardedBy).orElse(staged), keepFor);
+        newIds.get(), batch.guard().map(staged::guardedBy).orElse(staged), schemaId, keepFor);
   }
 
   @Override
@@ -182,7 +192,7 @@ public final class ShardedStaging implements Staging {
     try (SegmentUpload upload = SegmentUpload.begin(directory)) {
       sender.accept(upload);
       SegmentUpload.Verified segment = withMemory(allocator -> upload.verify(spec, allocator));
-      return commits.stageSegment(newIds.get(), segment, evictions(segment), keepFor);
+      return commits.stageSegment(newIds.get(), segment, evictions(segment), schemaId, keepFor);
     }
   }
 

@@ -70,10 +70,16 @@ public final class TwoPhaseCommit {
   }
 
   /** Stages a batch of changes under a new id. */
-  StagedPart stage(UUID id, StagedBatch batch, Duration keepFor) {
+  StagedPart stage(UUID id, StagedBatch batch, int schemaId, Duration keepFor) {
     StagedBatchHeader header =
         new StagedBatchHeader(
-            id, keepFor.plus(allowance(batch.bytes())), batch.changeBytes(), 0, true, batch.role());
+            id,
+            keepFor.plus(allowance(batch.bytes())),
+            batch.changeBytes(),
+            0,
+            true,
+            batch.role(),
+            schemaId);
     Map<Integer, ByteBuffer> firstRound = new TreeMap<>(batch.rounds().get(0));
     return stage(
         header,
@@ -105,10 +111,18 @@ public final class TwoPhaseCommit {
       UUID id,
       SegmentUpload.Verified segment,
       Stream<Map<Integer, ByteBuffer>> evictions,
+      int schemaId,
       Duration keepFor) {
     long bytes = segment.directory().list().stream().mapToLong(segment.directory()::length).sum();
     StagedBatchHeader header =
-        new StagedBatchHeader(id, keepFor.plus(allowance(bytes)), 0, segment.heapBytes(), true);
+        new StagedBatchHeader(
+            id,
+            keepFor.plus(allowance(bytes)),
+            0,
+            segment.heapBytes(),
+            true,
+            StagedBatchHeader.Role.PLAIN,
+            schemaId);
     return stage(
         header,
         NOTHING,
@@ -160,7 +174,7 @@ public final class TwoPhaseCommit {
    */
   void lock(UUID id, Duration lease) {
     StagedBatchHeader header =
-        new StagedBatchHeader(id, lease, 0, 0, true, StagedBatchHeader.Role.LOCK);
+        new StagedBatchHeader(id, lease, 0, 0, true, StagedBatchHeader.Role.LOCK, 0);
     try {
       List<CommitDecision> earlier =
           whenUnlocked(new Step.Stage(header, Optional.empty(), NOTHING)).unfinished();

@@ -30,6 +30,7 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  */
 public final class ShardedWriter {
   private final CollectionSpec spec;
+  private final int schemaId;
   private final List<ShardAccess> shards;
   private final DatabaseMemory memory;
   private final LayoutEpoch<ShardedWriter> epoch;
@@ -40,16 +41,19 @@ public final class ShardedWriter {
   /**
    * The writer of a layout.
    *
+   * @param schemaId the version of that specification's schema, in which batches are logged
    * @param shards in their order; an element is replaced when its shard moves
    * @param commitAcrossShards runs both phases of a commit of one batch
    */
   public ShardedWriter(
       CollectionSpec spec,
+      int schemaId,
       List<ShardAccess> shards,
       DatabaseMemory memory,
       LayoutEpoch<ShardedWriter> epoch,
       Function<EntryBatch, WriteResult> commitAcrossShards) {
     this.spec = spec;
+    this.schemaId = schemaId;
     this.shards = shards;
     this.memory = memory;
     this.epoch = epoch;
@@ -100,7 +104,7 @@ public final class ShardedWriter {
     return layout.spec.schema().equals(spec.schema());
   }
 
-  /** A newer layout may have attributes that the batch lacks. */
+  /** A split may have changed the columns; see {@link io.vicinal.core.catalog.SplitAlteration}. */
   private WriteResult submitTo(
       ShardedWriter layout, VectorSchemaRoot batch, Function<VectorSchemaRoot, EntryBatch> entry) {
     return hasSameSchema(layout)
@@ -134,7 +138,7 @@ public final class ShardedWriter {
             : List.of();
     if (!together.isEmpty()) {
       try {
-        return FutureValue.of(shards.get(0).writer().writeLeading(together));
+        return FutureValue.of(shards.get(0).writer().writeLeading(together, schemaId));
       } catch (VicinalException e) {
         // There may be memory for the first alone, or it may only delete.
         if (e.code() != ErrorCode.OVERLOADED) {
@@ -164,7 +168,7 @@ public final class ShardedWriter {
     return shards
         .get(0)
         .writer()
-        .inAgreedFormat(batch.changes(), agreed -> route(batch.with(agreed)));
+        .inAgreedFormat(batch.changes(), agreed -> route(batch.with(agreed).inSchema(schemaId)));
   }
 
   private WriteResult route(EntryBatch batch) {

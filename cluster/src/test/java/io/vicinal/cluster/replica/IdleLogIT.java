@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.arrow.BatchMessages;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.Points;
@@ -38,10 +39,13 @@ class IdleLogIT {
   private final RootAllocator allocator = new RootAllocator();
   private final CollectionEngine engine =
       CollectionEngine.open(
-          FaultyDirectory.create(), Points.SCHEMA, EngineOptions.singleThreaded(), allocator);
+          FaultyDirectory.create(),
+          SchemaHistory.of(Points.SCHEMA),
+          EngineOptions.singleThreaded(),
+          allocator);
   private final HighWaterMark mark = HighWaterMark.open(FaultyDirectory.create(), GROUP.id());
   private final ShardStateMachine machine =
-      new ShardStateMachine("points", engine, allocator, mark, leader -> {});
+      new ShardStateMachine("points", engine, allocator, mark, leader -> {}, ShardMode.REPLICATED);
 
   @AfterEach
   void close() {

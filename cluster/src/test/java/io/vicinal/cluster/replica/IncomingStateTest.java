@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.Points;
 import io.vicinal.cluster.peer.OfferedState;
@@ -176,7 +177,8 @@ class IncomingStateTest {
     List<Mutation> record = List.of(new Mutation.Upsert(Points.point(entry)));
     try (BufferAllocator allocator = new RootAllocator();
         CollectionEngine engine =
-            CollectionEngine.open(files, Points.SCHEMA, EngineOptions.singleThreaded(), allocator);
+            CollectionEngine.open(
+                files, SchemaHistory.of(Points.SCHEMA), EngineOptions.singleThreaded(), allocator);
         VectorSchemaRoot batch = WriteBatches.of(Points.SCHEMA).encode(record, allocator)) {
       long before = engine.durableSequence();
       if (entry > 0) {

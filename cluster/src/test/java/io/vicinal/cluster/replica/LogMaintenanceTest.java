@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.arrow.BatchMessages;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.Points;
@@ -31,14 +32,18 @@ class LogMaintenanceTest {
   private final RootAllocator allocator = new RootAllocator();
   private final CollectionEngine engine =
       CollectionEngine.open(
-          FaultyDirectory.create(), Points.SCHEMA, EngineOptions.singleThreaded(), allocator);
+          FaultyDirectory.create(),
+          SchemaHistory.of(Points.SCHEMA),
+          EngineOptions.singleThreaded(),
+          allocator);
   private final ShardStateMachine machine =
       new ShardStateMachine(
           "points",
           engine,
           allocator,
           HighWaterMark.open(FaultyDirectory.create(), new UUID(0, 1)),
-          leader -> {});
+          leader -> {},
+          ShardMode.REPLICATED);
   private final SimulatedReplicatedLog log =
       SimulatedReplicatedLogs.create().open(new UUID(0, 1), "points", machine);
   private final LogMaintenance maintenance =

@@ -342,6 +342,7 @@ final class SimulatedNode {
         yield ByteBuffer.allocate(0);
       }
       case SUBMIT,
+          FOLLOW_CATALOG,
           WRITE,
           WRITE_ALL,
           WRITE_CONDITIONALLY,

@@ -208,6 +208,7 @@ class CoordinatedSearchTest {
     SearchCoordinator coordinator =
         new SearchCoordinator(
             points.spec(),
+            Layouts.of(points).schemas().current(),
             List.of(Layouts.shards(points).get(0), lostBeforeAnyCommit()),
             Optional.empty(),
             Optional.of(ReadOptions.DEFAULT.allowingPartial()),
@@ -285,6 +286,7 @@ class CoordinatedSearchTest {
     AtomicInteger handed = new AtomicInteger();
     return new SearchCoordinator(
             points.spec(),
+            Layouts.of(points).schemas().current(),
             Layouts.shards(points),
             Optional.empty(),
             Optional.of(options.withShardTimeout(Duration.ofMillis(1))),

@@ -15,6 +15,7 @@ import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.SimulatedDatabase;
 import io.vicinal.cluster.TestCluster;
 import io.vicinal.cluster.raft.SimulatedReplicatedLogs;
+import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.transaction.Step;
 import io.vicinal.core.transaction.TransactionState;
 import java.time.Duration;
@@ -54,7 +55,8 @@ class ExclusiveCommitsTest {
 
       WriteResult result =
           new ExclusiveCommits(
-                  points.spec(), new TwoPhaseCommit("points", Layouts.shards(points), 0))
+                  () -> new CatalogEntry(1, points.uuid(), points.spec()),
+                  new TwoPhaseCommit("points", Layouts.shards(points), 0))
               .commit(
                   new ExclusiveCommits.Request(CommitMode.APPEND, List.of(part), List.of(), late),
                   database.allocator());

@@ -68,6 +68,8 @@ class GroupCommitTest {
               : write(position, LogEntry.decode(whole, "sizes"));
         }
         case CREATE_COLLECTION,
+            ALTER_COLLECTION,
+            RENAME_COLLECTION,
             DROP_COLLECTION,
             CREATE_FEDERATION,
             DROP_FEDERATION,

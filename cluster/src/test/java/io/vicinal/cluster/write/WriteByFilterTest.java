@@ -71,7 +71,7 @@ class WriteByFilterTest {
         filter,
         batch -> {
           points.write(batch.isEmpty() ? List.of() : other);
-          return Layouts.of(points).writer().write(batch, WriteGuard.of(filter));
+          return Layouts.of(points).writer(0).write(batch, WriteGuard.of(filter));
         });
   }
 

@@ -5,6 +5,7 @@ import io.vicinal.core.memory.MemoryBudget;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,27 @@ public final class AttributeIndexes {
 
   private boolean closed;
 
+  /** Has the indexes of the columns that pass {@link #isShared}. */
+  private final AttributeIndexes base;
+
+  private final Predicate<String> isShared;
+
+  /** Indexes that nothing has built yet. */
+  public AttributeIndexes() {
+    this.base = this;
+    this.isShared = column -> true;
+  }
+
+  private AttributeIndexes(AttributeIndexes base, Predicate<String> isShared) {
+    this.base = base;
+    this.isShared = isShared;
+  }
+
+  /** Indexes of the same rows in another schema, which uses these for its unchanged columns. */
+  public AttributeIndexes sharing(Predicate<String> isUnchanged) {
+    return new AttributeIndexes(this, isUnchanged);
+  }
+
   /**
    * The rows that have one of some keys in a field; empty while the field has no index. The call
    * counts towards one, and may build it.
@@ -34,14 +56,17 @@ public final class AttributeIndexes {
    */
   public Optional<Postings> find(
       IndexedField field, KeyRanges keys, RowKeys source, MemoryBudget budget) {
-    return index(field, budget).flatMap(index -> index.find(keys, source));
+    AttributeIndexes owner = isShared.test(field.reference().name()) ? base : this;
+    return owner.index(field, budget).flatMap(index -> index.find(keys, source));
   }
 
   /** As {@link #find}, for the rows in an order from a sort key on. */
   public SortedRows from(RecordOrder order, byte[] key, RowKeys source, MemoryBudget budget) {
+    AttributeIndexes owner =
+        order.columns().stream().map(RecordOrder.Column::name).allMatch(isShared) ? base : this;
     return source.rows() < LEAST_ROWS
         ? SortedRows.NONE
-        : index(order, budget).map(index -> index.from(key, source)).orElse(SortedRows.NONE);
+        : owner.index(order, budget).map(index -> index.from(key, source)).orElse(SortedRows.NONE);
   }
 
   private Optional<AttributeIndex> index(Record field, MemoryBudget budget) {

@@ -6,6 +6,8 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.core.catalog.SchemaJson;
 import io.vicinal.core.catalog.SpecJson;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.FormatVersions;
@@ -23,9 +25,14 @@ import java.util.Optional;
  * @param snapshot the snapshot; the copy stays when it expires
  * @param files all of them
  * @param addedBytes of the files that no other backup had
+ * @param schemas in which the files name their columns; for Vicinal's own use
  */
 public record Backup(
-    CollectionSpec spec, Snapshot snapshot, List<BackupFile> files, long addedBytes) {
+    CollectionSpec spec,
+    Snapshot snapshot,
+    List<BackupFile> files,
+    long addedBytes,
+    SchemaHistory schemas) {
   /** The document of a backup, written last: without it there is none. */
   static final String FILE = "backup.json";
 
@@ -34,6 +41,11 @@ public record Backup(
   /** Copies the list. */
   public Backup {
     files = List.copyOf(files);
+  }
+
+  /** A backup of a collection that has the columns it was created with. */
+  public Backup(CollectionSpec spec, Snapshot snapshot, List<BackupFile> files, long addedBytes) {
+    this(spec, snapshot, files, addedBytes, SchemaHistory.of(spec.schema()));
   }
 
   /** Its name, which is the snapshot's. */
@@ -66,7 +78,14 @@ public record Backup(
     json.put("records", snapshot.records());
     json.put("sequenceNumber", snapshot.sequenceNumber());
     json.put("addedBytes", addedBytes);
-    SpecJson.write(spec, json.putObject("collection").put("formatVersion", SpecJson.version(spec)));
+    if (snapshot.schemaId() > 0) {
+      json.put("schemaId", snapshot.schemaId());
+    }
+    ObjectNode collection = json.putObject("collection");
+    collection.put(
+        "formatVersion", schemas.hasEvolved() ? SpecJson.WITH_HISTORY : SpecJson.version(spec));
+    SpecJson.write(spec, collection);
+    SchemaJson.write(schemas, collection);
     ArrayNode list = json.putArray("files");
     files.forEach(file -> file.write(list.addObject()));
     return json;
@@ -85,16 +104,19 @@ public record Backup(
       collection.requireVersion(SpecJson.VERSIONS);
     }
     try {
+      CollectionSpec spec = SpecJson.read(collection.node());
       return new Backup(
-          SpecJson.read(collection.node()),
+          spec,
           new Snapshot(
               json.text("snapshot"),
               Instant.ofEpochMilli(json.number("createdAt")),
               Optional.empty(),
               json.number("records"),
-              json.number("sequenceNumber")),
+              json.number("sequenceNumber"),
+              Math.toIntExact(json.numberOr("schemaId", 0))),
           json.list("files").stream().map(BackupFile::read).toList(),
-          json.number("addedBytes"));
+          json.number("addedBytes"),
+          SchemaJson.read(collection.node(), spec.schema()));
     } catch (DamagedFileException e) {
       throw e;
     } catch (IllegalArgumentException | VicinalException e) {

@@ -5,6 +5,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.catalog.DataDirectory;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.encryption.KeyEncryptionKey;
@@ -149,6 +150,14 @@ public final class BackupStore implements AutoCloseable {
 
   /** As {@link #create}, part by part. */
   public Backup createFrom(CollectionSpec spec, Snapshot snapshot, Source source) {
+    return createFrom(spec, SchemaHistory.of(spec.schema()), snapshot, source);
+  }
+
+  /** As {@link #create}, part by part, of a collection that has had these schemas. */
+  public Backup createFrom(
+      CollectionSpec present, SchemaHistory history, Snapshot snapshot, Source source) {
+    SchemaHistory schemas = history.restoredTo(snapshot);
+    CollectionSpec spec = present.withSchema(schemas.current().schema());
     SnapshotAddress address = new SnapshotAddress(spec.name(), snapshot.name());
     progress().begin("backing up " + address);
     clusters().requireNone(snapshot.name());
@@ -160,7 +169,7 @@ public final class BackupStore implements AutoCloseable {
             List<BackupFile> files = new ArrayList<>();
             // The source reads the whole snapshot: who closes the store does not wait for that.
             source.forEachPart(part -> access.run(() -> files.addAll(copy(part, writer))));
-            Backup backup = new Backup(spec, snapshot, files, writer.addedBytes());
+            Backup backup = new Backup(spec, snapshot, files, writer.addedBytes(), schemas);
             access.run(() -> writer.commit(backup));
             return backup;
           } catch (RuntimeException e) {

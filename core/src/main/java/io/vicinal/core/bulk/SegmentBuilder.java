@@ -7,6 +7,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.Staging;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.write.RowGatherer;
 import io.vicinal.core.index.BuildOptions;
@@ -119,7 +120,7 @@ public final class SegmentBuilder implements AutoCloseable {
       BuildOptions options = BuildOptions.onCaller(() -> {}).with(executor, threads);
       new SegmentWriter(
               FileSystemDirectory.open(home),
-              spec.schema(),
+              SchemaVersion.first(spec.schema()),
               allocator,
               options,
               SegmentUpgrade.NEVER,

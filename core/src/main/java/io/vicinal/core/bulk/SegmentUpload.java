@@ -5,6 +5,7 @@ import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.segment.SegmentAssembly;
 import io.vicinal.core.segment.SegmentDescriptor;
@@ -106,7 +107,7 @@ public final class SegmentUpload implements AutoCloseable {
       return SegmentVerification.verify(
           home,
           ID,
-          assembly.finish(SegmentUpgrade.NEVER, spec.schema(), allocator),
+          assembly.finish(SegmentUpgrade.NEVER, SchemaVersion.first(spec.schema()), allocator),
           spec,
           allocator);
     } catch (VicinalException e) {

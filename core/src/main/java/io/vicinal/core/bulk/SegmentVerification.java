@@ -6,6 +6,7 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.index.IndexFault;
 import io.vicinal.core.io.FileChecksum;
@@ -45,7 +46,7 @@ final class SegmentVerification {
       FileChecksum descriptor,
       CollectionSpec spec,
       BufferAllocator allocator) {
-    SegmentFiles files = SegmentFiles.open(home, id, descriptor, spec.schema());
+    SegmentFiles files = SegmentFiles.open(home, id, descriptor, SchemaHistory.of(spec.schema()));
     // A replica of an earlier release would stop at it, and its added files are not verified here.
     require(
         files.descriptor().layout().isEmpty(),
@@ -60,8 +61,7 @@ final class SegmentVerification {
     SegmentRecords records = records(files, spec, allocator);
     int shard = records.shard();
     // Uploads are verified side by side, before anybody asks whether the heap has room for them.
-    SealedSegment segment =
-        SealedSegment.openMapped(home, id, descriptor, spec.schema(), allocator);
+    SealedSegment segment = SealedSegment.openMapped(files, descriptor, allocator);
     try {
       requireIndexes(files, segment.rows());
       return new SegmentUpload.Verified(

@@ -10,6 +10,7 @@ import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.manifest.ChecksummedJson;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -142,6 +143,18 @@ public final class Catalog {
     return content.entries();
   }
 
+  /** The collection of that number. */
+  public Optional<CatalogEntry> find(long id) {
+    return entries().stream().filter(entry -> entry.id() == id).findAny();
+  }
+
+  /** Whether a collection, a federation or an alias has that name. */
+  public boolean hasName(String name) {
+    return aliases().containsKey(name)
+        || entries().stream().anyMatch(entry -> entry.spec().name().equals(name))
+        || federations().stream().anyMatch(each -> each.spec().name().equals(name));
+  }
+
   /** The API keys of the node's cluster, the oldest first; an embedded database has none. */
   public List<ApiKey> apiKeys() {
     return content.keys();
@@ -240,6 +253,15 @@ public final class Catalog {
         content.withEntries(
             entries().stream().map(each -> each.id() == entry.id() ? entry : each).toList(),
             logEntry));
+  }
+
+  /** Gives a collection a free name, and has its aliases follow; otherwise as {@link #replace}. */
+  public void rename(CatalogEntry entry, String name, LogPosition logEntry) {
+    Map<String, String> aliases = new HashMap<>(aliases());
+    aliases.replaceAll((alias, target) -> target.equals(entry.spec().name()) ? name : target);
+    List<CatalogEntry> renamed =
+        entries().stream().map(each -> each.id() == entry.id() ? each.named(name) : each).toList();
+    write(content.withEntries(renamed, logEntry).withAliases(aliases, logEntry));
   }
 
   /** Removes a collection, durably; the caller deletes its directory. */

@@ -72,7 +72,10 @@ record CatalogContent(
   /** The first version with API keys that have limits or former secrets. */
   private static final int WITH_KEY_LIMITS = 13;
 
-  static final FormatVersions VERSIONS = new FormatVersions(1, WITH_KEY_LIMITS);
+  /** The first version with collections that have had several schemas. */
+  private static final int WITH_HISTORY = 14;
+
+  static final FormatVersions VERSIONS = new FormatVersions(1, WITH_HISTORY);
   private static final String ORIGIN = "origin";
   private static final String KEYS = "apiKeys";
   private static final String FEDERATIONS = "federations";
@@ -128,6 +131,7 @@ record CatalogContent(
       node.put("id", entry.id());
       node.put("uuid", entry.uuid().toString());
       SpecJson.write(entry.spec(), node);
+      SchemaJson.write(entry.schemas(), node);
       entry.origin().ifPresent(origin -> node.put(ORIGIN, origin));
       ReplicasJson.write(entry.nodes(), node);
       entry.splits().write(node);
@@ -151,6 +155,9 @@ record CatalogContent(
 
   /** The oldest that all of it can be written in: what needs no newer release goes without. */
   private int version() {
+    if (entries.stream().anyMatch(entry -> entry.schemas().hasEvolved())) {
+      return WITH_HISTORY;
+    }
     if (!keys.stream().allMatch(ApiKey::isPlain)) {
       return WITH_KEY_LIMITS;
     }
@@ -233,7 +240,8 @@ record CatalogContent(
           spec,
           entry.findText(ORIGIN),
           ReplicasJson.read(entry.node(), spec.shards()),
-          Splits.read(entry));
+          Splits.read(entry),
+          SchemaJson.read(entry.node(), spec.schema()));
     } catch (IllegalArgumentException | VicinalException e) {
       throw new DamagedFileException(
           location, 0, "the specification of a collection", "" + e.getMessage());

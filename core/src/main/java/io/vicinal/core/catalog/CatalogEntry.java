@@ -1,7 +1,7 @@
 package io.vicinal.core.catalog;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -17,6 +17,7 @@ import java.util.UUID;
  * @param origin the node of a cluster that had its first records, if it began with some
  * @param nodes the nodes of a cluster that have each shard; none if every node has every shard
  * @param splits past and under way
+ * @param schemas all that it has had; the current one is that of the specification
  */
 public record CatalogEntry(
     long id,
@@ -24,16 +25,17 @@ public record CatalogEntry(
     CollectionSpec spec,
     Optional<String> origin,
     List<ShardNodes> nodes,
-    Splits splits) {
+    Splits splits,
+    SchemaHistory schemas) {
   /** Copies the list. */
   public CatalogEntry {
     nodes = List.copyOf(nodes);
   }
 
-  /** A collection that was never split. */
+  /** A collection that was never split or altered. */
   public CatalogEntry(
       long id, UUID uuid, CollectionSpec spec, Optional<String> origin, List<ShardNodes> nodes) {
-    this(id, uuid, spec, origin, nodes, Splits.NONE);
+    this(id, uuid, spec, origin, nodes, Splits.NONE, SchemaHistory.of(spec.schema()));
   }
 
   /** A collection that began without records, or is of one node. */
@@ -71,21 +73,27 @@ public record CatalogEntry(
     return new ShardLayout(uuid, spec.shards());
   }
 
-  /** The same collection with another schema. */
-  public CatalogEntry with(CollectionSchema schema) {
-    return new CatalogEntry(id, uuid, spec.withSchema(schema), origin, nodes, splits);
+  /** The same collection with other schemas. */
+  public CatalogEntry with(SchemaHistory others) {
+    CollectionSpec altered = spec.withSchema(others.current().schema());
+    return new CatalogEntry(id, uuid, altered, origin, nodes, splits, others);
+  }
+
+  /** The same collection under another name. */
+  public CatalogEntry named(String name) {
+    return new CatalogEntry(id, uuid, spec.named(name), origin, nodes, splits, schemas);
   }
 
   /** The same collection with other splits. */
   public CatalogEntry with(Splits others) {
-    return new CatalogEntry(id, uuid, spec, origin, nodes, others);
+    return new CatalogEntry(id, uuid, spec, origin, nodes, others, schemas);
   }
 
   /** The same collection with a shard on other nodes. */
   public CatalogEntry with(int shard, ShardNodes others) {
     List<ShardNodes> next = new ArrayList<>(nodes);
     next.set(shard, others);
-    return new CatalogEntry(id, uuid, spec, origin, next, splits);
+    return new CatalogEntry(id, uuid, spec, origin, next, splits, schemas);
   }
 
   /**
@@ -101,7 +109,8 @@ public record CatalogEntry(
             spec,
             origin,
             Collections.nCopies(spec.shards(), ShardNodes.of(every)),
-            splits)
+            splits,
+            schemas)
         : this;
   }
 }

@@ -44,8 +44,11 @@ public final class SpecJson {
   /** The first version with keys, orders of columns, names and types as tables have them. */
   public static final int WITH_TABLES = 4;
 
+  /** The first version with more than one schema; see {@link SchemaJson}. */
+  public static final int WITH_HISTORY = 5;
+
   /** The versions read. */
-  public static final FormatVersions VERSIONS = new FormatVersions(1, WITH_TABLES);
+  public static final FormatVersions VERSIONS = new FormatVersions(1, WITH_HISTORY);
 
   private static final String LAYOUT = "layout";
   private static final String PARTITION_KEY = "partitionKey";
@@ -93,9 +96,14 @@ public final class SpecJson {
   public static void write(CollectionSpec spec, ObjectNode json) {
     json.put("name", spec.name());
     json.put("shards", spec.shards());
-    json.put("idType", spec.schema().idType().name());
+    write(spec.schema(), json);
+  }
+
+  /** Adds the fields of a schema to a JSON object. */
+  static void write(CollectionSchema schema, ObjectNode json) {
+    json.put("idType", schema.idType().name());
     ArrayNode fields = json.putArray("vectorFields");
-    for (VectorField field : spec.schema().vectorFields()) {
+    for (VectorField field : schema.vectorFields()) {
       ObjectNode node = fields.addObject();
       node.put("name", field.name());
       node.put("dimension", field.dimension());
@@ -118,14 +126,14 @@ public final class SpecJson {
       }
     }
     // A key of version 2 is there only where it is needed.
-    if (!spec.schema().sparseFields().isEmpty()) {
+    if (!schema.sparseFields().isEmpty()) {
       ArrayNode sparse = json.putArray("sparseFields");
-      spec.schema().sparseFields().forEach(field -> sparse.addObject().put("name", field.name()));
+      schema.sparseFields().forEach(field -> sparse.addObject().put("name", field.name()));
     }
-    spec.schema().versionField().ifPresent(name -> json.put("versionField", name));
-    writeAttributes(spec.schema().attributes(), json);
-    if (!spec.schema().hasPlainLayout()) {
-      write(spec.schema().layout(), json.putObject(LAYOUT));
+    schema.versionField().ifPresent(name -> json.put("versionField", name));
+    writeAttributes(schema.attributes(), json);
+    if (!schema.hasPlainLayout()) {
+      write(schema.layout(), json.putObject(LAYOUT));
     }
   }
 
@@ -179,6 +187,11 @@ public final class SpecJson {
    * @throws IllegalArgumentException when a name in the JSON is not one of ours
    */
   public static CollectionSpec read(JsonNode json) {
+    return new CollectionSpec(
+        json.path("name").asText(), readSchema(json), json.path("shards").asInt());
+  }
+
+  static CollectionSchema readSchema(JsonNode json) {
     List<VectorField> fields = new ArrayList<>();
     for (JsonNode node : json.path("vectorFields")) {
       fields.add(
@@ -202,12 +215,10 @@ public final class SpecJson {
     IdType idType = IdType.valueOf(json.path("idType").asText());
     List<Attribute> attributes = readAttributes(json);
     Optional<String> version = Optional.ofNullable(json.path("versionField").textValue());
-    CollectionSchema schema =
-        json.has(LAYOUT)
-            ? new CollectionSchema(
-                idType, fields, sparse, attributes, version, readLayout(json.path(LAYOUT)))
-            : new CollectionSchema(idType, fields, sparse, attributes, version);
-    return new CollectionSpec(json.path("name").asText(), schema, json.path("shards").asInt());
+    return json.has(LAYOUT)
+        ? new CollectionSchema(
+            idType, fields, sparse, attributes, version, readLayout(json.path(LAYOUT)))
+        : new CollectionSchema(idType, fields, sparse, attributes, version);
   }
 
   /**

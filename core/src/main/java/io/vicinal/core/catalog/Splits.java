@@ -21,7 +21,7 @@ public record Splits(
     List<ShardLayout> former,
     long sequenceBase,
     Optional<ShardLayout> pending,
-    SchemaChange change) {
+    SplitAlteration change) {
   /** Of a collection that has the shards it was created with. */
   public static final Splits NONE = new Splits(List.of(), 0, Optional.empty());
 
@@ -36,7 +36,7 @@ public record Splits(
 
   /** Of a collection whose schema is not about to change. */
   public Splits(List<ShardLayout> former, long sequenceBase, Optional<ShardLayout> pending) {
-    this(former, sequenceBase, pending, SchemaChange.NONE);
+    this(former, sequenceBase, pending, SplitAlteration.NONE);
   }
 
   /** Whether the split into the layout with that UUID is under way. */
@@ -50,7 +50,7 @@ public record Splits(
   }
 
   /** The same where the pending split changes the schema. */
-  public Splits with(SchemaChange other) {
+  public Splits with(SplitAlteration other) {
     return new Splits(former, sequenceBase, pending, other);
   }
 
@@ -88,6 +88,6 @@ public record Splits(
                 collection.number(BASE),
                 pending)
             : NONE.withPending(pending);
-    return splits.with(SchemaChange.read(collection.node().path(PENDING)));
+    return splits.with(SplitAlteration.read(collection.node().path(PENDING)));
   }
 }

@@ -1,10 +1,10 @@
 package io.vicinal.core.check;
 
 import io.vicinal.api.VicinalException;
-import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.CollectionHome;
+import io.vicinal.core.engine.KnownSchemas;
 import io.vicinal.core.engine.write.EntryBatchFormat;
 import io.vicinal.core.io.DamageRemedy;
 import io.vicinal.core.io.StorageDirectory;
@@ -17,7 +17,6 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import org.apache.arrow.memory.BufferAllocator;
-import org.apache.arrow.vector.types.pojo.Schema;
 
 /** Checks the data directory of an embedded database. For one thread. */
 public final class EmbeddedCheck {
@@ -103,12 +102,7 @@ public final class EmbeddedCheck {
         data.map(
             files ->
                 new EngineCheck(
-                    examination,
-                    name,
-                    OptionalInt.empty(),
-                    files,
-                    entry.spec().schema(),
-                    allocator));
+                    examination, name, OptionalInt.empty(), files, entry.schemas(), allocator));
     Optional<LogPosition> position = engine.flatMap(EngineCheck::run);
     FindingCounts beforeLog = examination.findings();
     log.ifPresent(files -> checkLog(entry, files, position));
@@ -139,7 +133,7 @@ public final class EmbeddedCheck {
 
   private void checkLog(
       CatalogEntry entry, StorageDirectory files, Optional<LogPosition> position) {
-    List<Schema> schemas = WriteBatches.of(entry.spec().schema()).schemas();
+    KnownSchemas schemas = new KnownSchemas(entry.schemas());
     // Without a manifest nobody knows what the log must have.
     long durable = position.map(LogPosition::sequenceNumber).orElse(Long.MAX_VALUE - 1);
     examination
@@ -161,7 +155,7 @@ public final class EmbeddedCheck {
   }
 
   private void decode(
-      StorageDirectory files, long sequence, ByteBuffer payload, List<Schema> schemas) {
+      StorageDirectory files, long sequence, ByteBuffer payload, KnownSchemas schemas) {
     String record = "record " + sequence + " in " + files.location();
     EntryBatchFormat.decode(payload, schemas, allocator, record).changes().close();
   }

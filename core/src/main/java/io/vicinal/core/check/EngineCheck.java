@@ -1,6 +1,6 @@
 package io.vicinal.core.check;
 
-import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.io.DamageRemedy;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.StorageDirectory;
@@ -47,7 +47,7 @@ public final class EngineCheck {
   private final String collection;
   private final OptionalInt shard;
   private final StorageDirectory directory;
-  private final CollectionSchema schema;
+  private final SchemaHistory schemas;
   private final BufferAllocator allocator;
   private final Map<Long, SegmentFiles> segments = new HashMap<>();
   private RowCounts counts = RowCounts.NONE;
@@ -65,13 +65,13 @@ public final class EngineCheck {
       String collection,
       OptionalInt shard,
       StorageDirectory directory,
-      CollectionSchema schema,
+      SchemaHistory schemas,
       BufferAllocator allocator) {
     this.examination = examination;
     this.collection = collection;
     this.shard = shard;
     this.directory = directory;
-    this.schema = schema;
+    this.schemas = schemas;
     this.allocator = allocator;
   }
 
@@ -199,7 +199,7 @@ public final class EngineCheck {
       Manifest manifest, ManifestSegment entry, String remedy, LiveKeys liveKeys, boolean current) {
     FindingCounts before = examination.findings();
     long lost =
-        SegmentCheck.open(examination, directory, entry, schema, remedy)
+        SegmentCheck.open(examination, directory, entry, schemas, remedy)
             .map(files -> checkFiles(manifest, entry, remedy, liveKeys, files))
             .orElse(0L);
     int deleted = entry.deletes().map(ManifestDeletes::rows).orElse(0);
@@ -227,7 +227,7 @@ public final class EngineCheck {
     segments.put(entry.id(), files);
     requireRows(manifest, entry, files, remedy);
     Optional<RoaringBitmap> deleted = readDeletes(entry, remedy);
-    SegmentCheck check = new SegmentCheck(examination, files, schema, remedy, deleted);
+    SegmentCheck check = new SegmentCheck(examination, files, remedy, deleted);
     return examination
         .read(
             path(SegmentDescriptor.directory(entry.id())),

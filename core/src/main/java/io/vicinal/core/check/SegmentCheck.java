@@ -2,6 +2,7 @@ package io.vicinal.core.check;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.IdType;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.index.IndexFault;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.manifest.Manifest.ManifestSegment;
@@ -40,14 +41,10 @@ final class SegmentCheck {
    *     said about live rows
    */
   SegmentCheck(
-      Examination examination,
-      SegmentFiles files,
-      CollectionSchema schema,
-      String remedy,
-      Optional<RoaringBitmap> deleted) {
+      Examination examination, SegmentFiles files, String remedy, Optional<RoaringBitmap> deleted) {
     this.examination = examination;
     this.files = files;
-    this.schema = schema;
+    this.schema = files.schema();
     this.remedy = remedy;
     this.deleted = deleted;
   }
@@ -57,13 +54,13 @@ final class SegmentCheck {
       Examination examination,
       StorageDirectory parent,
       ManifestSegment entry,
-      CollectionSchema schema,
+      SchemaHistory schemas,
       String remedy) {
     String path = parent.location() + "/" + SegmentDescriptor.directory(entry.id());
     return examination.read(
         path + "/" + SegmentDescriptor.FILE,
         remedy,
-        () -> SegmentFiles.open(parent, entry.id(), entry.descriptor(), schema));
+        () -> SegmentFiles.open(parent, entry.id(), entry.descriptor(), schemas));
   }
 
   /**

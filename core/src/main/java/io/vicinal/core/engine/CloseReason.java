@@ -13,8 +13,7 @@ public enum CloseReason {
   MOVED(ErrorCode.UNAVAILABLE, "has moved to other nodes just now; try again"),
   /** Its records are in more shards now. */
   SPLIT(ErrorCode.SHARD_FROZEN, "was split just now; try again"),
-  /** It was opened anew, with more attributes. */
-  WIDENED(ErrorCode.UNAVAILABLE, "was closed to add attributes; ask the database for it again"),
+
   /** It is gone for ever. */
   DROPPED(ErrorCode.UNKNOWN_COLLECTION, "was dropped");
 

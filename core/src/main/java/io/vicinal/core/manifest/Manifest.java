@@ -21,6 +21,7 @@ import java.util.Set;
  * @param version 1 for the first manifest of a new collection; each later one has a larger
  * @param position the last log entry whose effect is in the files
  * @param transactions what is known of transactions up to that entry
+ * @param schemaId the newest schema that an entry up to that one was written in
  * @param nextSegmentId larger than the number of every segment there ever was
  * @param segments those that were merged first
  */
@@ -28,6 +29,7 @@ public record Manifest(
     long version,
     LogPosition position,
     TransactionState transactions,
+    int schemaId,
     long nextSegmentId,
     List<ManifestSegment> segments) {
   /** A release that would forget the writers must refuse it; without any, it may go on. */
@@ -36,7 +38,10 @@ public record Manifest(
   /** The same of claims, staged parts and commit numbers. */
   private static final int WITH_STAGING = 3;
 
-  private static final FormatVersions VERSIONS = new FormatVersions(1, WITH_STAGING);
+  /** The same of the ids of schemas. */
+  private static final int WITH_SCHEMAS = 4;
+
+  private static final FormatVersions VERSIONS = new FormatVersions(1, WITH_SCHEMAS);
 
   /**
    * A segment of a manifest.
@@ -75,6 +80,9 @@ public record Manifest(
     } else if (format == WITH_WRITERS) {
       TransactionJson.writeNumbers(transactions, json);
     }
+    if (schemaId > 0) {
+      json.put("schemaId", schemaId);
+    }
     json.put("nextSegmentId", nextSegmentId);
     ArrayNode list = json.putArray("segments");
     for (ManifestSegment segment : segments) {
@@ -109,11 +117,16 @@ public record Manifest(
         // Manifests from before there were terms have none.
         new LogPosition(json.numberOr("term", 0), json.number("sequenceNumber")),
         transactions(json),
+        Math.toIntExact(json.numberOr("schemaId", 0)),
         json.number("nextSegmentId"),
         segments);
   }
 
   private int format() {
+    if (schemaId > 0
+        || transactions.parts().values().stream().anyMatch(part -> part.header().schemaId() > 0)) {
+      return WITH_SCHEMAS;
+    }
     if (!TransactionJson.hasNumbersOnly(transactions)) {
       return WITH_STAGING;
     }

@@ -126,7 +126,7 @@ public final class ManifestStore {
 
   private static ManifestStore create(StorageDirectory directory, int kept) {
     requireNoSegments(directory);
-    Manifest first = new Manifest(1, LogPosition.START, TransactionState.NONE, 1, List.of());
+    Manifest first = new Manifest(1, LogPosition.START, TransactionState.NONE, 0, 1, List.of());
     ChecksummedJson.write(directory, name(1), first.toJson());
     return new ManifestStore(directory, kept, first, SavedSnapshots.open(directory));
   }
@@ -166,9 +166,11 @@ public final class ManifestStore {
   public void publish(
       LogPosition position,
       TransactionState transactions,
+      int schemaId,
       long nextSegmentId,
       List<ManifestSegment> segments) {
-    Manifest next = new Manifest(nextVersion++, position, transactions, nextSegmentId, segments);
+    Manifest next =
+        new Manifest(nextVersion++, position, transactions, schemaId, nextSegmentId, segments);
     // The names of the files of deletes, before the manifest that needs them.
     directory.sync();
     ChecksummedJson.write(directory, name(next.version()), next.toJson());

@@ -20,7 +20,9 @@ import java.util.regex.Pattern;
  * @param manifest the files as of that moment
  */
 public record SavedSnapshot(Snapshot description, Manifest manifest) {
-  private static final FormatVersions VERSIONS = FormatVersions.only(1);
+  /** Version 2 is that of snapshots in a later schema than the first. */
+  private static final FormatVersions VERSIONS = new FormatVersions(1, 2);
+
   private static final Pattern FILE = Pattern.compile("snapshot-(.+)\\.json");
 
   /** The name of the file of a snapshot. */
@@ -42,13 +44,16 @@ public record SavedSnapshot(Snapshot description, Manifest manifest) {
   /** Writes the file, durably, after everything that the manifest names. */
   void write(StorageDirectory directory) {
     ObjectNode json = ChecksummedJson.create();
-    json.put("formatVersion", VERSIONS.newest());
+    json.put("formatVersion", description.schemaId() > 0 ? VERSIONS.newest() : VERSIONS.oldest());
     json.put("name", description.name());
     json.put("createdAt", description.createdAt().toEpochMilli());
     description.expiresAt().ifPresent(moment -> json.put("expiresAt", moment.toEpochMilli()));
     json.put("records", description.records());
     if (description.sequenceNumber() != manifest.position().sequenceNumber()) {
       json.put("sequenceNumber", description.sequenceNumber());
+    }
+    if (description.schemaId() > 0) {
+      json.put("schemaId", description.schemaId());
     }
     json.set("manifest", manifest.toJson());
     ChecksummedJson.write(directory, file(description.name()), json);
@@ -78,7 +83,8 @@ public record SavedSnapshot(Snapshot description, Manifest manifest) {
                   ? Optional.empty()
                   : Optional.of(Instant.ofEpochMilli(expiresAt)),
               json.number("records"),
-              json.numberOr("sequenceNumber", manifest.position().sequenceNumber()));
+              json.numberOr("sequenceNumber", manifest.position().sequenceNumber()),
+              Math.toIntExact(json.numberOr("schemaId", 0)));
       return new SavedSnapshot(description, manifest);
     } catch (VicinalException e) {
       throw new DamagedFileException(location, 0, "the name of a snapshot", name, e);

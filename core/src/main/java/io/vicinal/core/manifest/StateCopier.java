@@ -62,7 +62,12 @@ public final class StateCopier {
     // Numbers go on, because the names of files to come have them.
     Manifest first =
         new Manifest(
-            newest.version() + 1, position, transactions, newest.nextSegmentId(), state.segments());
+            newest.version() + 1,
+            position,
+            transactions,
+            state.schemaId(),
+            newest.nextSegmentId(),
+            state.segments());
     List<Manifest> manifests = new ArrayList<>(List.of(first));
     kept.forEach(each -> manifests.add(each.manifest()));
     for (String name : Manifest.namedBy(manifests)) {

@@ -1,8 +1,8 @@
 package io.vicinal.core.manifest;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.log.LogPosition;
@@ -35,7 +35,7 @@ import org.roaringbitmap.RoaringBitmap;
 public final class StateDivider {
   private final StorageDirectory directory;
   private final ManifestStore store;
-  private final CollectionSchema schema;
+  private final SchemaHistory schemas;
   private final List<StorageDirectory> targets;
   private final LongToIntFunction partOfKey;
   private final BufferAllocator allocator;
@@ -54,13 +54,13 @@ public final class StateDivider {
   public StateDivider(
       StorageDirectory directory,
       ManifestStore store,
-      CollectionSchema schema,
+      SchemaHistory schemas,
       List<StorageDirectory> targets,
       LongToIntFunction partOfKey,
       BufferAllocator allocator) {
     this.directory = directory;
     this.store = store;
-    this.schema = schema;
+    this.schemas = schemas;
     this.targets = List.copyOf(targets);
     this.partOfKey = partOfKey;
     this.allocator = allocator;
@@ -98,12 +98,7 @@ public final class StateDivider {
         manifest.segments().stream()
             .mapToLong(each -> each.rows() - each.deletes().map(ManifestDeletes::rows).orElse(0))
             .sum();
-    return new Snapshot(
-        whole.name(),
-        whole.createdAt(),
-        whole.expiresAt(),
-        records,
-        part == 0 ? whole.sequenceNumber() : 0);
+    return whole.withCounts(records, part == 0 ? whole.sequenceNumber() : 0);
   }
 
   /** The manifest of a part; all that it names is durable. */
@@ -114,7 +109,12 @@ public final class StateDivider {
     }
     targets.get(part).sync();
     return new Manifest(
-        version, position, whole.transactions().inherited(), whole.nextSegmentId(), kept);
+        version,
+        position,
+        whole.transactions().inherited(),
+        whole.schemaId(),
+        whole.nextSegmentId(),
+        kept);
   }
 
   /** What a part has of a segment, unless that is nothing. */
@@ -162,9 +162,9 @@ public final class StateDivider {
   }
 
   private DividedRows readKeys(ManifestSegment segment) {
-    SegmentFiles files = SegmentFiles.open(directory, segment.id(), segment.descriptor(), schema);
+    SegmentFiles files = SegmentFiles.open(directory, segment.id(), segment.descriptor(), schemas);
     List<RoaringBitmap> parts = Stream.generate(RoaringBitmap::new).limit(targets.size()).toList();
-    if (ShardKeys.of(schema).areThoseOfIds()) {
+    if (ShardKeys.of(files.schema()).areThoseOfIds()) {
       divideByIds(files.keys(), parts);
     } else {
       divideByPartitionKey(files, parts);
@@ -183,7 +183,7 @@ public final class StateDivider {
     try {
       int next = 0;
       for (RowChunk chunk : rows.chunks()) {
-        IntToLongFunction keys = ShardKeys.of(schema).in(chunk.columns());
+        IntToLongFunction keys = ShardKeys.of(files.schema()).in(chunk.columns());
         for (int row = 0; row < chunk.rowCount(); row++) {
           parts.get(partOfKey.applyAsInt(keys.applyAsLong(row))).add(next++);
         }

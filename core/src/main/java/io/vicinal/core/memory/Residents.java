@@ -100,15 +100,25 @@ public final class Residents {
     Residency present = resident.residency();
     return present != resident.highest()
         && !stuck.contains(resident)
-        && fits(
-            resident.bytes(present.higher()) - resident.bytes(present),
-            Priority.of(resident, present.higher()),
-            margin(resident));
+        && (hasTooMuch(resident)
+            || fits(
+                resident.bytes(present.higher()) - resident.bytes(present),
+                Priority.of(resident, present.higher()),
+                margin(resident)));
   }
 
-  /** Reads an index back to the heap as far as there is room; the caller keeps it open. */
+  /** As after its field was dropped, or got the storage {@code mapped}. */
+  private static boolean hasTooMuch(Resident resident) {
+    return resident.residency().compareTo(resident.highest()) > 0;
+  }
+
+  /** Moves an index to its highest residency as far as there is room; the caller keeps it open. */
   public void restore(Resident resident) {
     while (canRestore(resident)) {
+      if (hasTooMuch(resident)) {
+        move(resident, resident.highest());
+        continue;
+      }
       Residency next = resident.residency().higher();
       long bytes = resident.bytes(next) - resident.bytes(next.lower());
       try (Reservation loading = budget.charge(MemoryPart.SEALED, 0)) {

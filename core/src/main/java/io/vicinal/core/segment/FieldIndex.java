@@ -44,6 +44,9 @@ final class FieldIndex implements Resident {
   private volatile Residency residency = Residency.NONE;
   private volatile boolean isWanted;
 
+  /** What the current schema says of the field; null once it has dropped it. */
+  private volatile @Nullable Storage storage;
+
   /** The one without anything on the heap, once there is one. */
   private volatile @Nullable VectorIndex mapped;
 
@@ -54,6 +57,7 @@ final class FieldIndex implements Resident {
     this.files = files;
     this.inputs = inputs;
     this.field = field;
+    this.storage = field.storage();
     this.rows = rows;
     this.format = files.format(field);
     this.indexBytes = files.bytes(field);
@@ -76,17 +80,25 @@ final class FieldIndex implements Resident {
     isWanted = true;
   }
 
+  /** Takes the field's storage from the current schema. The budget moves the index later. */
+  void follow(Optional<VectorField> current) {
+    storage = current.map(VectorField::storage).orElse(null);
+    if (isRequired()) {
+      want();
+    }
+  }
+
   /** Has it ask for the heap from now on. */
   void want() {
     isWanted = true;
   }
 
   /** As {@link VectorIndex#statistics}, without opening the index. */
-  FieldStatistics statistics() {
+  FieldStatistics statistics(VectorField settings) {
     VectorIndex index = current;
     return index == null
-        ? format.storedStatistics(field, rows.count(), files.metadata(field))
-        : index.statistics(field.effort());
+        ? format.storedStatistics(settings, rows.count(), files.metadata(field))
+        : index.statistics(settings.effort());
   }
 
   /** The index for a search or a merge, of the rows that have a vector. */
@@ -149,15 +161,15 @@ final class FieldIndex implements Resident {
 
   @Override
   public Residency highest() {
-    if (!isWanted) {
+    if (!isWanted || storage == null) {
       return Residency.NONE;
     }
-    return field.storage() == Storage.MAPPED ? Residency.INDEX : Residency.ALL;
+    return storage == Storage.MAPPED ? Residency.INDEX : Residency.ALL;
   }
 
   @Override
   public boolean isRequired() {
-    return field.storage() == Storage.MEMORY;
+    return storage == Storage.MEMORY;
   }
 
   @Override

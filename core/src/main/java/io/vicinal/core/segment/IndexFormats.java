@@ -5,10 +5,13 @@ import io.vicinal.api.VectorField;
 import io.vicinal.core.flat.FlatFormat;
 import io.vicinal.core.hnsw.HnswFormat;
 import io.vicinal.core.index.IndexFormat;
+import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.index.VectorIndexFormat;
 import io.vicinal.core.io.PlainNames;
+import io.vicinal.core.sparse.GrowingPostings;
 import io.vicinal.core.sparse.InvertedFormat;
 import io.vicinal.core.sparse.SealedPostings;
+import io.vicinal.core.sparse.SparseIndex;
 import io.vicinal.core.sparse.SparseRows;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -24,7 +27,15 @@ public final class IndexFormats {
   static final IndexFormat<SparseRows, SealedPostings> POSTINGS = new InvertedFormat();
   static final IndexFormat<KeyColumn, KeyIndex> KEYS = new KeyFormat();
 
+  /** The index of a sparse field that was added after a segment was written. */
+  static final SparseIndex NO_POSTINGS = new GrowingPostings();
+
   private IndexFormats() {}
+
+  /** The index of a dense field that was added after a segment was written. */
+  static VectorIndex empty(VectorField field) {
+    return FLAT.builder(field, 0).index();
+  }
 
   /** Every format that this release reads. */
   public static List<IndexFormat<?, ?>> all() {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.apache.arrow.memory.ArrowBuf;
 import org.apache.arrow.vector.BaseVariableWidthVector;
 import org.apache.arrow.vector.FieldVector;
@@ -24,7 +25,12 @@ import org.jspecify.annotations.Nullable;
 public final class RowChunk {
   private final int rowCount;
   private final @Nullable StoredBatch stored;
-  private final ReferenceCount users = new ReferenceCount(this::free);
+  private final ReferenceCount users;
+
+  /** Makes the columns of a chunk that shows another one's rows in another schema. */
+  private final @Nullable Supplier<VectorSchemaRoot> mapping;
+
+  private volatile @Nullable ProjectedColumns projections;
 
   /** The columns that were verified; null where all were. */
   private final @Nullable Map<String, FieldVector> verified;
@@ -38,7 +44,17 @@ public final class RowChunk {
     this.rowCount = rowCount;
     this.stored = stored;
     this.root = root;
+    this.users = new ReferenceCount(this::free);
+    this.mapping = null;
     this.verified = stored != null && stored.isVerifiedOnUse() ? new ConcurrentHashMap<>() : null;
+  }
+
+  private RowChunk(RowChunk source, Supplier<VectorSchemaRoot> mapping) {
+    this.rowCount = source.rowCount;
+    this.stored = source.stored;
+    this.users = source.users;
+    this.mapping = mapping;
+    this.verified = source.verified == null ? null : new ConcurrentHashMap<>();
   }
 
   /** A chunk of these columns, which it takes over; the caller is its first user. */
@@ -62,6 +78,24 @@ public final class RowChunk {
     }
   }
 
+  /** The same rows in another version of the schema. A user of either is a user of both. */
+  RowChunk as(RowMapping version) {
+    ProjectedColumns known = projections;
+    return (known == null ? startMapping() : known).chunk(version);
+  }
+
+  private synchronized ProjectedColumns startMapping() {
+    if (projections == null) {
+      projections = new ProjectedColumns(this);
+    }
+    return projections;
+  }
+
+  /** As {@link #as}, with columns that somebody else makes and frees. */
+  RowChunk reading(Supplier<VectorSchemaRoot> columns) {
+    return new RowChunk(this, columns);
+  }
+
   /** Its batch, if the columns are mapped and can be verified. */
   @Nullable StoredBatch mapped() {
     return stored != null && stored.isMapped() ? stored : null;
@@ -80,7 +114,10 @@ public final class RowChunk {
 
   private synchronized VectorSchemaRoot loadOnce() {
     VectorSchemaRoot loaded = root;
-    if (loaded == null) {
+    if (loaded == null && mapping != null) {
+      loaded = mapping.get();
+      root = loaded;
+    } else if (loaded == null) {
       StoredBatch batch = Objects.requireNonNull(stored);
       if (pending == null) {
         pending = batch.load();
@@ -174,6 +211,9 @@ public final class RowChunk {
   }
 
   private synchronized void free() {
+    if (projections != null) {
+      projections.close();
+    }
     VectorSchemaRoot loaded = root == null ? pending : root;
     if (loaded != null) {
       loaded.close();

@@ -1,8 +1,11 @@
 package io.vicinal.core.segment;
 
+import io.vicinal.api.internal.schema.SchemaRef;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
@@ -18,6 +21,11 @@ public final class Rows {
   private final Runnable afterFreed;
   private volatile boolean freed;
 
+  /** The rows as they are stored, where these show them in another schema. */
+  private final Rows source;
+
+  private final Map<SchemaRef, Rows> projections = new ConcurrentHashMap<>();
+
   private Rows(List<RowChunk> chunks, Runnable afterFreed) {
     this.afterFreed = afterFreed;
     this.chunks = List.copyOf(chunks);
@@ -29,6 +37,21 @@ public final class Rows {
     }
     this.count = rows;
     this.users = new ReferenceCount(this::free);
+    this.source = this;
+  }
+
+  private Rows(Rows source, RowMapping mapping) {
+    this.afterFreed = source.afterFreed;
+    this.chunks = source.chunks.stream().map(chunk -> chunk.as(mapping)).toList();
+    this.starts = source.starts;
+    this.count = source.count;
+    this.users = source.users;
+    this.source = source;
+  }
+
+  /** The same rows in another version of the schema. A user of either is a user of both. */
+  Rows as(RowMapping mapping) {
+    return source.projections.computeIfAbsent(mapping.target(), ref -> new Rows(source, mapping));
   }
 
   private void free() {
@@ -46,7 +69,7 @@ public final class Rows {
    * still be read.
    */
   void beforeFreed(Runnable dependent) {
-    dependents.add(dependent);
+    source.dependents.add(dependent);
   }
 
   /** Rows of these chunks, of which it becomes a user; the caller is its first user. */
@@ -91,7 +114,7 @@ public final class Rows {
 
   /** Whether they can be read; who is no user learns only that they could just now. */
   boolean isInUse() {
-    return !freed;
+    return !source.freed;
   }
 
   /** Removes a user. */

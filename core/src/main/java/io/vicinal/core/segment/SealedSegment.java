@@ -1,12 +1,14 @@
 package io.vicinal.core.segment;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.FieldStatistics;
 import io.vicinal.api.IdType;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.SparseField;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.api.internal.schema.SchemaMapping;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.attribute.AttributeIndexes;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.io.DamagedFileException;
@@ -26,6 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.FieldVector;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves a segment from files that never change. Rows are mapped, keys and postings are read
@@ -46,7 +49,9 @@ public final class SealedSegment implements Segment {
   private final Map<String, FieldIndex> indexes = new LinkedHashMap<>();
   private final Map<String, SealedPostings> sparseIndexes = new LinkedHashMap<>();
   private final AttributeIndexes attributeIndexes = new AttributeIndexes();
+  private final ProjectedSegment.Cache projections = new ProjectedSegment.Cache();
   private final KeyIndex keys;
+  private volatile @Nullable SchemaVersion followed;
 
   private SealedSegment(
       SegmentFiles files, FileChecksum descriptorChecksum, SegmentInputs inputs, Rows rows) {
@@ -65,6 +70,7 @@ public final class SealedSegment implements Segment {
       sparseIndexes.put(field.name(), files.postings(field, rows, inputs).open());
     }
     rows.beforeFreed(attributeIndexes::close);
+    rows.beforeFreed(projections::close);
   }
 
   /**
@@ -79,10 +85,10 @@ public final class SealedSegment implements Segment {
       StorageDirectory parent,
       long id,
       FileChecksum expected,
-      CollectionSchema schema,
+      SchemaHistory schemas,
       BufferAllocator allocator) {
     return open(
-        SegmentFiles.open(parent, id, expected, schema),
+        SegmentFiles.open(parent, id, expected, schemas),
         expected,
         allocator,
         MemoryBudget.shared().blockCache(),
@@ -99,16 +105,19 @@ public final class SealedSegment implements Segment {
       StorageDirectory parent,
       long id,
       FileChecksum expected,
-      CollectionSchema schema,
+      SchemaHistory schemas,
       BufferAllocator allocator,
       MemoryBudget budget) {
+    SegmentFiles files = SegmentFiles.open(parent, id, expected, schemas);
+    SchemaMapping now = new SchemaMapping(schemas.current(), files.version());
     SealedSegment segment =
         open(
-            SegmentFiles.open(parent, id, expected, schema),
+            files,
             expected,
             allocator,
             budget.blockCache(),
             index -> {
+              follow(index, now);
               index.leaveWithRows(budget.residents());
               budget.residents().open(index);
             });
@@ -116,17 +125,7 @@ public final class SealedSegment implements Segment {
     return segment;
   }
 
-  /** As above, with as little on the heap as can be: to look at a segment of any size once. */
-  public static SealedSegment openMapped(
-      StorageDirectory parent,
-      long id,
-      FileChecksum expected,
-      CollectionSchema schema,
-      BufferAllocator allocator) {
-    return openMapped(SegmentFiles.open(parent, id, expected, schema), expected, allocator);
-  }
-
-  /** As above, for files whose descriptor has been read and has that checksum. */
+  /** Opens a segment with as little on the heap as can be, to look at one of any size once. */
   public static SealedSegment openMapped(
       SegmentFiles files, FileChecksum checksum, BufferAllocator allocator) {
     return open(
@@ -154,6 +153,20 @@ public final class SealedSegment implements Segment {
       rows.release();
       throw e;
     }
+  }
+
+  /** Has its indexes ask for the storage that their fields have in the current schema. */
+  @SuppressWarnings("ReferenceEquality") // Equal versions may differ in their storage.
+  public void follow(SchemaVersion current) {
+    if (followed != current) {
+      followed = current;
+      SchemaMapping now = new SchemaMapping(current, files.version());
+      indexes.values().forEach(index -> follow(index, now));
+    }
+  }
+
+  private static void follow(FieldIndex index, SchemaMapping now) {
+    index.follow(now.sourceColumn(index.field().name()).map(VectorField.class::cast));
   }
 
   /** Reads its indexes to the heap now, as far as the budget that counts them has room. */
@@ -258,6 +271,16 @@ public final class SealedSegment implements Segment {
   }
 
   @Override
+  public SchemaVersion schema() {
+    return files.version();
+  }
+
+  @Override
+  public ProjectedSegment as(SchemaVersion version) {
+    return projections.of(this, version);
+  }
+
+  @Override
   public VectorIndex index(String vectorField) {
     return fieldIndex(vectorField).index();
   }
@@ -296,7 +319,7 @@ public final class SealedSegment implements Segment {
 
   @Override
   public FieldStatistics statistics(VectorField field) {
-    return fieldIndex(field.name()).statistics();
+    return fieldIndex(field.name()).statistics(field);
   }
 
   @Override

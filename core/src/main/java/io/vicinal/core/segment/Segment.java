@@ -3,6 +3,7 @@ package io.vicinal.core.segment;
 import io.vicinal.api.FieldStatistics;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.attribute.AttributeIndexes;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.sparse.SparseIndex;
@@ -14,6 +15,17 @@ import io.vicinal.core.sparse.SparseIndex;
 public interface Segment {
   /** The number of the segment, unique in its collection for ever. */
   long id();
+
+  /** The version of the schema in which it names its columns. */
+  SchemaVersion schema();
+
+  /** This segment as it was written, which is another object if it is read in another schema. */
+  default Segment stored() {
+    return this;
+  }
+
+  /** Shows what it stores in a version of the schema other than that of {@link #stored}. */
+  ProjectedSegment as(SchemaVersion version);
 
   /**
    * The index of a vector field, over the rows that have a vector. Only for users of the rows: the

@@ -1,8 +1,8 @@
 package io.vicinal.core.segment;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.io.ChecksummedOutput;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.FileChecksum;
@@ -56,14 +56,15 @@ public final class SegmentAssembly implements AutoCloseable {
   /**
    * Makes the segment durable, and upgrades it if that is due. Only an upgrade verifies its files.
    *
+   * @param schema the version that it was built in
    * @return length and checksum of its descriptor
    * @throws DamagedFileException if there is no descriptor
    */
   public FileChecksum finish(
-      SegmentUpgrade upgrade, CollectionSchema schema, BufferAllocator allocator) {
+      SegmentUpgrade upgrade, SchemaVersion schema, BufferAllocator allocator) {
     endFile();
     SegmentDescriptor descriptor = SegmentDescriptor.read(directory).withId(id);
-    if (upgrade.isDue(descriptor)) {
+    if (upgrade.isDue(descriptor, schema)) {
       SegmentFiles files = new SegmentFiles(directory, descriptor, schema);
       Rows rows = files.rows(allocator);
       try {

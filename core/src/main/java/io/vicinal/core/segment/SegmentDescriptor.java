@@ -73,13 +73,19 @@ public record SegmentDescriptor(
    *
    * @param formats the name of the format of each field's index, by the name of the field
    * @param batchRows the rows of each record batch of {@code rows.arrow}
+   * @param schemaId the version of the collection's schema in which the files name their columns
    */
-  public record Layout(Map<String, String> formats, List<Integer> batchRows) {
+  public record Layout(Map<String, String> formats, List<Integer> batchRows, int schemaId) {
     /** Copies both. */
     public Layout {
       formats = Map.copyOf(formats);
       batchRows = List.copyOf(batchRows);
     }
+  }
+
+  /** See {@link Layout#schemaId}; a segment of version 1 is in the first schema. */
+  public int schemaId() {
+    return layout.map(Layout::schemaId).orElse(0);
   }
 
   /** The same segment under another number. */
@@ -135,6 +141,9 @@ public record SegmentDescriptor(
     if (layout.isPresent()) {
       new TreeMap<>(layout.get().formats()).forEach(json.putObject("indexes")::put);
       layout.get().batchRows().forEach(json.putArray("batchRows")::add);
+      if (schemaId() > 0) {
+        json.put("schemaId", schemaId());
+      }
     }
     if (!metadata.isEmpty()) {
       json.putObject(METADATA).setAll(new TreeMap<>(metadata));
@@ -173,7 +182,8 @@ public record SegmentDescriptor(
   private static Layout readLayout(StoredJson json) {
     return new Layout(
         json.object("indexes").texts(),
-        json.decimals("batchRows").stream().map(Double::intValue).toList());
+        json.decimals("batchRows").stream().map(Double::intValue).toList(),
+        Math.toIntExact(json.numberOr("schemaId", 0)));
   }
 
   /** Length and checksum of a file of the segment. */

@@ -6,6 +6,8 @@ import io.vicinal.api.SparseField;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.index.DenseColumn;
 import io.vicinal.core.index.IndexFormat;
 import io.vicinal.core.index.IndexInput;
@@ -33,13 +35,15 @@ public final class SegmentFiles {
 
   private final StorageDirectory directory;
   private final SegmentDescriptor descriptor;
+  private final SchemaVersion version;
   private final CollectionSchema schema;
 
   /** The files of a segment whose descriptor is known. */
-  SegmentFiles(StorageDirectory directory, SegmentDescriptor descriptor, CollectionSchema schema) {
+  SegmentFiles(StorageDirectory directory, SegmentDescriptor descriptor, SchemaVersion version) {
     this.directory = directory;
     this.descriptor = descriptor;
-    this.schema = schema;
+    this.version = version;
+    this.schema = version.schema();
   }
 
   /**
@@ -49,16 +53,17 @@ public final class SegmentFiles {
    * @throws DamagedFileException when it is not what was written
    */
   public static SegmentFiles open(
-      StorageDirectory parent, long id, FileChecksum expected, CollectionSchema schema) {
-    return in(parent.subdirectory(SegmentDescriptor.directory(id)), id, expected, schema);
+      StorageDirectory parent, long id, FileChecksum expected, SchemaHistory schemas) {
+    return in(parent.subdirectory(SegmentDescriptor.directory(id)), id, expected, schemas);
   }
 
   /** As {@link #open}, given the segment's own directory, of any name. */
   public static SegmentFiles in(
-      StorageDirectory directory, long id, FileChecksum expected, CollectionSchema schema) {
+      StorageDirectory directory, long id, FileChecksum expected, SchemaHistory schemas) {
     expected.verify(directory, SegmentDescriptor.FILE);
     SegmentDescriptor descriptor = SegmentDescriptor.read(directory);
-    SegmentFiles files = new SegmentFiles(directory, descriptor, schema);
+    SegmentFiles files =
+        new SegmentFiles(directory, descriptor, schemas.version(descriptor.schemaId()));
     if (descriptor.id() != id) {
       throw files.damaged(SegmentDescriptor.FILE, "segment " + id, "segment " + descriptor.id());
     }
@@ -91,7 +96,13 @@ public final class SegmentFiles {
     return directory;
   }
 
-  CollectionSchema schema() {
+  /** The version of the schema that the segment was written in. */
+  SchemaVersion version() {
+    return version;
+  }
+
+  /** The columns of that version. */
+  public CollectionSchema schema() {
     return schema;
   }
 

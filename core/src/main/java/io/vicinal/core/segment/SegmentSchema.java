@@ -3,6 +3,9 @@ package io.vicinal.core.segment;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.api.internal.schema.SchemaMapping;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.core.io.StorageDirectory;
 import java.util.ArrayList;
@@ -39,14 +42,9 @@ public final class SegmentSchema {
     for (Field column : ArrowSchemas.records(schema).getFields()) {
       boolean compact =
           schema.findVectorField(column.getName()).filter(VectorField::nullable).isPresent();
-      columns.add(compact ? variableSize(column) : column);
+      columns.add(compact ? ArrowSchemas.variableSize(column) : column);
     }
     return new Schema(columns);
-  }
-
-  private static Field variableSize(Field vectors) {
-    FieldType type = new FieldType(true, new ArrowType.List(), null, vectors.getMetadata());
-    return new Field(vectors.getName(), type, vectors.getChildren());
   }
 
   /**
@@ -77,15 +75,22 @@ public final class SegmentSchema {
     return (BigIntVector) rows.getVector(0);
   }
 
-  /** Whether the segment in a directory was written before its collection had all columns. */
+  /** Whether the segment in a directory was written before its version got all its columns. */
   public static boolean lacksColumns(StorageDirectory segment, CollectionSchema schema) {
     return RowsFile.columns(segment).size() < of(schema).getFields().size();
   }
 
-  /** The columns of the segment in a directory that a schema does not have. */
-  public static List<String> surplusColumns(StorageDirectory segment, CollectionSchema schema) {
-    List<String> surplus = new ArrayList<>(RowsFile.columns(segment));
-    of(schema).getFields().forEach(column -> surplus.remove(column.getName()));
-    return surplus;
+  /** The columns of the current schema that a segment stores and another version lacks. */
+  public static List<String> surplusColumns(
+      StorageDirectory segment, SchemaHistory schemas, SchemaVersion other) {
+    SchemaVersion current = schemas.current();
+    SchemaMapping stored =
+        new SchemaMapping(schemas.version(SegmentDescriptor.read(segment).schemaId()), current);
+    SchemaMapping kept = new SchemaMapping(other, current);
+    List<String> inFile = RowsFile.columns(segment);
+    return current.schema().layout().order().stream()
+        .filter(name -> kept.sourceName(List.of(name)).isEmpty())
+        .filter(name -> stored.sourceName(List.of(name)).filter(inFile::contains).isPresent())
+        .toList();
   }
 }

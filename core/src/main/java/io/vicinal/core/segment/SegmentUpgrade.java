@@ -1,6 +1,7 @@
 package io.vicinal.core.segment;
 
 import io.vicinal.api.VectorField;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.index.DenseColumn;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.StorageDirectory;
@@ -12,7 +13,8 @@ import java.util.function.BooleanSupplier;
  * Turns a large segment of version 1 into one of version 2, which is opened without reading its
  * rows and indexes. It adds the checksums of their blocks and the norms of cosine fields, and
  * changes no file. A small segment stays as it is, since reading it whole costs as much as reading
- * a range.
+ * a range. Only version 2 can name a schema, so every segment of a later schema than the first gets
+ * it.
  *
  * @param isAllowed whether every node that may get the segment reads version 2
  */
@@ -26,11 +28,11 @@ public record SegmentUpgrade(BooleanSupplier isAllowed) {
   /** A smaller file is read whole when it is opened. */
   static final long LEAST_BYTES = 256 << 10;
 
-  /** Whether a segment is to be upgraded now. */
-  boolean isDue(SegmentDescriptor segment) {
-    return segment.layout().isEmpty()
-        && segment.files().values().stream().anyMatch(file -> file.length() >= LEAST_BYTES)
-        && isAllowed.getAsBoolean();
+  /** Whether a segment that was written in a version of the schema is to be upgraded now. */
+  boolean isDue(SegmentDescriptor segment, SchemaVersion schema) {
+    boolean isLarge =
+        segment.files().values().stream().anyMatch(file -> file.length() >= LEAST_BYTES);
+    return segment.layout().isEmpty() && (schema.id() > 0 || (isLarge && isAllowed.getAsBoolean()));
   }
 
   /**
@@ -57,7 +59,9 @@ public record SegmentUpgrade(BooleanSupplier isAllowed) {
         .forEach(field -> formats.put(field.name(), IndexFormats.POSTINGS.name()));
     SegmentDescriptor.Layout layout =
         new SegmentDescriptor.Layout(
-            formats, rows.chunks().stream().map(RowChunk::rowCount).toList());
+            formats,
+            rows.chunks().stream().map(RowChunk::rowCount).toList(),
+            segment.version().id());
     // After the norms, so that damage which went into them is found.
     SegmentDescriptor unchecked = before.with(files, layout);
     for (String name : unchecked.files().keySet().stream().sorted().toList()) {

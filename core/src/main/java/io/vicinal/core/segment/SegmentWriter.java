@@ -5,6 +5,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.SparseField;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.DenseColumn;
 import io.vicinal.core.index.IndexFormat;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SegmentWriter {
   private final StorageDirectory parent;
+  private final SchemaVersion version;
   private final CollectionSchema schema;
   private final BufferAllocator allocator;
   private final BuildOptions options;
@@ -47,19 +49,20 @@ public final class SegmentWriter {
   }
 
   /**
-   * A writer of segments below a directory.
+   * A writer of segments in one version of the schema, below a directory.
    *
    * @param cache through which they are read afterwards
    */
   public SegmentWriter(
       StorageDirectory parent,
-      CollectionSchema schema,
+      SchemaVersion version,
       BufferAllocator allocator,
       BuildOptions options,
       SegmentUpgrade upgrade,
       BlockCache cache) {
     this.parent = parent;
-    this.schema = schema;
+    this.version = version;
+    this.schema = version.schema();
     this.allocator = allocator;
     this.options = options;
     this.upgrade = upgrade;
@@ -113,8 +116,8 @@ public final class SegmentWriter {
       KeyColumn ids = new KeyColumn(schema.idType(), rows, exists);
       int keys = IndexFormats.KEYS.write(ids, options, outputs.keys).size();
       descriptor = outputs.describe(rows.count(), keys, SequenceRange.of(rows));
-      if (upgrade.isDue(descriptor)) {
-        descriptor = upgrade.apply(new SegmentFiles(directory, descriptor, schema), rows);
+      if (upgrade.isDue(descriptor, version)) {
+        descriptor = upgrade.apply(new SegmentFiles(directory, descriptor, version), rows);
       }
     } finally {
       rows.release();
@@ -122,7 +125,7 @@ public final class SegmentWriter {
     descriptor.write(directory);
     directory.sync();
     return SealedSegment.open(
-        new SegmentFiles(directory, descriptor, schema),
+        new SegmentFiles(directory, descriptor, version),
         FileChecksum.of(directory, SegmentDescriptor.FILE),
         allocator,
         cache,
@@ -184,7 +187,7 @@ public final class SegmentWriter {
     /** Verifies and maps the rows, before anything else is known of the segment. */
     Rows openRows() {
       SegmentFiles files =
-          new SegmentFiles(directory, describe(0, 0, new SequenceRange(0, 0)), schema);
+          new SegmentFiles(directory, describe(0, 0, new SequenceRange(0, 0)), version);
       return SegmentInputs.whole(files).rows(schema, allocator);
     }
 

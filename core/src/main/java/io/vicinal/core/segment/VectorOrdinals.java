@@ -21,6 +21,9 @@ public final class VectorOrdinals {
   /** Those of a segment without rows. */
   public static final VectorOrdinals EMPTY = complete(0);
 
+  /** Those of any number of rows without a vector. */
+  static final VectorOrdinals NONE = new VectorOrdinals(Integer.MAX_VALUE, 0, NO_ROWS, NO_SET);
+
   private final int rowCount;
   private final int size;
 

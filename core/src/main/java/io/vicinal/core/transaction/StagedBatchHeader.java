@@ -15,6 +15,7 @@ import java.util.UUID;
  *     Only a part that began so can be committed: one that was discarded while it was staged does
  *     not come back with a late piece
  * @param role what a commit of it has to observe
+ * @param schemaId the version of the schema in which its changes or its segment name their columns
  */
 public record StagedBatchHeader(
     UUID id,
@@ -22,7 +23,8 @@ public record StagedBatchHeader(
     long changeBytes,
     long heapBytes,
     boolean isRegistration,
-    Role role) {
+    Role role,
+    int schemaId) {
   /**
    * Only collections with a mutable partition key have other parts than plain ones. The names are a
    * part of the format.
@@ -36,14 +38,14 @@ public record StagedBatchHeader(
     LOCK
   }
 
-  /** Of a plain part. */
+  /** Of a plain part in the first schema. */
   public StagedBatchHeader(
       UUID id, Duration keepFor, long changeBytes, long heapBytes, boolean isRegistration) {
-    this(id, keepFor, changeBytes, heapBytes, isRegistration, Role.PLAIN);
+    this(id, keepFor, changeBytes, heapBytes, isRegistration, Role.PLAIN, 0);
   }
 
   /** The header of the steps after the first. */
   public StagedBatchHeader continued() {
-    return new StagedBatchHeader(id, keepFor, changeBytes, heapBytes, false, role);
+    return new StagedBatchHeader(id, keepFor, changeBytes, heapBytes, false, role, schemaId);
   }
 }

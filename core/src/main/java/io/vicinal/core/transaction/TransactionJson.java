@@ -18,6 +18,7 @@ public final class TransactionJson {
   private static final String SEGMENT_FILE = "segmentFile";
 
   private static final String ROLE = "role";
+  private static final String SCHEMA_ID = "schemaId";
 
   private TransactionJson() {}
 
@@ -110,6 +111,9 @@ public final class TransactionJson {
     if (header.role() != StagedBatchHeader.Role.PLAIN) {
       json.put(ROLE, header.role().name());
     }
+    if (header.schemaId() > 0) {
+      json.put(SCHEMA_ID, header.schemaId());
+    }
   }
 
   /** The inverse of {@link #writeHeader}. */
@@ -122,7 +126,8 @@ public final class TransactionJson {
         json.flag("registration"),
         json.node().has(ROLE)
             ? json.constant(ROLE, StagedBatchHeader.Role.class)
-            : StagedBatchHeader.Role.PLAIN);
+            : StagedBatchHeader.Role.PLAIN,
+        Math.toIntExact(json.numberOr(SCHEMA_ID, 0)));
   }
 
   private static void writePiece(StagedChunk piece, ObjectNode json) {

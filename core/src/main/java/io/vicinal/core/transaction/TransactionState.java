@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Holds the writers, staged batches and commit decisions of a shard, as of one log entry. It
@@ -84,6 +85,11 @@ public record TransactionState(
    */
   public TransactionState inherited() {
     return NONE.with(writers);
+  }
+
+  /** Those of some parts that this shard holds, in the order given. */
+  public List<HeldBatch> held(List<UUID> ids) {
+    return ids.stream().flatMap(id -> Stream.ofNullable(parts.get(id))).toList();
   }
 
   /** The pieces of all parts. */

@@ -242,7 +242,7 @@ class CatalogFormatTest {
         Splits.NONE
             .withPending(Optional.of(new ShardLayout(new UUID(3, 4), 1)))
             .with(
-                new SchemaChange(
+                new SplitAlteration(
                     List.of(new Attribute("cast", new ListType(ScalarType.STRING))),
                     Optional.empty()));
     CatalogEntry entry = catalog.prepare(OWNER, SPEC).with(adding);
@@ -274,7 +274,7 @@ class CatalogFormatTest {
     Splits altering =
         Splits.NONE
             .withPending(Optional.of(new ShardLayout(new UUID(3, 4), 1)))
-            .with(SchemaChange.between(spec, described));
+            .with(SplitAlteration.between(spec, described));
     Catalog catalog = Catalog.open(directory);
     CatalogEntry entry = catalog.prepare(OWNER, spec).with(altering);
     catalog.add(entry, POSITION);

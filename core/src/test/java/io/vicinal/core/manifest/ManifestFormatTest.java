@@ -154,6 +154,7 @@ class ManifestFormatTest {
         2,
         new LogPosition(5, 1234),
         transactions,
+        0,
         4,
         List.of(
             new ManifestSegment(3, 10, new FileChecksum(612, 0x89abcdef), Optional.of(deletes))));

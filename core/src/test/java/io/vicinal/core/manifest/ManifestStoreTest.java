@@ -34,7 +34,7 @@ class ManifestStoreTest {
   void anEmptyDirectoryGetsTheFirstManifest() {
     ManifestStore store = ManifestStore.open(directory, 2);
     assertThat(store.current())
-        .isEqualTo(new Manifest(1, LogPosition.START, TransactionState.NONE, 1, List.of()));
+        .isEqualTo(new Manifest(1, LogPosition.START, TransactionState.NONE, 0, 1, List.of()));
     assertThat(directory.list()).containsExactly("manifest-1.json");
     assertThat(ManifestStore.open(directory, 2).current()).isEqualTo(store.current());
   }
@@ -45,9 +45,9 @@ class ManifestStoreTest {
     ManifestSegment plain = segment(1, Optional.empty());
     ManifestSegment withDeletes = segment(2, Optional.of(deletes(store, 2)));
     LogPosition position = new LogPosition(7, Long.MAX_VALUE);
-    store.publish(position, TransactionState.NONE, 9, List.of(plain, withDeletes));
+    store.publish(position, TransactionState.NONE, 0, 9, List.of(plain, withDeletes));
     Manifest expected =
-        new Manifest(2, position, TransactionState.NONE, 9, List.of(plain, withDeletes));
+        new Manifest(2, position, TransactionState.NONE, 0, 9, List.of(plain, withDeletes));
     assertThat(store.current()).isEqualTo(expected);
     assertThat(ManifestStore.open(directory, 2).current()).isEqualTo(expected);
   }
@@ -59,6 +59,7 @@ class ManifestStoreTest {
       store.publish(
           LogPosition.of(i),
           TransactionState.NONE,
+          0,
           i + 1,
           List.of(segment(i, Optional.of(deletes(store, i)))));
     }
@@ -72,7 +73,7 @@ class ManifestStoreTest {
   void deletesWhatNoManifestNamesAndWhatWasNotFinished() {
     ManifestStore store = ManifestStore.open(directory, 2);
     store.publish(
-        LogPosition.of(1), TransactionState.NONE, 2, List.of(segment(1, Optional.empty())));
+        LogPosition.of(1), TransactionState.NONE, 0, 2, List.of(segment(1, Optional.empty())));
     segment(77, Optional.empty());
     // It was not written to the end, and no manifest names it.
     directory.subdirectory("segment-79").writeAtomically("rows.arrow", ByteBuffer.allocate(9));
@@ -94,8 +95,8 @@ class ManifestStoreTest {
     ManifestStore store = ManifestStore.open(directory, 1);
     // A merge writes a segment while a checkpoint publishes.
     segment(5, Optional.empty());
-    store.publish(LogPosition.of(1), TransactionState.NONE, 6, List.of());
-    store.publish(LogPosition.of(2), TransactionState.NONE, 6, List.of());
+    store.publish(LogPosition.of(1), TransactionState.NONE, 0, 6, List.of());
+    store.publish(LogPosition.of(2), TransactionState.NONE, 0, 6, List.of());
     assertThat(directory.subdirectories()).containsExactly("segment-5");
     ManifestStore.open(directory, 1).deleteOrphans();
     assertThat(directory.subdirectories()).isEmpty();
@@ -104,7 +105,7 @@ class ManifestStoreTest {
   @Test
   void aDamagedNewestManifestIsAnErrorAndNeverAnOlderStateInItsPlace() {
     ManifestStore.open(directory, 2)
-        .publish(LogPosition.of(5), TransactionState.NONE, 1, List.of());
+        .publish(LogPosition.of(5), TransactionState.NONE, 0, 1, List.of());
     byte[] intact = directory.bytes("manifest-2.json");
     for (int bit = 0; bit < intact.length * 8; bit++) {
       byte[] damaged = intact.clone();
@@ -122,16 +123,16 @@ class ManifestStoreTest {
   void opensBesideADamagedOlderManifestAndDeletesNothingThatItMayName() {
     ManifestStore store = ManifestStore.open(directory, 2);
     store.publish(
-        LogPosition.of(1), TransactionState.NONE, 2, List.of(segment(1, Optional.empty())));
+        LogPosition.of(1), TransactionState.NONE, 0, 2, List.of(segment(1, Optional.empty())));
     store.publish(
-        LogPosition.of(2), TransactionState.NONE, 3, List.of(segment(2, Optional.empty())));
+        LogPosition.of(2), TransactionState.NONE, 0, 3, List.of(segment(2, Optional.empty())));
     directory.overwrite("manifest-2.json", new byte[20]);
     ManifestStore reopened = ManifestStore.open(directory, 2);
     assertThat(reopened.current()).isEqualTo(store.current());
     assertThat(directory.subdirectories()).containsExactly("segment-1", "segment-2");
     // The next manifest takes its place, and an opening deletes what it alone has named.
     reopened.publish(
-        LogPosition.of(3), TransactionState.NONE, 3, List.of(segment(2, Optional.empty())));
+        LogPosition.of(3), TransactionState.NONE, 0, 3, List.of(segment(2, Optional.empty())));
     assertThat(directory.list()).containsExactly("manifest-3.json", "manifest-4.json");
     ManifestStore.open(directory, 2).deleteOrphans();
     assertThat(directory.subdirectories()).containsExactly("segment-2");
@@ -142,9 +143,9 @@ class ManifestStoreTest {
   void leavesWhatOnlyALostManifestNamedUntilTheLogIsKnownToBeComplete() {
     ManifestStore store = ManifestStore.open(directory, 2);
     store.publish(
-        LogPosition.of(1), TransactionState.NONE, 2, List.of(segment(1, Optional.empty())));
+        LogPosition.of(1), TransactionState.NONE, 0, 2, List.of(segment(1, Optional.empty())));
     store.publish(
-        LogPosition.of(2), TransactionState.NONE, 3, List.of(segment(2, Optional.empty())));
+        LogPosition.of(2), TransactionState.NONE, 0, 3, List.of(segment(2, Optional.empty())));
     byte[] newest = directory.bytes("manifest-3.json");
     directory.delete("manifest-3.json");
     assertThat(ManifestStore.open(directory, 2).current().position()).isEqualTo(LogPosition.of(1));
@@ -173,7 +174,7 @@ class ManifestStoreTest {
   void refusesTheManifestOfANewerReleaseAndLeavesEverythingAsItIs() {
     ManifestStore.open(directory, 2);
     ObjectNode newer =
-        new Manifest(2, LogPosition.of(1), TransactionState.NONE, 1, List.of()).toJson();
+        new Manifest(2, LogPosition.of(1), TransactionState.NONE, 0, 1, List.of()).toJson();
     newer.put("formatVersion", 99);
     newer.remove("segments");
     ChecksummedJson.write(directory, "manifest-2.json", newer);
@@ -192,7 +193,7 @@ class ManifestStoreTest {
   void aFieldThatIsMissingOrOfAnotherKindIsDamage(String field) {
     ManifestStore.open(directory, 2);
     ObjectNode json =
-        new Manifest(2, LogPosition.of(1), TransactionState.NONE, 1, List.of()).toJson();
+        new Manifest(2, LogPosition.of(1), TransactionState.NONE, 0, 1, List.of()).toJson();
     json.put(field, "x");
     ChecksummedJson.write(directory, "manifest-2.json", json);
     assertDamaged("manifest-2.json", field);
@@ -205,7 +206,7 @@ class ManifestStoreTest {
   void anUnknownFieldIsLeftAlone() {
     ManifestStore.open(directory, 2);
     ObjectNode json =
-        new Manifest(2, LogPosition.of(1), TransactionState.NONE, 1, List.of()).toJson();
+        new Manifest(2, LogPosition.of(1), TransactionState.NONE, 0, 1, List.of()).toJson();
     json.put("comment", "of a later release");
     ChecksummedJson.write(directory, "manifest-2.json", json);
     assertThat(ManifestStore.open(directory, 2).current().version()).isEqualTo(2);
@@ -215,7 +216,7 @@ class ManifestStoreTest {
   void aManifestWithoutATermHasTermZero() {
     ManifestStore.open(directory, 2);
     ObjectNode json =
-        new Manifest(2, LogPosition.of(6), TransactionState.NONE, 1, List.of()).toJson();
+        new Manifest(2, LogPosition.of(6), TransactionState.NONE, 0, 1, List.of()).toJson();
     json.remove("term");
     ChecksummedJson.write(directory, "manifest-2.json", json);
     assertThat(ManifestStore.open(directory, 2).current().position())
@@ -227,7 +228,7 @@ class ManifestStoreTest {
   void leavesASegmentAloneThatLacksItsDescription() {
     ManifestStore store = ManifestStore.open(directory, 2);
     store.publish(
-        LogPosition.of(1), TransactionState.NONE, 3, List.of(segment(1, Optional.empty())));
+        LogPosition.of(1), TransactionState.NONE, 0, 3, List.of(segment(1, Optional.empty())));
     directory.subdirectory("segment-1").delete("segment.json");
     directory.subdirectory("segment-2").create("rows.arrow").close();
     ManifestStore.open(directory, 2);
@@ -239,7 +240,8 @@ class ManifestStoreTest {
     ManifestStore store = ManifestStore.open(directory, 2);
     directory.before(
         Operation.RENAME, () -> directory.failNext(Operation.SYNC_DIRECTORY, "Input/output error"));
-    assertThatThrownBy(() -> store.publish(LogPosition.of(1), TransactionState.NONE, 1, List.of()))
+    assertThatThrownBy(
+            () -> store.publish(LogPosition.of(1), TransactionState.NONE, 0, 1, List.of()))
         .isInstanceOfSatisfying(
             VicinalException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNKNOWN_OUTCOME));
     assertThat(store.current().version()).isEqualTo(1);
@@ -249,11 +251,12 @@ class ManifestStoreTest {
   void aVersionWhosePublicationFailedIsNotUsedAgain() {
     ManifestStore store = ManifestStore.open(directory, 2);
     directory.failNext(Operation.RENAME, "Input/output error");
-    assertThatThrownBy(() -> store.publish(LogPosition.of(1), TransactionState.NONE, 1, List.of()))
+    assertThatThrownBy(
+            () -> store.publish(LogPosition.of(1), TransactionState.NONE, 0, 1, List.of()))
         .isInstanceOfSatisfying(
             VicinalException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.STORAGE_FAILURE));
     assertThat(store.current().version()).isEqualTo(1);
-    store.publish(LogPosition.of(2), TransactionState.NONE, 1, List.of());
+    store.publish(LogPosition.of(2), TransactionState.NONE, 0, 1, List.of());
     assertThat(store.current().version()).isEqualTo(3);
     assertThat(ManifestStore.open(directory, 2).current()).isEqualTo(store.current());
   }
@@ -262,11 +265,11 @@ class ManifestStoreTest {
   void aManifestStandsAlthoughOldFilesCannotBeDeleted() {
     ManifestStore store = ManifestStore.open(directory, 1);
     directory.failNext(Operation.DELETE, "Input/output error");
-    store.publish(LogPosition.of(1), TransactionState.NONE, 1, List.of());
+    store.publish(LogPosition.of(1), TransactionState.NONE, 0, 1, List.of());
     directory.failNext(Operation.DELETE, "Input/output error");
-    store.publish(LogPosition.of(2), TransactionState.NONE, 1, List.of());
+    store.publish(LogPosition.of(2), TransactionState.NONE, 0, 1, List.of());
     assertThat(ManifestStore.open(directory, 1).current().position()).isEqualTo(LogPosition.of(2));
-    store.publish(LogPosition.of(3), TransactionState.NONE, 1, List.of());
+    store.publish(LogPosition.of(3), TransactionState.NONE, 0, 1, List.of());
     assertThat(directory.list()).containsExactly("manifest-4.json");
   }
 

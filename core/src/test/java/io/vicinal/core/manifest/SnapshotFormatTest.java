@@ -25,7 +25,7 @@ class SnapshotFormatTest {
               Optional.of(Instant.parse("2026-12-14T08:00:00Z")),
               0,
               1234),
-          new Manifest(2, new LogPosition(5, 1234), TransactionState.NONE, 4, List.of()));
+          new Manifest(2, new LogPosition(5, 1234), TransactionState.NONE, 0, 4, List.of()));
 
   private final FaultyDirectory directory = FaultyDirectory.create();
 

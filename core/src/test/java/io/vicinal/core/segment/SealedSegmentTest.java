@@ -9,6 +9,7 @@ import io.vicinal.api.IdType;
 import io.vicinal.api.Storage;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.engine.collection.EngineFixture;
 import io.vicinal.core.hnsw.HnswIndex;
 import io.vicinal.core.io.FaultyDirectory;
@@ -270,7 +271,8 @@ class SealedSegmentTest {
     byte[] intact = segment.bytes(SegmentDescriptor.FILE);
     segment.overwrite(SegmentDescriptor.FILE, descriptor.getBytes(StandardCharsets.UTF_8));
     FileChecksum checksum = descriptorChecksum();
-    assertThatThrownBy(() -> SealedSegment.open(disk, 1, checksum, schema, allocator))
+    assertThatThrownBy(
+            () -> SealedSegment.open(disk, 1, checksum, SchemaHistory.of(schema), allocator))
         .as(descriptor)
         .isInstanceOfSatisfying(VicinalException.class, e -> assertThat(e.code()).isEqualTo(code));
     segment.overwrite(SegmentDescriptor.FILE, intact);
@@ -278,7 +280,8 @@ class SealedSegmentTest {
 
   private void assertDamaged(
       CollectionSchema schema, FileChecksum descriptor, String file, String what) {
-    assertThatThrownBy(() -> SealedSegment.open(disk, 1, descriptor, schema, allocator))
+    assertThatThrownBy(
+            () -> SealedSegment.open(disk, 1, descriptor, SchemaHistory.of(schema), allocator))
         .as("%s, %s, -Dvicinal.seed=%d", file, what, SEED)
         .isInstanceOfSatisfying(
             VicinalException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.DAMAGED_FILE))
@@ -302,7 +305,7 @@ class SealedSegmentTest {
   private SealedSegment open(StorageDirectory directory, long id, CollectionSchema schema) {
     FileChecksum descriptor =
         FileChecksum.of(directory.subdirectory("segment-" + id), SegmentDescriptor.FILE);
-    return SealedSegment.open(directory, id, descriptor, schema, allocator);
+    return SealedSegment.open(directory, id, descriptor, SchemaHistory.of(schema), allocator);
   }
 
   private List<VectorRecord> records(CollectionSchema schema, int count) {

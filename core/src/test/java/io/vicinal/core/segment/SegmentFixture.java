@@ -3,6 +3,7 @@ package io.vicinal.core.segment;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Projection;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.io.StorageDirectory;
@@ -62,7 +63,7 @@ public final class SegmentFixture {
     SealedSegment segment =
         new SegmentWriter(
                 directory,
-                schema,
+                SchemaVersion.first(schema),
                 allocator,
                 BuildOptions.onCaller(() -> {}),
                 SegmentUpgrade.ALWAYS,

@@ -13,6 +13,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.SearchEffort;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.index.DenseColumn;
@@ -130,7 +131,7 @@ class SegmentFormatTest {
     descriptor.write(directory);
 
     assertThat(descriptor.layout())
-        .contains(new SegmentDescriptor.Layout(Map.of("v", "hnsw"), List.of(2, 1)));
+        .contains(new SegmentDescriptor.Layout(Map.of("v", "hnsw"), List.of(2, 1), 0));
     assertThat(directory.bytes("segment.json")).isEqualTo(golden);
   }
 
@@ -179,6 +180,7 @@ class SegmentFormatTest {
       segment.writeAtomically(file, ByteBuffer.wrap(GoldenFile.read("segment/v1/" + file)));
     }
     FileChecksum descriptor = FileChecksum.of(segment, SegmentDescriptor.FILE);
-    return SealedSegment.open(directory, 7, descriptor, GoldenSegmentTest.SCHEMA, allocator);
+    return SealedSegment.open(
+        directory, 7, descriptor, SchemaHistory.of(GoldenSegmentTest.SCHEMA), allocator);
   }
 }

@@ -17,6 +17,7 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.Variant;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.io.DamagedFileException;
@@ -198,7 +199,8 @@ class TableSegmentTest {
 
   private void open(CollectionSchema schema, Consumer<SealedSegment> check) {
     FileChecksum descriptor = FileChecksum.of(files(), SegmentDescriptor.FILE);
-    SealedSegment segment = SealedSegment.open(directory, ID, descriptor, schema, allocator);
+    SealedSegment segment =
+        SealedSegment.open(directory, ID, descriptor, SchemaHistory.of(schema), allocator);
     try {
       check.accept(segment);
     } finally {

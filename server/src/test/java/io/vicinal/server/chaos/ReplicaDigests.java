@@ -6,6 +6,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.engine.collection.CollectionEngine;
@@ -75,7 +76,8 @@ final class ReplicaDigests {
     List<VectorRecord> records = new ArrayList<>();
     try (BufferAllocator allocator = new RootAllocator();
         CollectionEngine engine =
-            CollectionEngine.open(files, schema, EngineOptions.singleThreaded(), allocator);
+            CollectionEngine.open(
+                files, SchemaHistory.of(schema), EngineOptions.singleThreaded(), allocator);
         RecordCursor cursor = engine.reader().scan(ScanRequest.ALL)) {
       cursor.forEachRemaining(records::add);
     }

@@ -9,6 +9,7 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.bulk.SegmentBuilder;
 import io.vicinal.core.directory.Edition;
 import io.vicinal.core.directory.ShippedSegment;
@@ -211,7 +212,8 @@ public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegme
           FileSystemDirectory.open(Objects.requireNonNull(segment.getParent()));
       FileChecksum checksum = FileChecksum.of(local, SegmentDescriptor.FILE);
       SegmentDescriptor descriptor =
-          SegmentFiles.open(parent, SegmentBuilder.ID, checksum, schema).descriptor();
+          SegmentFiles.open(parent, SegmentBuilder.ID, checksum, SchemaHistory.of(schema))
+              .descriptor();
       String folder = jobFolder + "/" + descriptor.uuid();
       local.list().forEach(file -> files.upload(segment.resolve(file), folder + "/" + file));
       return ShippedSegment.of(folder, descriptor.rows(), descriptor.bytes(), checksum);

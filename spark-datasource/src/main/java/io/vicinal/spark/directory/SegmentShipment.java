@@ -1,5 +1,6 @@
 package io.vicinal.spark.directory;
 
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.bulk.SegmentBuilder;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.engine.collection.SegmentReader;
@@ -78,9 +79,8 @@ public final class SegmentShipment implements Serializable {
                     copy.parent(),
                     SegmentBuilder.ID,
                     segment.descriptor(),
-                    copy.schema(),
+                    SchemaHistory.of(copy.schema()),
                     MAPPINGS),
-                deleted,
-                copy.schema()));
+                deleted));
   }
 }

@@ -3,6 +3,7 @@ package io.vicinal.spark.directory;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.bulk.SegmentBuilder;
 import io.vicinal.core.bulk.TemporaryFolder;
 import io.vicinal.core.directory.DeletionVector;
@@ -48,7 +49,8 @@ record SegmentSource(HadoopDirectory files, SerialSpec spec) implements Serializ
       try {
         download(segment, SegmentDescriptor.FILE, folder);
         SegmentFiles copy =
-            SegmentFiles.open(parent, SegmentBuilder.ID, segment.descriptor(), schema);
+            SegmentFiles.open(
+                parent, SegmentBuilder.ID, segment.descriptor(), SchemaHistory.of(schema));
         copy.names().stream().filter(wanted).forEach(name -> download(segment, name, folder));
         return reading.apply(new Copy(parent, folder, copy, schema));
       } catch (DamagedFileException e) {

@@ -11,6 +11,7 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.bulk.SegmentBuilder;
 import io.vicinal.core.engine.collection.SegmentReader;
 import io.vicinal.core.io.FileChecksum;
@@ -98,9 +99,8 @@ final class SegmentCacheTest {
             FileSystemDirectory.open(Objects.requireNonNull(files.getParent())),
             SegmentBuilder.ID,
             descriptor,
-            SCHEMA,
+            SchemaHistory.of(SCHEMA),
             allocator),
-        new RoaringBitmap(),
-        SCHEMA);
+        new RoaringBitmap());
   }
 }

@@ -46,7 +46,8 @@ final class EntryDescriptor {
    * version 11 that of zones and splits, version 12 that of aliases and consistent snapshots.
    * Version 13 has no entry: see {@link EntryHeader#WITH_CATALOG_TRANSFER}. Version 14 is that of
    * splits that add attributes, version 15 that of schemas as tables have them. Version 16: see
-   * {@link EntryHeader#WITH_EXTENDED_FILTERS} and {@link EntryHeader#WITH_EXTENDED_BATCHES}.
+   * {@link EntryHeader#WITH_EXTENDED_FILTERS}, {@link EntryHeader#WITH_SCHEMA_IDS} and {@link
+   * EntryHeader#WITH_EXTENDED_BATCHES}.
    */
   static final FormatVersions VERSIONS = new FormatVersions(1, 16);
 

@@ -35,6 +35,9 @@ public record EntryHeader(int version, EntryType type) {
   /** Of writes and staged chunks among which is a batch with an extension header. */
   public static final int WITH_EXTENDED_BATCHES = 16;
 
+  /** Of entries that alter or rename a collection, or name a later schema than its first. */
+  public static final int WITH_SCHEMA_IDS = 16;
+
   /**
    * Reads the header of an entry. A first slice has the version of the entry that was cut.
    *

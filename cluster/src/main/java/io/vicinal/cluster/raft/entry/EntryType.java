@@ -53,7 +53,13 @@ public enum EntryType {
   /** Creates, switches or drops an alias: one part, a JSON object; see {@link AliasChange}. */
   SET_ALIAS(25),
   /** Rotates an API key or changes its limits: one part; see {@link KeyReplacement}. */
-  REPLACE_KEY(27);
+  REPLACE_KEY(27),
+
+  /** Gives a collection a schema: one part; see {@link Alteration}. */
+  ALTER_COLLECTION(28),
+
+  /** Gives a collection another name: one part; see {@link Renaming}. */
+  RENAME_COLLECTION(29);
 
   private final int code;
 

@@ -3,6 +3,8 @@ package io.vicinal.cluster.raft.entry;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.BatchMessage;
+import io.vicinal.core.engine.write.EntryBatch;
+import io.vicinal.core.engine.write.EntryBatchFormat;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.UnsupportedFormatException;
 import java.nio.ByteBuffer;
@@ -58,16 +60,23 @@ public record LogEntry(int version, EntryType type, List<ByteBuffer> parts) {
     return target.flip();
   }
 
-  /** The bytes of an entry of batches without patches and conditions, which are copied once. */
-  public static ByteBuffer encodeWrites(List<VectorSchemaRoot> batches) {
+  /**
+   * The bytes of an entry of batches without patches and conditions, which are copied once.
+   *
+   * @param schemaId the version of the schema that they are in
+   */
+  public static ByteBuffer encodeWrites(List<VectorSchemaRoot> batches, int schemaId) {
+    byte[] extension = EntryBatchFormat.extension(EntryBatch.of(batches.get(0)).inSchema(schemaId));
+    int version = schemaId > 0 ? EntryHeader.WITH_SCHEMA_IDS : EntryDescriptor.VERSIONS.oldest();
     List<BatchMessage> messages = new ArrayList<>(batches.size());
     try {
       batches.forEach(batch -> messages.add(BatchMessage.of(batch)));
-      int[] lengths = messages.stream().mapToInt(BatchMessage::bytes).toArray();
-      ByteBuffer head = head(EntryDescriptor.VERSIONS.oldest(), EntryType.WRITE, lengths);
+      int[] lengths =
+          messages.stream().mapToInt(message -> extension.length + message.bytes()).toArray();
+      ByteBuffer head = head(version, EntryType.WRITE, lengths);
       ByteBuffer target = ByteBuffer.allocate(head.remaining() + IntStream.of(lengths).sum());
       target.put(head);
-      messages.forEach(message -> message.writeTo(target));
+      messages.forEach(message -> message.writeTo(target.put(extension)));
       return target.flip();
     } finally {
       messages.forEach(BatchMessage::close);

@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.ApiKeyJson;
 import io.vicinal.core.catalog.ReplicasJson;
+import io.vicinal.core.catalog.SchemaJson;
 import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.core.catalog.SpecJson;
 import io.vicinal.core.io.DamagedFileException;
@@ -36,19 +38,30 @@ public final class MetadataEntries {
    * @param replaced the number of the collection of that name whose place it takes
    * @param origin the node that has its first records, if there are any and others need them
    * @param nodes that are to have each shard; none if every node has every shard
+   * @param schemas in which its first records and snapshots name their columns
    */
   public record Creation(
       UUID uuid,
       CollectionSpec spec,
       OptionalLong replaced,
       Optional<String> origin,
-      List<ShardNodes> nodes) {
+      List<ShardNodes> nodes,
+      SchemaHistory schemas) {
     /** An empty collection that takes no other's place. */
     public Creation(UUID uuid, CollectionSpec spec, List<ShardNodes> nodes) {
-      this(uuid, spec, OptionalLong.empty(), Optional.empty(), nodes);
+      this(
+          uuid,
+          spec,
+          OptionalLong.empty(),
+          Optional.empty(),
+          nodes,
+          SchemaHistory.of(spec.schema()));
     }
 
     private int version() {
+      if (schemas.hasEvolved()) {
+        return EntryHeader.WITH_SCHEMA_IDS;
+      }
       if (SpecJson.version(spec) >= SpecJson.WITH_TABLES) {
         return EntryHeader.WITH_TABLES;
       }
@@ -66,7 +79,9 @@ public final class MetadataEntries {
   public static LogEntry create(Creation creation) {
     ObjectNode json = JsonPart.create();
     json.put("uuid", creation.uuid().toString());
-    SpecJson.write(creation.spec(), json.putObject("collection"));
+    ObjectNode collection = json.putObject("collection");
+    SpecJson.write(creation.spec(), collection);
+    SchemaJson.write(creation.schemas(), collection);
     creation.replaced().ifPresent(id -> json.put(REPLACED, id));
     creation.origin().ifPresent(node -> json.put(ORIGIN, node));
     ReplicasJson.write(creation.nodes(), json);
@@ -136,7 +151,8 @@ public final class MetadataEntries {
           spec,
           json.has(REPLACED) ? OptionalLong.of(id(json, REPLACED, location)) : OptionalLong.empty(),
           json.has(ORIGIN) ? Optional.of(json.path(ORIGIN).asText()) : Optional.empty(),
-          ReplicasJson.read(json, spec.shards()));
+          ReplicasJson.read(json, spec.shards()),
+          SchemaJson.read(json.path("collection"), spec.schema()));
     } catch (IllegalArgumentException | VicinalException e) {
       throw new DamagedFileException(location, 0, "a collection to create", "" + e.getMessage());
     }

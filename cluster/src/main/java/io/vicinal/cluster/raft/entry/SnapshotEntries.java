@@ -22,6 +22,7 @@ public final class SnapshotEntries {
 
   private static final String POSITION = "position";
   private static final String NAME = "name";
+  private static final String SCHEMA_ID = "schemaId";
   private static final String CREATED_AT = "createdAt";
   private static final String EXPIRES_AT = "expiresAt";
 
@@ -33,14 +34,21 @@ public final class SnapshotEntries {
    * @param wanted the counts of which do not matter
    */
   public static LogEntry keep(Snapshot wanted) {
-    return entry(EntryType.KEEP_SNAPSHOT, json(wanted));
+    return keeping(wanted, EntryDescriptor.OF_CLUSTERS, json(wanted));
   }
 
   /** As above, if the last entry that changed the shard has the sequence number of the snapshot. */
   public static LogEntry keepAt(Snapshot wanted) {
     ObjectNode json = json(wanted).put(POSITION, wanted.sequenceNumber());
+    return keeping(wanted, CONSISTENT_VERSION, json);
+  }
+
+  private static LogEntry keeping(Snapshot wanted, int version, ObjectNode json) {
+    boolean hasSchemaId = wanted.schemaId() > 0;
     return new LogEntry(
-        CONSISTENT_VERSION, EntryType.KEEP_SNAPSHOT, List.of(JsonPart.encode(json)));
+        hasSchemaId ? EntryHeader.WITH_SCHEMA_IDS : version,
+        EntryType.KEEP_SNAPSHOT,
+        List.of(JsonPart.encode(hasSchemaId ? json.put(SCHEMA_ID, wanted.schemaId()) : json)));
   }
 
   /** Where the shard must be for an entry to keep a snapshot; empty if anywhere. */
@@ -67,11 +75,8 @@ public final class SnapshotEntries {
     ObjectNode json = JsonPart.create();
     json.put(NAME, snapshot.name());
     json.put(CREATED_AT, snapshot.createdAt().toEpochMilli());
-    return entry(EntryType.FORGET_SNAPSHOT, json);
-  }
-
-  private static LogEntry entry(EntryType type, ObjectNode json) {
-    return new LogEntry(EntryDescriptor.OF_CLUSTERS, type, List.of(JsonPart.encode(json)));
+    return new LogEntry(
+        EntryDescriptor.OF_CLUSTERS, EntryType.FORGET_SNAPSHOT, List.of(JsonPart.encode(json)));
   }
 
   /** What an entry of either type keeps or deletes, with counts of 0. */
@@ -83,7 +88,12 @@ public final class SnapshotEntries {
             : Optional.empty();
     try {
       return new Snapshot(
-          json.text(NAME), Instant.ofEpochMilli(json.number(CREATED_AT)), expiresAt, 0, 0);
+          json.text(NAME),
+          Instant.ofEpochMilli(json.number(CREATED_AT)),
+          expiresAt,
+          0,
+          0,
+          Math.toIntExact(json.numberOr(SCHEMA_ID, 0)));
     } catch (VicinalException e) {
       throw new DamagedFileException(location, 0, "a snapshot", "" + e.getMessage());
     }
@@ -127,7 +137,6 @@ public final class SnapshotEntries {
   /** A snapshot with the counts of a result. */
   public static Snapshot counted(Snapshot wanted, ByteBuffer result) {
     ByteBuffer counts = result.slice().order(ByteOrder.LITTLE_ENDIAN);
-    return new Snapshot(
-        wanted.name(), wanted.createdAt(), wanted.expiresAt(), counts.getLong(), counts.getLong());
+    return wanted.withCounts(counts.getLong(), counts.getLong());
   }
 }

@@ -1,14 +1,15 @@
 package io.vicinal.cluster.raft.entry;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.catalog.CatalogEntry;
-import io.vicinal.core.catalog.SchemaChange;
+import io.vicinal.core.catalog.SchemaJson;
 import io.vicinal.core.catalog.ShardLayout;
 import io.vicinal.core.catalog.ShardNodes;
+import io.vicinal.core.catalog.SplitAlteration;
 import io.vicinal.core.catalog.Splits;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.log.LogPosition;
@@ -26,6 +27,7 @@ import java.util.Optional;
  * @param entries when it finishes, the sum of the last positions in the logs of the old shards
  * @param origin when it finishes in a cluster, a node that has files of new shards
  * @param change when it begins, what is to become of the schema
+ * @param basis the schema that the collection must have for that change
  */
 public record SplitStep(
     Phase phase,
@@ -33,11 +35,13 @@ public record SplitStep(
     ShardLayout target,
     long entries,
     Optional<String> origin,
-    SchemaChange change) {
+    SplitAlteration change,
+    Optional<SchemaVersion> basis) {
   private static final String PHASE = "phase";
   private static final String COLLECTION = "id";
   private static final String ENTRIES = "entries";
   private static final String ORIGIN = "origin";
+  private static final String BASIS = "basis";
 
   /** What the step does. The names are a part of the format. */
   public enum Phase {
@@ -52,12 +56,14 @@ public record SplitStep(
   /** A step that names no change of the schema. */
   public SplitStep(
       Phase phase, long collection, ShardLayout target, long entries, Optional<String> origin) {
-    this(phase, collection, target, entries, origin, SchemaChange.NONE);
+    this(phase, collection, target, entries, origin, SplitAlteration.NONE, Optional.empty());
   }
 
   /** The same step of a split that changes the schema. */
-  public SplitStep with(SchemaChange other) {
-    return new SplitStep(phase, collection, target, entries, origin, other);
+  public SplitStep with(SplitAlteration other, SchemaVersion present) {
+    return other.equals(SplitAlteration.NONE)
+        ? this
+        : new SplitStep(phase, collection, target, entries, origin, other, Optional.of(present));
   }
 
   /** The step that begins a split. */
@@ -77,6 +83,7 @@ public record SplitStep(
     json.put(ENTRIES, entries);
     origin.ifPresent(node -> json.put(ORIGIN, node));
     change.write(json);
+    basis.ifPresent(version -> SchemaJson.write(version, json.putObject(BASIS)));
     return new LogEntry(version(), EntryType.SPLIT, List.of(JsonPart.encode(json)));
   }
 
@@ -104,12 +111,13 @@ public record SplitStep(
         ShardLayout.read(json),
         json.number(ENTRIES),
         json.findText(ORIGIN),
-        change(json));
+        change(json),
+        json.findObject(BASIS).map(Alteration::version));
   }
 
-  private static SchemaChange change(StoredJson json) {
+  private static SplitAlteration change(StoredJson json) {
     try {
-      return SchemaChange.read(json.node());
+      return SplitAlteration.read(json.node());
     } catch (IllegalArgumentException | VicinalException e) {
       throw json.damaged("attributes or a schema", String.valueOf(e.getMessage()));
     }
@@ -117,8 +125,7 @@ public record SplitStep(
 
   /** Changes a catalog, if the step is possible, in one step with the position of its entry. */
   public MetadataResult apply(Catalog catalog, LogPosition position) {
-    CatalogEntry present =
-        catalog.entries().stream().filter(each -> each.id() == collection).findAny().orElse(null);
+    CatalogEntry present = catalog.find(collection).orElse(null);
     if (present == null) {
       return MetadataResult.NO_COLLECTION;
     }
@@ -139,6 +146,7 @@ public record SplitStep(
   private boolean isPossible(CatalogEntry present) {
     return phase == Phase.BEGIN
         ? present.splits().pending().isEmpty()
+            && basis.map(present.schemas().current()::isIdenticalTo).orElse(true)
             && present.nodes().stream().allMatch(ShardNodes::isSettled)
         : present.splits().isPending(target.uuid());
   }
@@ -146,14 +154,15 @@ public record SplitStep(
   /** Each new shard is on the nodes of the one that it comes from. */
   private CatalogEntry successor(CatalogEntry present, Catalog catalog, LogPosition position) {
     CollectionSpec before = present.spec();
-    CollectionSchema schema = present.splits().change().applyTo(before.schema());
-    CollectionSpec spec = new CollectionSpec(before.name(), schema, target.shards());
+
+    CollectionSpec spec = new CollectionSpec(before.name(), before.schema(), target.shards());
     List<ShardNodes> nodes =
         Collections.nCopies(target.shards() / before.shards(), present.nodes()).stream()
             .flatMap(List::stream)
             .toList();
     return catalog
         .prepare(position, target.uuid(), spec, origin, nodes)
+        .with(present.splits().change().applyTo(present.schemas()))
         .with(present.splits().after(present.layout(), entries));
   }
 }

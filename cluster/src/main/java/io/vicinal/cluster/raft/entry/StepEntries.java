@@ -46,6 +46,9 @@ public final class StepEntries {
   }
 
   private static int version(Step.Stage stage) {
+    if (stage.header().schemaId() > 0) {
+      return EntryHeader.WITH_SCHEMA_IDS;
+    }
     if (stage.segmentFile().isEmpty() && EntryBatchFormat.isExtended(stage.content())) {
       return EntryHeader.WITH_EXTENDED_BATCHES;
     }

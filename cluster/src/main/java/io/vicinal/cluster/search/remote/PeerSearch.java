@@ -3,6 +3,7 @@ package io.vicinal.cluster.search.remote;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SearchRequest;
+import io.vicinal.api.internal.schema.SchemaRef;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.search.remote.ShardRequest.Groups;
 import io.vicinal.core.engine.search.OpenGroups;
@@ -28,8 +29,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reported whether the response says how current each replica is
  * @param cache whether the cache may be used
+ * @param schema as in a {@link ShardRequest}
  */
-record PeerSearch(List<Shard> shards, List<Batch> batches, boolean reported, boolean cache) {
+record PeerSearch(
+    List<Shard> shards,
+    List<Batch> batches,
+    boolean reported,
+    boolean cache,
+    @Nullable SchemaRef schema) {
 
   /** A shard, and the state of it to read, as in a {@link ShardRequest}. */
   record Shard(
@@ -88,7 +95,8 @@ record PeerSearch(List<Shard> shards, List<Batch> batches, boolean reported, boo
             targets.stream().map(RemoteTarget::document).toList(),
             batches.stream().map(batch -> Batch.of(batch, first.reader().schema())).toList(),
             first.trace().isReported(),
-            first.trace().usesCache());
+            first.trace().usesCache(),
+            first.schema());
     List<SearchQuery> queries = new ArrayList<>();
     batches.forEach(batch -> queries.addAll(batch.queries()));
     ByteBuffer body = ShardMessage.of(document, PackedVectors.encode(queries)).encode();

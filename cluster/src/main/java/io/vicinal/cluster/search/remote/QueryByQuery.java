@@ -99,6 +99,7 @@ final class QueryByQuery {
       ByteBuffer vector,
       ShardAccess shard,
       ShardReader reader,
+      CollectionSchema schema,
       DatabaseMemory memory) {
     Nearest call = question.arguments(Nearest.class);
     SearchTrace trace =
@@ -107,7 +108,7 @@ final class QueryByQuery {
             question.snapshot() == null && (call.cache() == null || call.cache()));
     QueryBatch batch =
         new PeerSearch.Batch(call.search(), 1, call.wanted(), call.groups(), null, 1)
-            .toBatch(vector, shard.schema());
+            .toBatch(vector, schema);
     try (ShardSearcher searcher = shard.openSearcher(reader, trace).orElseThrow()) {
       Hits hits = searcher.nearest(batch).get(0);
       PeerSearchResponse.Plan plan = PeerSearchResponse.Plan.of(hits.plans().get(0));
@@ -118,8 +119,7 @@ final class QueryByQuery {
               plan.text(),
               plan.explanation(),
               ShardResponse.Origin.of(trace)),
-          new RowMessages(shard.schema(), batch.request().projection(), memory)
-              .encodeHits(hits.nearest()));
+          new RowMessages(schema, batch.request().projection(), memory).encodeHits(hits.nearest()));
     }
   }
 }

@@ -17,6 +17,8 @@ import io.vicinal.api.filter.FilterBinding;
 import io.vicinal.api.internal.Counting;
 import io.vicinal.api.internal.OrderedScan;
 import io.vicinal.api.internal.SortedScan;
+import io.vicinal.api.internal.schema.SchemaRef;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.ChangeColumns;
 import io.vicinal.arrow.RecordBatches;
@@ -48,6 +50,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads of a shard that other nodes have. */
 final class RemoteReader implements ShardReader {
   private final ReplicaClient replicas;
+  private final SchemaRef ref;
   private final CollectionSchema schema;
   private final DatabaseMemory memory;
   private final LongSupplier seen;
@@ -64,17 +67,23 @@ final class RemoteReader implements ShardReader {
    */
   RemoteReader(
       ReplicaClient replicas,
-      CollectionSchema schema,
+      SchemaVersion version,
       DatabaseMemory memory,
       LongSupplier seen,
       Optional<Snapshot> snapshot,
       Optional<ReadPoint> point) {
     this.point = point;
     this.replicas = replicas;
-    this.schema = schema;
+    this.ref = version.ref();
+    this.schema = version.schema();
     this.memory = memory;
     this.seen = seen;
     this.snapshot = snapshot;
+  }
+
+  @Override
+  public RemoteReader as(SchemaVersion version) {
+    return new RemoteReader(replicas, version, memory, seen, snapshot, point);
   }
 
   CompletableFuture<Answer> ask(Operation operation, @Nullable Object arguments, ByteBuffer rest) {
@@ -82,7 +91,7 @@ final class RemoteReader implements ShardReader {
   }
 
   private ShardRequest call(Operation operation, @Nullable Object arguments) {
-    ShardRequest call = ShardRequest.of(operation, seen.getAsLong(), snapshot, arguments);
+    ShardRequest call = ShardRequest.of(operation, seen.getAsLong(), snapshot, arguments).in(ref);
     return point.filter(at -> !at.isGuess()).map(at -> call.at(at.commit())).orElse(call);
   }
 

@@ -1,7 +1,7 @@
 package io.vicinal.cluster.search.remote;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.search.remote.ShardRequest.Operation;
 import io.vicinal.cluster.shard.ReadPoint;
@@ -23,7 +23,7 @@ import org.apache.arrow.memory.BufferAllocator;
 /** What can be asked about a shard that other nodes have, and changes no record. Thread safe. */
 public final class RemoteShardReads {
   private final ReplicaClient replicas;
-  private final CollectionSchema schema;
+  private final SchemaVersion schema;
   private final DatabaseMemory memory;
   private final LongSupplier seen;
   private volatile CommitRange commits = new CommitRange(0, 0, 0);
@@ -40,12 +40,13 @@ public final class RemoteShardReads {
   /**
    * Questions about a shard.
    *
+   * @param schema of its readers, until {@link ShardReader#as} names another
    * @param memory for what is on its way
    * @param seen the last entry whose effect answers must have; throws if there are to be none
    */
   public RemoteShardReads(
       Place place,
-      CollectionSchema schema,
+      SchemaVersion schema,
       Peers peers,
       PeerLoads loads,
       DatabaseMemory memory,
@@ -86,8 +87,9 @@ public final class RemoteShardReads {
   }
 
   /** The records that a commit would leave on the shard with the partition key of another. */
-  public BatchScan scanDisplaced(PendingCommit commit, BufferAllocator allocator) {
-    return new RemoteReader(replicas, schema, memory, seen, Optional.empty(), Optional.empty())
+  public BatchScan scanDisplaced(
+      PendingCommit commit, SchemaVersion version, BufferAllocator allocator) {
+    return new RemoteReader(replicas, version, memory, seen, Optional.empty(), Optional.empty())
         .scanDisplaced(commit, allocator);
   }
 

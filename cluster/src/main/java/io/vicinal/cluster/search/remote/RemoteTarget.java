@@ -1,5 +1,6 @@
 package io.vicinal.cluster.search.remote;
 
+import io.vicinal.api.internal.schema.SchemaRef;
 import io.vicinal.cluster.shard.SearchTrace;
 import io.vicinal.core.engine.collection.ShardReader;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,11 @@ public final class RemoteTarget {
 
   SearchTrace trace() {
     return trace;
+  }
+
+  /** See {@link ShardRequest#schema}. */
+  @Nullable SchemaRef schema() {
+    return state.schema();
   }
 
   PeerSearch.Shard document() {

@@ -10,6 +10,7 @@ import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.OrderedScan;
 import io.vicinal.api.internal.RecordOrder;
+import io.vicinal.api.internal.schema.SchemaRef;
 import io.vicinal.core.engine.scan.IdPartition;
 import io.vicinal.core.engine.search.OpenGroups;
 import io.vicinal.core.transaction.CommitRange;
@@ -33,13 +34,15 @@ import org.jspecify.annotations.Nullable;
  * @param snapshot that is read in place of the records as they are
  * @param arguments depend on the operation
  * @param commit the commit number at which it is read; the latest if absent
+ * @param schema in which arguments and answer name their columns; the first if absent
  */
 record ShardRequest(
     Operation operation,
     long atLeast,
     @Nullable SnapshotDocument snapshot,
     @Nullable JsonNode arguments,
-    @Nullable Long commit) {
+    @Nullable Long commit,
+    @Nullable SchemaRef schema) {
   /** What can be asked. */
   enum Operation {
     /** For {@link Nearest} neighbours. */
@@ -188,6 +191,7 @@ record ShardRequest(
         atLeast,
         snapshot.map(SnapshotDocument::of).orElse(null),
         arguments == null ? null : Json.writeTree(arguments),
+        null,
         null);
   }
 
@@ -197,7 +201,14 @@ record ShardRequest(
   }
 
   ShardRequest at(long number) {
-    return new ShardRequest(operation, atLeast, snapshot, arguments, number);
+    return new ShardRequest(operation, atLeast, snapshot, arguments, number, schema);
+  }
+
+  /** Older releases know only the first schema, and no key for it. */
+  ShardRequest in(SchemaRef ref) {
+    return ref.equals(SchemaRef.FIRST)
+        ? this
+        : new ShardRequest(operation, atLeast, snapshot, arguments, commit, ref);
   }
 
   <T> T arguments(Class<T> type) {

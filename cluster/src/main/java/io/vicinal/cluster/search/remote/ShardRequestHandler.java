@@ -7,6 +7,8 @@ import io.vicinal.api.StagedPart;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.internal.OrderedScan;
 import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.schema.SchemaRef;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.cluster.admission.Admission;
 import io.vicinal.cluster.admission.Remedy;
@@ -14,6 +16,7 @@ import io.vicinal.cluster.admission.RequestAccount;
 import io.vicinal.cluster.search.remote.ShardRequest.Operation;
 import io.vicinal.cluster.shard.ReadPoint;
 import io.vicinal.cluster.shard.SearchTrace;
+import io.vicinal.cluster.shard.ServedShard;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.collection.ShardReader;
@@ -87,7 +90,7 @@ public final class ShardRequestHandler implements AutoCloseable {
    * @param question what the other node sent
    * @param shards has the shard, as soon as reads of it have the effect of an entry
    */
-  public ByteBuffer answer(ByteBuffer question, LongFunction<ShardAccess> shards) {
+  public ByteBuffer answer(ByteBuffer question, LongFunction<ServedShard> shards) {
     ShardMessage message = ShardMessage.decode(question);
     try (RequestAccount account = admission.open()) {
       account.meter().take(PARSED_BYTES * (message.documentBytes() - FREE_DOCUMENT_BYTES));
@@ -103,7 +106,7 @@ public final class ShardRequestHandler implements AutoCloseable {
    *
    * @param shards has the shard of a log, as soon as reads of it have the effect of an entry
    */
-  public ByteBuffer search(ByteBuffer request, BiFunction<UUID, Long, ShardAccess> shards) {
+  public ByteBuffer search(ByteBuffer request, BiFunction<UUID, Long, ServedShard> shards) {
     ShardMessage message = ShardMessage.decode(request);
     Map<Integer, ShardSearcher> open = new TreeMap<>();
     try (RequestAccount account = admission.open()) {
@@ -117,21 +120,21 @@ public final class ShardRequestHandler implements AutoCloseable {
 
   private ShardMessage search(
       ShardMessage message,
-      BiFunction<UUID, Long, ShardAccess> shards,
+      BiFunction<UUID, Long, ServedShard> shards,
       Map<Integer, ShardSearcher> open) {
     PeerSearch call = message.as(PeerSearch.class);
-    List<ShardAccess> asked =
+    List<ServedShard> asked =
         call.shards().stream().map(each -> shards.apply(each.group(), each.atLeast())).toList();
     List<Supplier<PeerSearchResponse.Shard>> reports = new ArrayList<>();
     for (int i = 0; i < asked.size(); i++) {
       PeerSearch.Shard wanted = call.shards().get(i);
-      State state = state(asked.get(i), wanted.snapshot(), wanted.commit());
+      State state = state(asked.get(i), wanted.snapshot(), wanted.commit(), call.schema());
       SearchTrace trace = new SearchTrace(call.reported(), call.cache());
       open.put(wanted.number(), asked.get(i).openSearcher(state.reader(), trace).orElseThrow());
       reports.add(
           () -> new PeerSearchResponse.Shard(state.commit(), ShardResponse.Origin.of(trace)));
     }
-    CollectionSchema schema = asked.get(0).schema();
+    CollectionSchema schema = schema(asked.get(0), call.schema()).schema();
     List<QueryBatch> batches = new ArrayList<>();
     call.batches().forEach(batch -> batches.add(batch.toBatch(message.rest(), schema)));
     List<Hits> found = LocalSearch.of(open, searchers).nearest(batches);
@@ -143,15 +146,23 @@ public final class ShardRequestHandler implements AutoCloseable {
   }
 
   /** What is read of a shard; the commit number of a snapshot is 0. */
-  private record State(ShardReader reader, long commit) {}
+  private record State(ShardReader reader, long commit, SchemaVersion version) {}
 
   private static State state(
-      ShardAccess shard, @Nullable SnapshotDocument snapshot, @Nullable Long commit) {
+      ServedShard shard,
+      @Nullable SnapshotDocument snapshot,
+      @Nullable Long commit,
+      @Nullable SchemaRef ref) {
+    SchemaVersion version = schema(shard, ref);
     if (snapshot != null) {
-      return new State(shard.reader(awaitPart(shard, snapshot)), 0);
+      return new State(shard.reader(awaitPart(shard, snapshot)).as(version), 0, version);
     }
     long number = commit == null ? shard.commits().newest() : commit;
-    return new State(shard.reader(new ReadPoint(number, false)), number);
+    return new State(shard.reader(new ReadPoint(number, false)).as(version), number, version);
+  }
+
+  private static SchemaVersion schema(ServedShard shard, @Nullable SchemaRef ref) {
+    return shard.schema(ref == null ? SchemaRef.FIRST : ref);
   }
 
   private static RequestMeter meter(RequestAccount account, Operation operation) {
@@ -171,7 +182,7 @@ public final class ShardRequestHandler implements AutoCloseable {
   }
 
   private ShardMessage dispatch(
-      ShardRequest call, ByteBuffer rest, LongFunction<ShardAccess> shards) {
+      ShardRequest call, ByteBuffer rest, LongFunction<ServedShard> shards) {
     return switch (call.operation()) {
       // Also when its collection was dropped meanwhile.
       case NEXT -> scans.next(call.arguments(ShardRequest.Scan.class).name());
@@ -184,16 +195,17 @@ public final class ShardRequestHandler implements AutoCloseable {
     };
   }
 
-  private ShardMessage answer(ShardRequest call, ByteBuffer rest, ShardAccess shard) {
-    State state = state(shard, call.snapshot(), call.commit());
-    return answer(call, rest, shard, state.reader()).at(state.commit());
+  private ShardMessage answer(ShardRequest call, ByteBuffer rest, ServedShard shard) {
+    State state = state(shard, call.snapshot(), call.commit(), call.schema());
+    return answer(call, rest, shard, state).at(state.commit());
   }
 
-  private ShardMessage answer(
-      ShardRequest call, ByteBuffer rest, ShardAccess shard, ShardReader reader) {
+  private ShardMessage answer(ShardRequest call, ByteBuffer rest, ServedShard shard, State state) {
+    ShardReader reader = state.reader();
+    CollectionSchema schema = state.version().schema();
     return switch (call.operation()) {
-      case NEAREST -> QueryByQuery.answer(call, rest, shard, reader, memory);
-      case RECORDS -> records(call.arguments(ShardRequest.Records.class), shard.schema(), reader);
+      case NEAREST -> QueryByQuery.answer(call, rest, shard, reader, schema, memory);
+      case RECORDS -> records(call.arguments(ShardRequest.Records.class), schema, reader);
       case SCAN ->
           scans.begin(
               () ->
@@ -205,15 +217,16 @@ public final class ShardRequestHandler implements AutoCloseable {
             () -> reader.scanBatches(part.scan().toRequest(), part.ids(), memory.allocator()));
       }
       case SCAN_ORDERED ->
-          scans.begin(
-              () -> ordered(call.arguments(ShardRequest.Ordered.class), shard.schema(), reader));
+          scans.begin(() -> ordered(call.arguments(ShardRequest.Ordered.class), schema, reader));
       case COUNT -> {
         long count = reader.count(call.arguments(ScanDocument.class).toRequest().filter());
         yield ShardMessage.of(new CountDocument.Answer(count), ShardMessage.NOTHING);
       }
       case DISPLACED ->
           scans.begin(
-              () -> shard.scanDisplaced(call.arguments(PendingCommit.class), memory.allocator()));
+              () ->
+                  shard.scanDisplaced(
+                      call.arguments(PendingCommit.class), state.version(), memory.allocator()));
       case CHANGES ->
           scans.begin(() -> changes(call.arguments(ShardRequest.Changes.class), shard, reader));
       case COMMITS -> ShardMessage.of(shard.commits(), ShardMessage.NOTHING);
@@ -262,7 +275,7 @@ public final class ShardRequestHandler implements AutoCloseable {
   }
 
   /** The asker may have heard of a snapshot from a replica that is ahead of this one. */
-  private static Snapshot awaitPart(ShardAccess shard, SnapshotDocument document) {
+  private static Snapshot awaitPart(ServedShard shard, SnapshotDocument document) {
     Snapshot wanted = document.toSnapshot();
     if (shard.snapshots().list().stream().noneMatch(part -> isPartOf(wanted, part))) {
       ShardAccess.awaitLatest(List.of(shard));
@@ -274,7 +287,7 @@ public final class ShardRequestHandler implements AutoCloseable {
     return part.name().equals(whole.name()) && part.createdAt().equals(whole.createdAt());
   }
 
-  private BatchScan changes(ShardRequest.Changes call, ShardAccess shard, ShardReader reader) {
+  private BatchScan changes(ShardRequest.Changes call, ServedShard shard, ShardReader reader) {
     return reader.scanChanges(
         Optional.ofNullable(call.since()).map(SnapshotDocument::toSnapshot),
         awaitPart(shard, call.end()),
@@ -282,7 +295,7 @@ public final class ShardRequestHandler implements AutoCloseable {
         memory.allocator());
   }
 
-  private static ShardMessage snapshots(ShardAccess shard) {
+  private static ShardMessage snapshots(ServedShard shard) {
     return ShardMessage.of(
         new ShardSnapshots(
             shard.snapshots().list().stream().map(SnapshotDocument::of).toList(),

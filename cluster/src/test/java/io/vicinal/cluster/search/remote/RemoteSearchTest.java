@@ -30,6 +30,7 @@ import io.vicinal.cluster.placement.Placement;
 import io.vicinal.cluster.raft.SimulatedReplicatedLogs;
 import io.vicinal.cluster.search.ShardedReader;
 import io.vicinal.cluster.shard.ReadPoint;
+import io.vicinal.cluster.shard.ServedShard;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.engine.memory.DatabaseMemory;
 import io.vicinal.core.io.FaultyDirectory;
@@ -254,13 +255,19 @@ class RemoteSearchTest {
                 remote(
                     new RemoteShardReads(
                         new RemoteShardReads.Place("shard " + shard, new UUID(0, shard), nodes),
-                        points.schema(),
+                        Layouts.of(points).schemas().current(),
                         network,
                         loads,
                         memory,
                         () -> 0))));
     return new ShardedReader(
-            points.spec(), shards, 0, Optional.empty(), Optional.of(options), Runnable::run)
+            points.spec(),
+            Layouts.of(points).schemas().current(),
+            shards,
+            0,
+            Optional.empty(),
+            Optional.of(options),
+            Runnable::run)
         .coordinator()
         .searchAll(requests);
   }
@@ -306,8 +313,8 @@ class RemoteSearchTest {
           : handler.answer(request.body(), entry -> shard(request.group()));
     }
 
-    private ShardAccess shard(UUID group) {
-      return Layouts.shards(points).get((int) group.getLeastSignificantBits());
+    private ServedShard shard(UUID group) {
+      return (ServedShard) Layouts.shards(points).get((int) group.getLeastSignificantBits());
     }
 
     @Override

@@ -2,15 +2,19 @@ package io.vicinal.core.engine.admission;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.core.engine.KnownSchemas;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.write.ChangeColumn;
 import io.vicinal.core.engine.write.EngineState;
 import io.vicinal.core.engine.write.EntryBatch;
 import io.vicinal.core.engine.write.EntryBatchFormat;
+import io.vicinal.core.engine.write.MappedBatches;
 import java.nio.ByteBuffer;
-import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
@@ -21,15 +25,13 @@ import java.util.stream.IntStream;
 public final class WriteAdmission {
 
   private final EngineState state;
-  private final BatchValidator validator;
-  private final WriteBatches batches;
-  private final List<String> columns;
+  private final KnownSchemas schemas;
+  private final Map<Integer, BatchValidator> validators = new ConcurrentHashMap<>();
 
   public WriteAdmission(EngineState state) {
-    this.batches = WriteBatches.of(state.schema());
+
     this.state = state;
-    this.validator = new BatchValidator(state.schema());
-    this.columns = state.schema().fieldNames();
+    this.schemas = state.schemas();
   }
 
   /**
@@ -37,11 +39,12 @@ public final class WriteAdmission {
    * see {@link WriteBatches}.
    *
    * @throws VicinalException {@link ErrorCode#UNKNOWN_FIELD}, {@link ErrorCode#INVALID_RECORD},
-   *     {@link ErrorCode#INVALID_VECTOR}, or as {@link #checkPatches(ByteBuffer)} and {@link
-   *     #checkMemory(ByteBuffer)} do
+   *     {@link ErrorCode#INVALID_VECTOR}, or as {@link #checkPatches} and {@link #checkMemory} do
    */
   public void check(EntryBatch batch) {
-    validator.validate(batch);
+    validators
+        .computeIfAbsent(batch.schemaId(), id -> new BatchValidator(schemas.version(id).schema()))
+        .validate(batch);
     state.account().refusal().ifPresent(refusal -> refuseNewRows(batch, refusal));
     if (WriteBatches.isConditional(batch.changes())) {
       try (EngineView view = state.acquire()) {
@@ -55,10 +58,11 @@ public final class WriteAdmission {
    *
    * @throws VicinalException {@link ErrorCode#TOO_LARGE} if a patch grows a record beyond 63 MiB
    */
-  public void checkPatches(ByteBuffer message) {
-    if (!EntryBatchFormat.hasColumns(message, batches.schema(), "a write")) {
+  public void checkPatches(ByteBuffer message, int schemaId) {
+    if (!EntryBatchFormat.hasColumns(message, schemas.batches(schemaId).schema(), "a write")) {
       decoded(
           message,
+          schemaId,
           (batch, view) -> {
             if (WriteBatches.isConditional(batch.changes())) {
               checkSizes(batch, view);
@@ -72,11 +76,12 @@ public final class WriteAdmission {
    *
    * @throws VicinalException {@link ErrorCode#OVERLOADED}, naming the memory and the remedy
    */
-  public void checkMemory(ByteBuffer message) {
+  public void checkMemory(ByteBuffer message, int schemaId) {
     state
         .account()
         .refusal()
-        .ifPresent(refusal -> decoded(message, (batch, view) -> refuseNewRows(batch, refusal)));
+        .ifPresent(
+            refusal -> decoded(message, schemaId, (batch, view) -> refuseNewRows(batch, refusal)));
   }
 
   /** A transaction that is repeated learns that it has committed, however full the memory is. */
@@ -99,11 +104,14 @@ public final class WriteAdmission {
   }
 
   /** One at a time: no write budget counts the copy. */
-  private synchronized void decoded(ByteBuffer message, BiConsumer<EntryBatch, EngineView> check) {
+  private synchronized void decoded(
+      ByteBuffer message, int schemaId, BiConsumer<EntryBatch, EngineView> check) {
     // The view also keeps the allocator open.
     try (EngineView view = state.acquire()) {
       EntryBatch batch =
-          EntryBatchFormat.decode(message, batches.schemas(), state.allocator(), "a write");
+          EntryBatchFormat.decode(
+                  message, schemas.batches(schemaId).schemas(), state.allocator(), "a write")
+              .inSchema(schemaId);
       try {
         check.accept(batch, view);
       } finally {
@@ -116,7 +124,11 @@ public final class WriteAdmission {
     boolean isReplay =
         batch.transaction().filter(view.transactions().writers()::haveCommitted).isPresent();
     if (!isReplay) {
-      new PatchLimit(columns, view.segments()).check(batch.changes());
+      SchemaVersion newer = schemas.version(Math.max(batch.schemaId(), view.schema().id()));
+      try (MappedBatches mapped = new MappedBatches(schemas, newer, state.allocator())) {
+        new PatchLimit(newer.schema().fieldNames(), view.as(newer).segments())
+            .check(mapped.map(batch).changes());
+      }
     }
   }
 }

@@ -1,9 +1,12 @@
 package io.vicinal.core.engine.collection;
 
-import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.CloseReason;
+import io.vicinal.core.engine.KnownSchemas;
 import io.vicinal.core.engine.Lifetime;
 import io.vicinal.core.engine.admission.WriteAdmission;
 import io.vicinal.core.engine.growing.IndexBuilders;
@@ -35,6 +38,7 @@ import io.vicinal.core.transaction.Step;
 import io.vicinal.core.transaction.StepOutcome;
 import io.vicinal.core.transaction.TransactionState;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.LongToIntFunction;
 import org.apache.arrow.memory.BufferAllocator;
@@ -60,7 +64,6 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  * segments.
  */
 public final class CollectionEngine implements AutoCloseable {
-  private final CollectionSchema schema;
 
   private final WriteAdmission admission;
   private final EngineState state;
@@ -82,7 +85,7 @@ public final class CollectionEngine implements AutoCloseable {
       SnapshotReader stored,
       Compactor compactor,
       Lifetime lifetime) {
-    this.schema = state.schema();
+
     this.steps = steps;
 
     this.admission = new WriteAdmission(state);
@@ -94,7 +97,7 @@ public final class CollectionEngine implements AutoCloseable {
     this.maintenance = new Maintenance(options, state, checkpoints, snapshots, compactor, lifetime);
     this.reader =
         new CollectionReader(
-            schema,
+            state.schemas().history().current(),
             () -> state.damage().admit(state.acquire()),
             snapshots::acquire,
             maintenance::searched,
@@ -114,10 +117,10 @@ public final class CollectionEngine implements AutoCloseable {
    */
   public static CollectionEngine open(
       StorageDirectory directory,
-      CollectionSchema schema,
+      SchemaHistory schemas,
       EngineOptions options,
       BufferAllocator allocator) {
-    return open(directory, schema, options, allocator, () -> {});
+    return open(directory, schemas, options, allocator, () -> {});
   }
 
   /**
@@ -128,7 +131,7 @@ public final class CollectionEngine implements AutoCloseable {
    */
   public static CollectionEngine open(
       StorageDirectory directory,
-      CollectionSchema schema,
+      SchemaHistory schemas,
       EngineOptions options,
       BufferAllocator allocator,
       Runnable freed) {
@@ -139,28 +142,31 @@ public final class CollectionEngine implements AutoCloseable {
     try {
       IndexBuilders builders = new IndexBuilders(options.buildExecutor(), options.buildThreads());
       CheckpointState saved =
-          Checkpoints.open(directory, manifests, schema, memory, builders, options.budget());
+          Checkpoints.open(directory, manifests, schemas, memory, builders, options.budget());
       Lifetime lifetime = new Lifetime();
       TailIndexer indexer =
           new TailIndexer(
               directory.location(), builders, lifetime, options.budget(), TailIndexer.FULL_TAIL);
-      EngineState state = EngineState.of(schema, memory, indexer, saved, options.budget(), freed);
+      EngineState state =
+          EngineState.of(
+              new KnownSchemas(schemas), memory, indexer, saved, options.budget(), freed);
       BuildOptions building = BuildOptions.onCaller(lifetime::requireOpen);
       state.damage().whenFound(() -> DamageMark.write(directory));
       SegmentUpgrade upgrade = options.segmentUpgrade();
       BlockCache blocks = options.budget().blockCache();
-      SegmentWriter writer =
-          new SegmentWriter(directory, schema, memory, building, upgrade, blocks);
+      Function<SchemaVersion, SegmentWriter> writer =
+          schema -> new SegmentWriter(directory, schema, memory, building, upgrade, blocks);
       Checkpoints checkpoints =
           new Checkpoints(directory, state, manifests, writer, options.deletionClock(), saved);
-      SnapshotReader snapshots = new SnapshotReader(directory, manifests, state, schema, memory);
+      SnapshotReader snapshots = new SnapshotReader(directory, manifests, state, memory);
       // Writers wait for a segment that is sealed, and nobody for one that is merged.
       StorageDirectory paced = options.mergePace().limit(directory, lifetime::requireOpen);
-      SegmentWriter merger = new SegmentWriter(paced, schema, memory, building, upgrade, blocks);
+      Function<SchemaVersion, SegmentWriter> merger =
+          schema -> new SegmentWriter(paced, schema, memory, building, upgrade, blocks);
       Compactor compactor =
-          new Compactor(schema, state, checkpoints, merger, memory, lifetime, directory.location());
+          new Compactor(state, checkpoints, merger, memory, lifetime, directory.location());
       TransactionApplier steps =
-          new TransactionApplier(directory, schema, state, checkpoints, upgrade, memory);
+          new TransactionApplier(directory, state, checkpoints, upgrade, memory);
       CollectionEngine engine =
           new CollectionEngine(steps, options, state, checkpoints, snapshots, compactor, lifetime);
       engine.maintenance.start();
@@ -177,21 +183,27 @@ public final class CollectionEngine implements AutoCloseable {
    */
   public static CollectionEngine open(
       StorageDirectory directory,
-      CollectionSchema schema,
+      SchemaHistory schemas,
       EngineOptions options,
       DatabaseMemory memory) {
     memory.retain();
     try {
-      return open(directory, schema, options, memory.allocator(), memory::release);
+      return open(directory, schemas, options, memory.allocator(), memory::release);
     } catch (RuntimeException | Error e) {
       memory.release();
       throw e;
     }
   }
 
-  /** The schema of the collection. */
-  public CollectionSchema schema() {
-    return schema;
+  /** The schemas of the collection. */
+  public KnownSchemas schemas() {
+    return state.schemas();
+  }
+
+  /** Takes the schemas that the catalog has now, at once and without touching a record. */
+  public void follow(SchemaHistory latest) {
+    state.follow(latest);
+    maintenance.followStorageLater();
   }
 
   /** The damage found since it was opened. Entries are still applied: its driver must stop them. */
@@ -249,9 +261,21 @@ public final class CollectionEngine implements AutoCloseable {
   }
 
   /** The records that a commit would leave here with the partition key of another shard. */
-  public BatchScan scanDisplaced(PendingCommit commit, BufferAllocator target) {
+  public BatchScan scanDisplaced(
+      PendingCommit commit, SchemaVersion schema, BufferAllocator target) {
     try (EngineView view = state.acquire()) {
-      return new DisplacedRecords(schema, commit, view, steps::read, target).scan();
+      int newest =
+          view.transactions().held(commit.parts()).stream()
+              .mapToInt(part -> part.header().schemaId())
+              .reduce(view.schema().id(), Math::max);
+      if (newest > schema.id()) {
+        // The records would lose their values in the columns that the caller does not know.
+        throw new VicinalException(
+            ErrorCode.UNAVAILABLE,
+            "Cannot move records in schema %d: a shard has schema %d; try again"
+                .formatted(schema.id(), newest));
+      }
+      return new DisplacedRecords(schemas(), commit, view.as(schema), steps::read, target).scan();
     }
   }
 
@@ -301,9 +325,9 @@ public final class CollectionEngine implements AutoCloseable {
     return snapshots;
   }
 
-  /** Reads of the records as they are at each call. */
+  /** Reads of the records as they are at each call, in the schema that is current now. */
   public CollectionReader reader() {
-    return reader;
+    return reader.as(schemas().history().current());
   }
 
   /** Has statistics count the files of the log that feeds this engine, which is opened after it. */
@@ -329,7 +353,7 @@ public final class CollectionEngine implements AutoCloseable {
   public void divideState(List<StorageDirectory> targets, LongToIntFunction partOfKey) {
     damage().requireNone();
     snapshots.requireAll();
-    checkpoints.divide(schema, targets, partOfKey);
+    checkpoints.divide(targets, partOfKey);
   }
 
   /** Memory that the records take, for metrics: it waits for nobody. */
@@ -365,6 +389,7 @@ public final class CollectionEngine implements AutoCloseable {
   /** As {@link #close()}; later calls are told how it ended. */
   public void close(CloseReason how) {
     lifetime.end(how);
+    schemas().abandon(how);
     maintenance.stop();
     snapshots.close();
     rowSets.close();

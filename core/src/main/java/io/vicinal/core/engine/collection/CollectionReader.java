@@ -3,6 +3,7 @@ package io.vicinal.core.engine.collection;
 import io.vicinal.api.ChangeSelection;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionStatistics;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.FieldStatistics;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
@@ -23,6 +24,9 @@ import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterBinding;
 import io.vicinal.api.filter.NamedIds;
 import io.vicinal.api.internal.OrderedScan;
+import io.vicinal.api.internal.schema.SchemaMapping;
+import io.vicinal.api.internal.schema.SchemaRef;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.ChangeColumns;
 import io.vicinal.arrow.RecordBatches;
@@ -70,14 +74,20 @@ import org.jspecify.annotations.Nullable;
  * keeps seeing it until it ends. Thread safe.
  */
 public final class CollectionReader implements ShardReader {
+  private final SchemaVersion version;
   private final CollectionSchema schema;
-  private final Supplier<EngineView> views;
+  private final Supplier<EngineView> stored;
   private final Function<Snapshot, EngineView> snapshots;
   private final BiConsumer<EngineSearch, SearchRequest> opened;
   private final FilterCache.RowSets rowSets;
   private final MemoryBudget budget;
   private final ToLongFunction<EngineView> bytesBeside;
   private volatile @Nullable Known known;
+
+  private volatile @Nullable CollectionReader lastOther;
+
+  /** The last schema of a view that was found to have all columns of this reader. */
+  private volatile SchemaRef readable;
 
   private record Known(Projection projection, RecordReader reader) {}
 
@@ -91,15 +101,17 @@ public final class CollectionReader implements ShardReader {
    * @param bytesBeside the size of the files beside a view's segments: other segments, and the log
    */
   CollectionReader(
-      CollectionSchema schema,
+      SchemaVersion version,
       Supplier<EngineView> views,
       Function<Snapshot, EngineView> snapshots,
       BiConsumer<EngineSearch, SearchRequest> opened,
       FilterCache.RowSets rowSets,
       MemoryBudget budget,
       ToLongFunction<EngineView> bytesBeside) {
-    this.schema = schema;
-    this.views = views;
+    this.version = version;
+    this.schema = version.schema();
+    this.readable = version.ref();
+    this.stored = views;
     this.snapshots = snapshots;
     this.opened = opened;
     this.rowSets = rowSets;
@@ -109,10 +121,41 @@ public final class CollectionReader implements ShardReader {
 
   /** The same of other states. */
   CollectionReader of(Supplier<EngineView> others) {
-    return new CollectionReader(schema, others, snapshots, opened, rowSets, budget, bytesBeside);
+    return new CollectionReader(version, others, snapshots, opened, rowSets, budget, bytesBeside);
   }
 
-  /** The schema of the collection. */
+  @Override
+  @SuppressWarnings("ReferenceEquality") // To compare the columns would take as long as a search.
+  public CollectionReader as(SchemaVersion other) {
+    CollectionReader last = version == other ? this : lastOther;
+    if (last == null || last.version != other) {
+      last = new CollectionReader(other, stored, snapshots, opened, rowSets, budget, bytesBeside);
+      lastOther = last;
+    }
+    return last;
+  }
+
+  /** The version of the schema that it reads in. */
+  public SchemaVersion version() {
+    return version;
+  }
+
+  /** The present view in this reader's schema, which the caller closes. */
+  private EngineView acquire() {
+    EngineView view = stored.get();
+    try {
+      if (!view.schema().ref().equals(readable)) {
+        new SchemaMapping(view.schema(), version).requireReadable();
+        readable = view.schema().ref();
+      }
+      return view.as(version);
+    } catch (RuntimeException | Error e) {
+      view.close();
+      throw e;
+    }
+  }
+
+  /** The columns of that version. */
   public CollectionSchema schema() {
     return schema;
   }
@@ -136,7 +179,7 @@ public final class CollectionReader implements ShardReader {
 
   /** Searches as of now, to be run with those of other shards. */
   public ShardSearcher openSearcher() {
-    return new EngineSearch(schema, views.get(), this::accepted, this::reader, opened);
+    return new EngineSearch(schema, acquire(), this::accepted, this::reader, opened);
   }
 
   private AcceptedRows accepted(Optional<Filter> filter) {
@@ -162,7 +205,7 @@ public final class CollectionReader implements ShardReader {
     RecordReader reader = reader(projection);
     List<VectorRecord> records = new ArrayList<>();
     RowVerifier verifier = new RowVerifier();
-    try (EngineView view = views.get()) {
+    try (EngineView view = acquire()) {
       for (RecordId id : ids) {
         view.find(id).ifPresent(row -> records.add(reader.read(row, verifier)));
       }
@@ -174,7 +217,7 @@ public final class CollectionReader implements ShardReader {
   public RecordCursor scan(ScanRequest request) {
     Optional<FilterPlanner> filter = bind(request.filter());
     RecordReader reader = reader(request.projection());
-    EngineView view = views.get();
+    EngineView view = acquire();
     try {
       return new RecordScan(view, select(view, request, filter), reader);
     } catch (RuntimeException e) {
@@ -188,7 +231,7 @@ public final class CollectionReader implements ShardReader {
     Optional<FilterPlanner> filter = bind(scan.request().filter());
     Optional<Set<RecordId>> ids = scan.request().filter().flatMap(NamedIds.of(schema)::in);
     RecordReader reader = reader(scan.request().projection());
-    EngineView view = views.get();
+    EngineView view = acquire();
     try {
       return new OrderedRecords(view, OrderedRows.of(view, scan, filter, ids, budget), reader);
     } catch (RuntimeException | Error e) {
@@ -199,7 +242,7 @@ public final class CollectionReader implements ShardReader {
 
   @Override
   public long count(Optional<Filter> filter) {
-    try (EngineView view = views.get()) {
+    try (EngineView view = acquire()) {
       if (filter.isEmpty()) {
         return view.liveRows();
       }
@@ -216,7 +259,7 @@ public final class CollectionReader implements ShardReader {
   public BatchScan scanBatches(ScanRequest request, IdPartition ids, BufferAllocator allocator) {
     Optional<FilterPlanner> filter = bind(request.filter());
     Schema columns = ArrowSchemas.records(schema, request.projection());
-    EngineView view = views.get();
+    EngineView view = acquire();
     try {
       return new ViewScan(
           view::close,
@@ -237,10 +280,10 @@ public final class CollectionReader implements ShardReader {
       BufferAllocator allocator) {
     Schema records = ArrowSchemas.records(schema, selection.projection());
     Schema columns = ChangeColumns.of(schema, selection.projection());
-    List<EngineView> both = new ArrayList<>(List.of(views.get()));
+    List<EngineView> both = new ArrayList<>(List.of(acquire()));
     try {
       since.map(snapshots).ifPresent(both::add);
-      List<SegmentView> before = since.isPresent() ? both.get(1).segments() : List.of();
+      List<SegmentView> before = since.isPresent() ? start(both.get(1), since.get()) : List.of();
       ViewDifference difference = new ViewDifference(before, both.get(0).segments(), selection);
       VectorSchemaRoot root = VectorSchemaRoot.create(columns, allocator);
       return new ChangeScan(both, difference, end, records, root, allocator);
@@ -250,9 +293,22 @@ public final class CollectionReader implements ShardReader {
     }
   }
 
+  /** A restore can bring back a column that a snapshot from before it has dropped. */
+  private List<SegmentView> start(EngineView view, Snapshot since) {
+    Optional<String> lost = new SchemaMapping(view.schema(), version).lostColumn();
+    if (lost.isPresent()) {
+      throw new VicinalException(
+          ErrorCode.UNKNOWN_SNAPSHOT,
+          ("Cannot tell the changes since snapshot '%s': a restore has brought back column '%s';"
+                  + " start anew with all records, and forget those read so far")
+              .formatted(since.name(), lost.get()));
+    }
+    return view.as(version).segments();
+  }
+
   @Override
   public CollectionStatistics statistics() {
-    try (EngineView view = views.get()) {
+    try (EngineView view = acquire()) {
       long bytes = bytesBeside.applyAsLong(view);
       Map<String, FieldStatistics> fields = new LinkedHashMap<>();
       for (SegmentView segment : view.segments()) {
@@ -273,7 +329,7 @@ public final class CollectionReader implements ShardReader {
 
   @Override
   public ShardContents contents() {
-    try (EngineView view = views.get()) {
+    try (EngineView view = stored.get()) {
       return new ShardContents(
           view.sequenceNumber(),
           view.segments().stream().map(SegmentView::statistics).toList(),
@@ -288,14 +344,14 @@ public final class CollectionReader implements ShardReader {
 
   @Override
   public Writers writers() {
-    try (EngineView view = views.get()) {
+    try (EngineView view = stored.get()) {
       return view.transactions().writers();
     }
   }
 
   @Override
   public List<StagedPart> partsOf(PartOwner owner) {
-    try (EngineView view = views.get()) {
+    try (EngineView view = stored.get()) {
       return view.transactions().partsOf(owner);
     }
   }

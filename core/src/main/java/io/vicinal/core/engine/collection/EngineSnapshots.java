@@ -44,13 +44,13 @@ public final class EngineSnapshots {
   }
 
   /**
-   * Keeps the records as they are now under a name.
+   * Keeps the records as they are now.
    *
-   * @param createdAt when that is; the same for all shards of a collection
+   * @param wanted its name, times and schema; the counts do not matter
    * @throws VicinalException {@link io.vicinal.api.ErrorCode#SNAPSHOT_EXISTS}
    */
-  public Snapshot create(String name, Instant createdAt, Optional<Instant> expiresAt) {
-    return checkpoints.createSnapshot(name, createdAt, expiresAt);
+  public Snapshot create(Snapshot wanted) {
+    return checkpoints.createSnapshot(wanted);
   }
 
   /** As {@link #create}, if the last entry applied has the snapshot's sequence number. */
@@ -138,10 +138,10 @@ public final class EngineSnapshots {
     checkpoints.numberSnapshotsFrom(base);
   }
 
-  /** Reads of a snapshot: of this one, not of a later one that has its name. */
+  /** Reads of a snapshot in its own schema: of this one, not of a later one that has its name. */
   public CollectionReader reader(Snapshot snapshot) {
     return new CollectionReader(
-        state.schema(),
+        state.schemas().version(snapshot.schemaId()),
         () -> acquire(snapshot),
         this::acquire,
         (search, request) -> {},

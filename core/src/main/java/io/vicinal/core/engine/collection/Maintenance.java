@@ -2,6 +2,8 @@ package io.vicinal.core.engine.collection;
 
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaMapping;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.Lifetime;
 import io.vicinal.core.engine.merge.Compactor;
 import io.vicinal.core.engine.merge.SpaceReclaimPolicy;
@@ -177,6 +179,16 @@ public final class Maintenance {
     }
   }
 
+  /** Moves the indexes to where a new schema wants them, in the background. */
+  void followStorageLater() {
+    task(options.mergeExecutor(), "moving indexes")
+        .start(
+            () -> {
+              state.followStorage();
+              reclaimer.restore();
+            });
+  }
+
   /** Reads every file of the sealed records in the background. */
   void verifyLater() {
     verifying.start(snapshots::verifyPresent);
@@ -186,13 +198,15 @@ public final class Maintenance {
   void searched(EngineSearch search, SearchRequest request) {
     state.indexer().searched();
     if (search.isCalibrationDue(request)) {
-      calibrating.start(() -> calibrate(request.vectorField()));
+      calibrating.start(() -> calibrate(search.schema(), request.vectorField()));
     }
   }
 
-  private void calibrate(String field) {
+  private void calibrate(SchemaVersion schema, String field) {
     try (EngineView view = state.acquire()) {
-      view.calibrate(field, lifetime);
+      if (new SchemaMapping(view.schema(), schema).lostColumn().isEmpty()) {
+        view.as(schema).calibrate(field, lifetime);
+      }
     }
   }
 }

@@ -6,6 +6,7 @@ import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.scan.RowSelection;
@@ -42,8 +43,8 @@ public final class SegmentReader implements AutoCloseable {
   private final EngineView view;
   private final CollectionReader reader;
 
-  private SegmentReader(List<SegmentView> segments, CollectionSchema schema) {
-    this.view = EngineView.of(LogPosition.START, TransactionState.NONE, segments, () -> {});
+  private SegmentReader(List<SegmentView> segments, SchemaVersion schema) {
+    this.view = EngineView.of(LogPosition.START, TransactionState.NONE, schema, segments, () -> {});
     FilterCache filters = new FilterCache(view.liveRows() * FILTER_BYTES_PER_ROW);
     this.reader =
         new CollectionReader(
@@ -61,10 +62,10 @@ public final class SegmentReader implements AutoCloseable {
   }
 
   /** A reader that takes over the caller's use of a segment, and the bitmap of its deleted rows. */
-  public static SegmentReader of(
-      SealedSegment segment, RoaringBitmap deleted, CollectionSchema schema) {
+  public static SegmentReader of(SealedSegment segment, RoaringBitmap deleted) {
     try {
-      return new SegmentReader(List.of(new SegmentView(segment, segment.rows(), deleted)), schema);
+      return new SegmentReader(
+          List.of(new SegmentView(segment, segment.rows(), deleted)), segment.schema());
     } finally {
       segment.release();
     }
@@ -83,7 +84,9 @@ public final class SegmentReader implements AutoCloseable {
       SearchRequest request,
       List<? extends QueryVector> queries) {
     List<SegmentReader> some =
-        segments.isEmpty() ? List.of(new SegmentReader(List.of(), schema)) : segments;
+        segments.isEmpty()
+            ? List.of(new SegmentReader(List.of(), SchemaVersion.first(schema)))
+            : segments;
     List<ShardSearcher> shards = new ArrayList<>();
     try {
       some.forEach(each -> shards.add(each.reader.openSearcher()));

@@ -13,6 +13,7 @@ import io.vicinal.api.StagedPart;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.OrderedScan;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.scan.IdPartition;
 import io.vicinal.core.transaction.Writers;
@@ -22,6 +23,12 @@ import org.apache.arrow.memory.BufferAllocator;
 
 /** Reads a local or remote shard, in its present state or in a snapshot. Thread safe. */
 public interface ShardReader {
+  /**
+   * Reads of the same records in a version of the schema. They fail with {@link
+   * io.vicinal.api.ErrorCode#UNAVAILABLE} once the shard has dropped or changed one of its columns.
+   */
+  ShardReader as(SchemaVersion version);
+
   /** The records of these ids that exist, in the order of the ids. */
   List<VectorRecord> get(List<RecordId> ids, Projection projection);
 

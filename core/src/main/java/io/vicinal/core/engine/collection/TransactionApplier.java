@@ -1,8 +1,7 @@
 package io.vicinal.core.engine.collection;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.WriteResult;
-import io.vicinal.arrow.WriteBatches;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.engine.snapshot.Checkpoints;
 import io.vicinal.core.engine.write.BatchOutcome;
 import io.vicinal.core.engine.write.EngineState;
@@ -29,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.types.pojo.Schema;
 
@@ -39,19 +37,17 @@ final class TransactionApplier {
   private static final int REMEMBERED = 1024;
 
   private final StorageDirectory directory;
-  private final CollectionSchema schema;
+
   private final EngineState state;
   private final Checkpoints checkpoints;
   private final SegmentUpgrade upgrade;
   private final BufferAllocator allocator;
-  private final List<Schema> layouts;
 
   /** What the latest commits did, for a committer whose decision somebody else brought here. */
   private final Map<Long, WriteResult> counts = new HashMap<>();
 
   TransactionApplier(
       StorageDirectory directory,
-      CollectionSchema schema,
       EngineState state,
       Checkpoints checkpoints,
       SegmentUpgrade upgrade,
@@ -59,10 +55,9 @@ final class TransactionApplier {
     this.upgrade = upgrade;
     this.checkpoints = checkpoints;
     this.directory = directory;
-    this.schema = schema;
+
     this.state = state;
     this.allocator = allocator;
-    this.layouts = WriteBatches.of(schema).schemas();
   }
 
   StepOutcome apply(LogPosition position, Step step) {
@@ -118,9 +113,7 @@ final class TransactionApplier {
   }
 
   private List<HeldBatch> held(CommitDecision decision) {
-    return decision.parts().stream()
-        .flatMap(id -> Stream.ofNullable(state.transactions().parts().get(id)))
-        .toList();
+    return state.transactions().held(decision.parts());
   }
 
   /** Segments are put together first, so that no checkpoint waits for that. */
@@ -133,8 +126,9 @@ final class TransactionApplier {
     Queue<SealedSegment> segments = new ArrayDeque<>();
     try {
       parts.stream().filter(HeldBatch::isSegment).forEach(part -> segments.add(assemble(part)));
+      int schemaId = parts.stream().mapToInt(part -> part.header().schemaId()).max().orElse(0);
       return state.commit(
-          position, decision, draft -> change(draft, decision.action(), parts, segments));
+          position, decision, schemaId, draft -> change(draft, decision.action(), parts, segments));
     } finally {
       segments.forEach(SealedSegment::release);
     }
@@ -152,22 +146,29 @@ final class TransactionApplier {
       if (part.isSegment()) {
         draft.add(segments.remove());
       } else {
-        part.pieces().forEach(piece -> write(draft, piece));
+        part.pieces().forEach(piece -> write(draft, read(part, piece)));
       }
     }
   }
 
   /** The changes in a piece, which the caller closes. For any thread that holds a view. */
-  EntryBatch read(StagedChunk piece) {
+  EntryBatch read(HeldBatch part, StagedChunk piece) {
+    int schemaId = part.header().schemaId();
+    List<Schema> layouts = state.schemas().batches(schemaId).schemas();
     String location = directory.location() + "/" + piece.file();
-    return EntryBatchFormat.decode(piece.read(directory), layouts, allocator, location);
+    return EntryBatchFormat.decode(piece.read(directory), layouts, allocator, location)
+        .inSchema(schemaId);
   }
 
-  private void write(ViewDraft draft, StagedChunk piece) {
-    EntryBatch batch = read(piece);
+  /** Closes the batch. */
+  private static void write(ViewDraft draft, EntryBatch batch) {
     try {
-      // Nothing that could be refused is staged: to stop is better than half a commit.
-      draft.write(List.of(batch)).forEach(BatchOutcome::result);
+      List<BatchOutcome> outcomes = draft.write(List.of(batch));
+      // No record passes a guard whose column is gone. Nothing else that could be refused is
+      // staged: to stop is better than half a commit.
+      if (batch.guard().isEmpty()) {
+        outcomes.forEach(BatchOutcome::result);
+      }
     } finally {
       batch.changes().close();
     }
@@ -181,11 +182,12 @@ final class TransactionApplier {
         String file = piece.segmentFile().orElseThrow();
         piece.transferTo(bytes -> assembly.append(file, bytes), directory);
       }
+      SchemaHistory schemas = state.schemas().history();
       return SealedSegment.open(
           directory,
           id,
-          assembly.finish(upgrade, schema, allocator),
-          schema,
+          assembly.finish(upgrade, schemas.version(part.header().schemaId()), allocator),
+          schemas,
           allocator,
           state.budget());
     }

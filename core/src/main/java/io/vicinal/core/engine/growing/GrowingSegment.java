@@ -5,6 +5,7 @@ import io.vicinal.api.IdType;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.SparseField;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.attribute.AttributeIndexes;
 import io.vicinal.core.engine.ChunkLimits;
 import io.vicinal.core.index.BuildOptions;
@@ -13,6 +14,7 @@ import io.vicinal.core.index.IndexOutput;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.segment.ChunkBuilder;
 import io.vicinal.core.segment.Keys;
+import io.vicinal.core.segment.ProjectedSegment;
 import io.vicinal.core.segment.RowChunk;
 import io.vicinal.core.segment.Rows;
 import io.vicinal.core.segment.Segment;
@@ -46,6 +48,7 @@ public final class GrowingSegment implements Segment {
   private static final int MERGED = 8;
 
   private final long id;
+  private final SchemaVersion version;
   private final CollectionSchema schema;
   private final ChunkLimits limits;
   private final BufferAllocator allocator;
@@ -53,27 +56,30 @@ public final class GrowingSegment implements Segment {
   private final Map<String, VectorOrdinals> ordinals = new ConcurrentHashMap<>();
   private final Map<String, GrowingPostings> sparseIndexes = new LinkedHashMap<>();
   private final AttributeIndexes attributeIndexes = new AttributeIndexes();
+  private final ProjectedSegment.Cache projections = new ProjectedSegment.Cache();
   private final KeyMap keys = new KeyMap();
   private final List<RowChunk> chunks = new ArrayList<>();
   private Rows rows = Rows.of(List.of());
   private long bytes;
 
   private GrowingSegment(
-      long id, CollectionSchema schema, ChunkLimits limits, BufferAllocator allocator) {
+      long id, SchemaVersion version, ChunkLimits limits, BufferAllocator allocator) {
     this.id = id;
-    this.schema = schema;
+    this.version = version;
+    this.schema = version.schema();
     this.limits = limits;
     this.allocator = allocator;
   }
 
-  public static GrowingSegment create(long id, CollectionSchema schema, BufferAllocator allocator) {
-    return create(id, schema, ChunkLimits.of(schema), allocator);
+  public static GrowingSegment create(long id, SchemaVersion version, BufferAllocator allocator) {
+    return create(id, version, ChunkLimits.of(version.schema()), allocator);
   }
 
   /** One that merges its chunks up to these limits. */
   public static GrowingSegment create(
-      long id, CollectionSchema schema, ChunkLimits limits, BufferAllocator allocator) {
-    GrowingSegment segment = new GrowingSegment(id, schema, limits, allocator);
+      long id, SchemaVersion version, ChunkLimits limits, BufferAllocator allocator) {
+    GrowingSegment segment = new GrowingSegment(id, version, limits, allocator);
+    CollectionSchema schema = version.schema();
     for (VectorField field : schema.vectorFields()) {
       segment.indexes.put(field.name(), new GrowingIndex(field, id));
       segment.ordinals.put(field.name(), VectorOrdinals.EMPTY);
@@ -87,6 +93,16 @@ public final class GrowingSegment implements Segment {
   @Override
   public long id() {
     return id;
+  }
+
+  @Override
+  public SchemaVersion schema() {
+    return version;
+  }
+
+  @Override
+  public ProjectedSegment as(SchemaVersion other) {
+    return projections.of(this, other);
   }
 
   @Override
@@ -192,6 +208,7 @@ public final class GrowingSegment implements Segment {
   @Override
   public void release() {
     attributeIndexes.close();
+    projections.close();
     rows.release();
     chunks.forEach(RowChunk::release);
     chunks.clear();

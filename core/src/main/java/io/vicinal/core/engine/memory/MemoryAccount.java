@@ -28,14 +28,24 @@ import java.util.Optional;
 public final class MemoryAccount {
   private final MemoryBudget budget;
   private final Reservation growing;
-  private final List<VectorField> inMemory;
+  private volatile List<VectorField> inMemory;
   private volatile Demand demand = Demand.NONE;
 
   public MemoryAccount(MemoryBudget budget, CollectionSchema schema) {
     this.budget = budget;
     this.growing = budget.charge(MemoryPart.GROWING, 0);
-    this.inMemory =
-        schema.vectorFields().stream().filter(field -> field.storage() == Storage.MEMORY).toList();
+    this.inMemory = inMemory(schema);
+  }
+
+  /** Takes the storage of the fields from a new schema. */
+  public void follow(CollectionSchema schema) {
+    inMemory = inMemory(schema);
+  }
+
+  private static List<VectorField> inMemory(CollectionSchema schema) {
+    return schema.vectorFields().stream()
+        .filter(field -> field.storage() == Storage.MEMORY)
+        .toList();
   }
 
   public MemoryBudget budget() {
@@ -82,10 +92,11 @@ public final class MemoryAccount {
           "the checksums and norms of segments take " + share(all.floor(), limit),
           "delete records or drop a collection, or " + budget.moreMemory());
     }
-    if (!inMemory.isEmpty() && all.heap() > limit) {
+    List<VectorField> fields = inMemory;
+    if (!fields.isEmpty() && all.heap() > limit) {
       return refusal(
           "vector field '%s' has storage 'memory', and such fields take %s"
-              .formatted(inMemory.get(0).name(), share(all.heap(), limit)),
+              .formatted(fields.get(0).name(), share(all.heap(), limit)),
           "change its storage to 'auto', delete records, or " + budget.moreMemory());
     }
     if (all.decrypted() > budget.decryptedLimit()) {

@@ -1,12 +1,13 @@
 package io.vicinal.core.engine.merge;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.ChunkLimits;
 import io.vicinal.core.engine.Lifetime;
 import io.vicinal.core.engine.snapshot.Checkpoints;
+import io.vicinal.core.engine.view.CheckpointState;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.write.EngineState;
 import io.vicinal.core.index.BuildOptions;
@@ -17,12 +18,15 @@ import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.memory.Reservation;
 import io.vicinal.core.segment.IndexFormats;
+import io.vicinal.core.segment.ProjectedSegment;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.SegmentSchema;
 import io.vicinal.core.segment.SegmentWriter;
 import io.vicinal.core.segment.VectorOrdinals;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import org.apache.arrow.memory.BufferAllocator;
 
 /**
@@ -33,32 +37,34 @@ import org.apache.arrow.memory.BufferAllocator;
  * names the merged segment at the position of the newest one by then. The sources are deleted after
  * that manifest is durable. What it copies from mapped files is verified first, or damage would get
  * a new checksum.
+ *
+ * <p>The merged segment is in that manifest's schema and in no later one, since entries that a
+ * restart replays may still need the columns which a later one has dropped.
  */
 public final class Compactor {
-  private final CollectionSchema schema;
+
   private final EngineState state;
   private final Checkpoints checkpoints;
-  private final SegmentWriter writer;
+  private final Function<SchemaVersion, SegmentWriter> writers;
   private final BufferAllocator allocator;
   private final Lifetime lifetime;
   private final MergeMemory memory;
   private final Semaphore running = new Semaphore(1);
 
   public Compactor(
-      CollectionSchema schema,
       EngineState state,
       Checkpoints checkpoints,
-      SegmentWriter writer,
+      Function<SchemaVersion, SegmentWriter> writers,
       BufferAllocator allocator,
       Lifetime lifetime,
       String location) {
-    this.schema = schema;
+
     this.state = state;
     this.checkpoints = checkpoints;
-    this.writer = writer;
+    this.writers = writers;
     this.allocator = allocator;
     this.lifetime = lifetime;
-    this.memory = new MergeMemory(location, schema, state.budget());
+    this.memory = new MergeMemory(location, state.budget());
   }
 
   /**
@@ -94,19 +100,29 @@ public final class Compactor {
   private boolean compactOnce() {
     state.damage().requireNone();
     try (Reservation reservation = state.budget().charge(MemoryPart.MERGES, 0)) {
-      List<SegmentView> sources =
-          checkpoints.retainSegments(segments -> memory.choose(segments, reservation).sources());
-      return compact(new Compaction(sources), reservation);
+      Job job = checkpoints.withSaved(saved -> choose(saved, reservation));
+      return compact(job.compaction(), job.schema(), reservation);
     }
   }
 
-  private boolean compact(Compaction compaction, Reservation reservation) {
+  /** A compaction whose sources are retained, and the schema of its result. */
+  private record Job(Compaction compaction, SchemaVersion schema) {}
+
+  private Job choose(CheckpointState saved, Reservation reservation) {
+    SchemaVersion schema = state.schemas().version(saved.schemaId());
+    Compaction chosen = memory.choose(saved.segments(), schema.schema(), reservation);
+    chosen.sources().forEach(source -> source.rows().retain());
+    return new Job(chosen, schema);
+  }
+
+  private boolean compact(Compaction compaction, SchemaVersion schema, Reservation reservation) {
     try {
       if (compaction.isEmpty()) {
         return false;
       }
       state.budget().residents().shrink();
-      SealedSegment merged = write(compaction, reservation);
+      SealedSegment merged =
+          write(SegmentView.as(compaction.sources(), schema), schema, reservation);
       try {
         reservation.close();
         merged.chargeTo(state.budget());
@@ -121,24 +137,28 @@ public final class Compactor {
     }
   }
 
-  private SealedSegment write(Compaction compaction, Reservation reservation) {
-    ChunkLimits limits = memory.limits();
-    try (LiveRows rows = new LiveRows(compaction, SegmentSchema.of(schema), limits, allocator)) {
-      return writer.write(
-          state.takeSegmentId(),
-          () -> rows,
-          row -> true,
-          (column, options, output) ->
-              mergeIndexes(
-                  compaction, column, options.with(memory.grant(column, reservation)), output));
+  private SealedSegment write(
+      List<SegmentView> sources, SchemaVersion schema, Reservation reservation) {
+    ChunkLimits limits = memory.limits(schema.schema());
+    try (LiveRows rows =
+        new LiveRows(sources, SegmentSchema.of(schema.schema()), limits, allocator)) {
+      return writers
+          .apply(schema)
+          .write(
+              state.takeSegmentId(),
+              () -> rows,
+              row -> true,
+              (column, options, output) ->
+                  mergeIndexes(
+                      sources, column, options.with(memory.grant(column, reservation)), output));
     }
   }
 
   /** Mapped files are verified before the merge follows them, and again for what came meanwhile. */
   private VectorIndex mergeIndexes(
-      Compaction compaction, DenseColumn column, BuildOptions options, IndexOutput output) {
+      List<SegmentView> sources, DenseColumn column, BuildOptions options, IndexOutput output) {
     VectorField field = column.field();
-    List<SegmentView> sources = compaction.sources();
+
     verifyIndexes(sources, field);
     List<IndexPart<VectorIndex>> parts = sources.stream().map(each -> part(each, field)).toList();
     VectorIndex merged = IndexFormats.of(field).merge(parts, column, options, output);
@@ -147,7 +167,13 @@ public final class Compactor {
   }
 
   private static void verifyIndexes(List<SegmentView> sources, VectorField field) {
-    sources.forEach(source -> ((SealedSegment) source.segment()).verifyIfMapped(field.name()));
+    for (SegmentView source : sources) {
+      Optional<String> name =
+          source.segment() instanceof ProjectedSegment projected
+              ? projected.storedName(field.name())
+              : Optional.of(field.name());
+      name.ifPresent(((SealedSegment) source.segment().stored())::verifyIfMapped);
+    }
   }
 
   private static IndexPart<VectorIndex> part(SegmentView source, VectorField field) {

@@ -2,10 +2,12 @@ package io.vicinal.core.engine.merge;
 
 import io.vicinal.core.engine.ChunkLimits;
 import io.vicinal.core.engine.scan.RowSelection;
+import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.segment.ChunkBuilder;
 import io.vicinal.core.segment.RowChunk;
 import java.util.BitSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -26,11 +28,12 @@ final class LiveRows implements Iterator<RowChunk>, AutoCloseable {
   private int row;
   private @Nullable RowChunk handedOut;
 
-  LiveRows(Compaction compaction, Schema columns, ChunkLimits limits, BufferAllocator allocator) {
+  LiveRows(
+      List<SegmentView> sources, Schema columns, ChunkLimits limits, BufferAllocator allocator) {
     this.columns = columns;
     this.limits = limits;
     this.allocator = allocator;
-    this.selection = RowSelection.of(compaction.sources(), Optional.empty(), OptionalLong.empty());
+    this.selection = RowSelection.of(sources, Optional.empty(), OptionalLong.empty());
     this.row = selection.nextVerified(columns.getFields()) ? selection.rows().nextSetBit(0) : -1;
   }
 

@@ -37,27 +37,25 @@ final class MergeMemory {
   private static final int CHUNKS = 8;
 
   private final String location;
-  private final CollectionSchema schema;
+
   private final MemoryBudget budget;
-  private final ChunkLimits limits;
+
   private volatile boolean isPutOff;
   private boolean quantizes = true;
 
   /** The numbers of the segments whose rewrite was reported not to fit. */
   private final Set<Long> reported = new HashSet<>();
 
-  MergeMemory(String location, CollectionSchema schema, MemoryBudget budget) {
+  MergeMemory(String location, MemoryBudget budget) {
     this.location = location;
-    this.schema = schema;
+
     this.budget = budget;
-    this.limits =
-        ChunkLimits.of(
-            schema, Math.min(budget.limit(MemoryPart.MERGES), budget.limits().direct()) / CHUNKS);
   }
 
   /** Those of the chunks in which the rows are copied. */
-  ChunkLimits limits() {
-    return limits;
+  ChunkLimits limits(CollectionSchema schema) {
+    return ChunkLimits.of(
+        schema, Math.min(budget.limit(MemoryPart.MERGES), budget.limits().direct()) / CHUNKS);
   }
 
   /** Whether the last choice left out a compaction for which there may be room later. */
@@ -68,9 +66,10 @@ final class MergeMemory {
   /**
    * The next compaction that pays and fits, or one without sources.
    *
+   * @param schema of the merged segment
    * @param reservation gets the bytes that it needs
    */
-  Compaction choose(List<SegmentView> segments, Reservation reservation) {
+  Compaction choose(List<SegmentView> segments, CollectionSchema schema, Reservation reservation) {
     isPutOff = false;
     List<SegmentView> candidates = new ArrayList<>(segments);
     for (Compaction wanted = Compaction.choose(candidates);
@@ -78,7 +77,9 @@ final class MergeMemory {
         wanted = Compaction.choose(candidates)) {
       List<SegmentView> sources = wanted.sources();
       List<SegmentView> fitting =
-          sources.size() == 1 ? fitRewrite(sources, reservation) : fitMerge(sources, reservation);
+          sources.size() == 1
+              ? fitRewrite(sources, schema, reservation)
+              : fitMerge(sources, schema, reservation);
       if (!fitting.isEmpty()) {
         return new Compaction(fitting);
       }
@@ -88,24 +89,26 @@ final class MergeMemory {
   }
 
   /** As many of the first segments as fit; none rather than one, which would gain nothing. */
-  private List<SegmentView> fitMerge(List<SegmentView> sources, Reservation reservation) {
+  private List<SegmentView> fitMerge(
+      List<SegmentView> sources, CollectionSchema schema, Reservation reservation) {
     quantizes = true;
     for (int count = sources.size(); count >= 2; count--) {
-      if (reservation.tryResize(bytes(sources.subList(0, count), true))) {
+      if (reservation.tryResize(bytes(sources.subList(0, count), schema, true))) {
         return sources.subList(0, count);
       }
     }
-    isPutOff |= bytes(sources.subList(0, 2), true) <= budget.limit(MemoryPart.MERGES);
+    isPutOff |= bytes(sources.subList(0, 2), schema, true) <= budget.limit(MemoryPart.MERGES);
     return List.of();
   }
 
   /** The one segment if its rewrite fits, otherwise none. */
-  private List<SegmentView> fitRewrite(List<SegmentView> source, Reservation reservation) {
+  private List<SegmentView> fitRewrite(
+      List<SegmentView> source, CollectionSchema schema, Reservation reservation) {
     long limit = budget.limit(MemoryPart.MERGES);
     long id = ((SealedSegment) source.get(0).segment()).id();
-    long whole = bytes(source, true);
+    long whole = bytes(source, schema, true);
     quantizes = whole <= limit;
-    long needed = bytes(source, quantizes);
+    long needed = bytes(source, schema, quantizes);
     if (needed <= limit && budget.lazyIndexes().makeRoom(reservation, needed)) {
       reported.remove(id);
       if (!quantizes) {
@@ -158,7 +161,7 @@ final class MergeMemory {
   }
 
   /** About the most that merging segments takes at one time, beside the segments themselves. */
-  private long bytes(List<SegmentView> sources, boolean quantized) {
+  private long bytes(List<SegmentView> sources, CollectionSchema schema, boolean quantized) {
     int rows = sources.stream().mapToInt(SegmentView::liveRows).sum();
     long rowBytes = 0;
     long bytes = (long) KEY_BYTES * rows;
@@ -172,6 +175,6 @@ final class MergeMemory {
     for (VectorField field : schema.vectorFields()) {
       bytes += mergeBytes(field, rows, quantized ? BuildMemory.MAPPED : BuildMemory.FRUGAL);
     }
-    return bytes + Math.min(rowBytes, limits.bytes());
+    return bytes + Math.min(rowBytes, limits(schema).bytes());
   }
 }

@@ -109,7 +109,8 @@ public final class OrderedRows implements Iterator<StoredRow> {
 
   private Runs seek(SegmentView view, MemoryBudget budget) {
     SegmentKeys keys = new SegmentKeys(view);
-    if (!(view.segment() instanceof SealedSegment sealed) || !scan.order().isByIntegerId()) {
+    if (!(view.segment().stored() instanceof SealedSegment sealed)
+        || !scan.order().isByIntegerId()) {
       SortedRows sorted =
           view.segment().attributeIndexes().from(scan.order(), scan.from(), keys, budget);
       return new Runs(

@@ -147,8 +147,8 @@ public final class ViewDifference {
 
     /** Two snapshots may have opened the same files each for itself. */
     private static boolean isSame(Segment one, Segment other) {
-      return one instanceof SealedSegment first
-          && other instanceof SealedSegment second
+      return one.stored() instanceof SealedSegment first
+          && other.stored() instanceof SealedSegment second
           && first.descriptor().uuid().equals(second.descriptor().uuid())
           && first.descriptorChecksum().equals(second.descriptorChecksum());
     }

@@ -1,10 +1,12 @@
 package io.vicinal.core.engine.search;
 
+import io.vicinal.api.internal.schema.SchemaRef;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.filter.FilterPlanner;
 import io.vicinal.core.filter.FilterPlanner.Plan;
 import io.vicinal.core.segment.RowSet;
 import io.vicinal.core.segment.SealedSegment;
+import io.vicinal.core.segment.Segment;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -34,19 +36,21 @@ public final class AcceptedRows {
   }
 
   private RowSet matches(SegmentView view, FilterPlanner planner) {
-    long id = view.segment().id();
-    boolean isSealed = view.segment() instanceof SealedSegment;
-    Optional<RowSet> known = isSealed ? remembered.find(id, planner.filter()) : Optional.empty();
+    Segment segment = view.segment();
+    SchemaRef schema = segment.schema().ref();
+    boolean isSealed = segment.stored() instanceof SealedSegment;
+    Optional<RowSet> known =
+        isSealed ? remembered.find(segment.id(), schema, planner.filter()) : Optional.empty();
     if (known.isPresent()) {
       return known.get();
     }
-    Optional<Plan> plan = planner.plan(view.rows(), view.segment().attributeIndexes());
+    Optional<Plan> plan = planner.plan(view.rows(), segment.attributeIndexes());
     RowSet matches =
         plan.isPresent()
             ? RowSet.copyOf(plan.get().rows().get())
             : RowSet.copyOf(planner.filter().matches(view.rows()));
     if (isSealed && plan.filter(Plan::isNegligible).isEmpty()) {
-      remembered.put(id, planner.filter(), matches);
+      remembered.put(segment.id(), schema, planner.filter(), matches);
     }
     return matches;
   }

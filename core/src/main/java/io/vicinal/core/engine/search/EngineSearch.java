@@ -11,6 +11,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.api.internal.ValuePath;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.scan.RecordReader;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
@@ -126,6 +127,11 @@ public final class EngineSearch implements ShardSearcher {
       cost += request.filter().isPresent() ? rows / FILTERED_PER_DISTANCE : 0;
     }
     return cost;
+  }
+
+  /** The version of the schema in which its requests name their fields. */
+  public SchemaVersion schema() {
+    return view.schema();
   }
 
   /** How many rows a search of an index finds, be it that fewer are wanted. */

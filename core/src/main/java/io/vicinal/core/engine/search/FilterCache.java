@@ -1,5 +1,6 @@
 package io.vicinal.core.engine.search;
 
+import io.vicinal.api.internal.schema.SchemaRef;
 import io.vicinal.core.filter.RowFilter;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
@@ -35,7 +36,8 @@ public final class FilterCache {
 
   private long used;
 
-  private record Key(RowSets owner, long segment, RowFilter filter) {}
+  /** The schema says which columns the names in the filter mean. */
+  private record Key(RowSets owner, long segment, SchemaRef schema, RowFilter filter) {}
 
   private record Kept(Key key, RowSet rows, long bytes, AtomicBoolean askedAgain) {
     RowSet use() {
@@ -104,14 +106,14 @@ public final class FilterCache {
     private RowSets() {}
 
     /** The rows of a segment that pass a filter, if they are kept. */
-    Optional<RowSet> find(long segment, RowFilter filter) {
-      return Optional.ofNullable(recent.get(new Key(this, segment, filter))).map(Kept::use);
+    Optional<RowSet> find(long segment, SchemaRef schema, RowFilter filter) {
+      return Optional.ofNullable(recent.get(new Key(this, segment, schema, filter))).map(Kept::use);
     }
 
     /** Keeps the rows of a segment that pass a filter, if there is room. */
-    void put(long segment, RowFilter filter, RowSet rows) {
+    void put(long segment, SchemaRef schema, RowFilter filter, RowSet rows) {
       long size = ENTRY_BYTES + filter.memoryBytes() + rows.memoryBytes();
-      keep(new Kept(new Key(this, segment, filter), rows, size, new AtomicBoolean()));
+      keep(new Kept(new Key(this, segment, schema, filter), rows, size, new AtomicBoolean()));
     }
 
     /** Bytes of the sets that are kept, and of their filters. */

@@ -2,10 +2,11 @@ package io.vicinal.core.engine.snapshot;
 
 import static java.util.stream.Collectors.toSet;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.CloseReason;
 import io.vicinal.core.engine.growing.GrowingSegment;
 import io.vicinal.core.engine.growing.IndexBuilders;
@@ -37,6 +38,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -61,7 +63,7 @@ public final class Checkpoints {
   private final StorageDirectory directory;
   private final EngineState state;
   private final ManifestStore manifests;
-  private final SegmentWriter writer;
+  private final Function<SchemaVersion, SegmentWriter> writers;
   private final InstantSource clock;
   private final Map<Long, ManifestSegment> entries = new HashMap<>();
   private CheckpointState saved;
@@ -72,13 +74,13 @@ public final class Checkpoints {
       StorageDirectory directory,
       EngineState state,
       ManifestStore manifests,
-      SegmentWriter writer,
+      Function<SchemaVersion, SegmentWriter> writers,
       InstantSource clock,
       CheckpointState saved) {
     this.directory = directory;
     this.state = state;
     this.manifests = manifests;
-    this.writer = writer;
+    this.writers = writers;
     this.clock = clock;
     this.saved = saved;
     this.durable = saved.position();
@@ -93,11 +95,12 @@ public final class Checkpoints {
   public static CheckpointState open(
       StorageDirectory directory,
       ManifestStore manifests,
-      CollectionSchema schema,
+      SchemaHistory schemas,
       BufferAllocator allocator,
       IndexBuilders readers,
       MemoryBudget budget) {
     Manifest manifest = manifests.current();
+    SchemaVersion unused = schemas.version(manifest.schemaId());
     manifest.transactions().pieces().forEach(piece -> piece.verify(directory));
     int count = manifest.segments().size();
     @Nullable SegmentView[] segments = new SegmentView[count];
@@ -108,7 +111,7 @@ public final class Checkpoints {
             ManifestSegment entry = manifest.segments().get(i);
             SealedSegment segment =
                 SealedSegment.open(
-                    directory, entry.id(), entry.descriptor(), schema, allocator, budget);
+                    directory, entry.id(), entry.descriptor(), schemas, allocator, budget);
             segments[i] = new SegmentView(segment, segment.rows(), new RoaringBitmap());
             segments[i] = withDeletes(directory, manifest.version(), entry, segment);
           });
@@ -119,6 +122,7 @@ public final class Checkpoints {
     return new CheckpointState(
         manifest.position(),
         manifest.transactions(),
+        manifest.schemaId(),
         manifests.firstSegmentId(),
         List.of(segments));
   }
@@ -200,9 +204,7 @@ public final class Checkpoints {
       }
     }
     List<SegmentView> before = saved.segments();
-    publish(
-        new CheckpointState(
-            captured.position(), captured.transactions(), captured.nextSegmentId(), sealed));
+    publish(captured.with(captured.nextSegmentId(), sealed));
     release(before, sealed);
   }
 
@@ -211,10 +213,9 @@ public final class Checkpoints {
    *
    * @throws VicinalException {@link io.vicinal.api.ErrorCode#SNAPSHOT_EXISTS}
    */
-  public synchronized Snapshot createSnapshot(
-      String name, Instant createdAt, Optional<Instant> expiresAt) {
+  public synchronized Snapshot createSnapshot(Snapshot wanted) {
     checkpoint();
-    return keep(name, createdAt, expiresAt);
+    return keep(wanted);
   }
 
   /** As above, if the state is still at the sequence number of the wanted one. */
@@ -224,15 +225,21 @@ public final class Checkpoints {
     // then.
     return saved.position().sequenceNumber() == wanted.sequenceNumber()
             && saved.transactions().applied() == state.transactions().applied()
-        ? Optional.of(keep(wanted.name(), wanted.createdAt(), wanted.expiresAt()))
+        ? Optional.of(keep(wanted))
         : Optional.empty();
   }
 
-  private Snapshot keep(String name, Instant createdAt, Optional<Instant> expiresAt) {
+  /** A writer may know a later schema than whoever asks for the snapshot. */
+  private Snapshot keep(Snapshot wanted) {
     long records = saved.segments().stream().mapToLong(SegmentView::liveRows).sum();
     Snapshot snapshot =
         new Snapshot(
-            name, createdAt, expiresAt, records, sequenceBase + saved.position().sequenceNumber());
+            wanted.name(),
+            wanted.createdAt(),
+            wanted.expiresAt(),
+            records,
+            sequenceBase + saved.position().sequenceNumber(),
+            Math.max(wanted.schemaId(), saved.schemaId()));
     manifests.keep(snapshot);
     return snapshot;
   }
@@ -244,10 +251,11 @@ public final class Checkpoints {
   }
 
   /** Has empty directories hold a part each of the present state and of all snapshots. */
-  public synchronized void divide(
-      CollectionSchema schema, List<StorageDirectory> targets, LongToIntFunction partOfKey) {
+  public synchronized void divide(List<StorageDirectory> targets, LongToIntFunction partOfKey) {
     checkpoint();
-    new StateDivider(directory, manifests, schema, targets, partOfKey, state.allocator()).run();
+    new StateDivider(
+            directory, manifests, state.schemas().history(), targets, partOfKey, state.allocator())
+        .run();
   }
 
   public synchronized void numberSnapshotsFrom(long base) {
@@ -260,11 +268,12 @@ public final class Checkpoints {
     return manifests.forget(name);
   }
 
-  /** Chooses among the segments of the newest manifest; the caller releases the chosen rows. */
-  public synchronized List<SegmentView> retainSegments(UnaryOperator<List<SegmentView>> choice) {
-    List<SegmentView> chosen = choice.apply(saved.segments());
-    chosen.forEach(segment -> segment.rows().retain());
-    return chosen;
+  /**
+   * Lets a choice see the newest manifest's state while no other is published, so that it can
+   * retain some of its rows.
+   */
+  public synchronized <T> T withSaved(Function<CheckpointState, T> choice) {
+    return choice.apply(saved);
   }
 
   /**
@@ -277,9 +286,7 @@ public final class Checkpoints {
     List<SegmentView> before = saved.segments();
     List<SegmentView> after = replacement.apply(before);
     try {
-      publish(
-          new CheckpointState(
-              saved.position(), saved.transactions(), state.nextSegmentId(), after));
+      publish(saved.with(state.nextSegmentId(), after));
     } catch (VicinalException e) {
       if (e.code() != ErrorCode.UNKNOWN_OUTCOME) {
         discard(merged, e);
@@ -309,9 +316,7 @@ public final class Checkpoints {
         segment.segment().release();
       }
     }
-    saved =
-        new CheckpointState(
-            saved.position(), saved.transactions(), saved.nextSegmentId(), List.of());
+    saved = saved.with(saved.nextSegmentId(), List.of());
     state.close(how);
   }
 
@@ -333,7 +338,9 @@ public final class Checkpoints {
   private SegmentView seal(SegmentView frozen, GrowingSegment growing) {
     state.indexer().finish(growing.indexes());
     SealedSegment segment =
-        writer.write(growing.id(), frozen.rows().chunks(), frozen::isLive, growing::writeIndex);
+        writers
+            .apply(state.schemas().version(growing.schema().id()))
+            .write(growing.id(), frozen.rows().chunks(), frozen::isLive, growing::writeIndex);
     SegmentView view = new SegmentView(segment, segment.rows(), frozen.deleted());
     // Before the manifest: whatever becomes of it, the number of the segment is used up.
     state.replace(
@@ -369,7 +376,8 @@ public final class Checkpoints {
               segment.descriptorChecksum(),
               deletes(segment, view.deleted())));
     }
-    manifests.publish(next.position(), next.transactions(), next.nextSegmentId(), segments);
+    manifests.publish(
+        next.position(), next.transactions(), next.schemaId(), next.nextSegmentId(), segments);
     entries.clear();
     segments.forEach(segment -> entries.put(segment.id(), segment));
     saved = next;

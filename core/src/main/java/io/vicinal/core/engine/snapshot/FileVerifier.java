@@ -69,7 +69,7 @@ public record FileVerifier(StorageDirectory directory, ManifestStore manifests, 
     String name = SegmentDescriptor.directory(entry.id());
     try {
       SegmentFiles files =
-          SegmentFiles.open(directory, entry.id(), entry.descriptor(), state.schema());
+          SegmentFiles.open(directory, entry.id(), entry.descriptor(), state.schemas().history());
       files.names().forEach(files::verify);
       if (entry.deletes().isPresent()) {
         name = entry.deletes().get().file();

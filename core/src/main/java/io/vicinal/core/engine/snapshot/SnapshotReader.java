@@ -1,6 +1,5 @@
 package io.vicinal.core.engine.snapshot;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
@@ -31,7 +30,7 @@ public final class SnapshotReader {
   private final StorageDirectory directory;
   private final ManifestStore manifests;
   private final EngineState state;
-  private final CollectionSchema schema;
+
   private final BufferAllocator allocator;
   private final FileVerifier files;
 
@@ -39,12 +38,11 @@ public final class SnapshotReader {
       StorageDirectory directory,
       ManifestStore manifests,
       EngineState state,
-      CollectionSchema schema,
       BufferAllocator allocator) {
     this.directory = directory;
     this.manifests = manifests;
     this.state = state;
-    this.schema = schema;
+
     this.allocator = allocator;
     this.files = new FileVerifier(directory, manifests, state);
   }
@@ -102,7 +100,12 @@ public final class SnapshotReader {
             shared.isPresent()
                 ? shared.get()
                 : SealedSegment.open(
-                    directory, entry.id(), entry.descriptor(), schema, allocator, state.budget());
+                    directory,
+                    entry.id(),
+                    entry.descriptor(),
+                    state.schemas().history(),
+                    allocator,
+                    state.budget());
         if (shared.isEmpty()) {
           opened.add(segment);
           // Maintenance moves only the indexes of the present state.
@@ -110,7 +113,8 @@ public final class SnapshotReader {
         }
         segments.add(Checkpoints.withDeletes(directory, manifest.version(), entry, segment));
       }
-      return state.viewOf(manifest.position(), manifest.transactions(), segments);
+      return state.viewOf(
+          manifest.position(), manifest.transactions(), manifest.schemaId(), segments);
     } catch (VicinalException e) {
       // It may have been deleted meanwhile, and its files with it.
       saved(snapshot);

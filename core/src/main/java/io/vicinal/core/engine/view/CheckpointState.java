@@ -9,15 +9,22 @@ import java.util.List;
  *
  * @param position the last entry that they contain
  * @param transactions what is known of transactions up to that entry
+ * @param schemaId the newest schema that an entry up to that one was written in
  * @param nextSegmentId larger than the number of every segment
  * @param segments the oldest first
  */
 public record CheckpointState(
     LogPosition position,
     TransactionState transactions,
+    int schemaId,
     long nextSegmentId,
     List<SegmentView> segments) {
   public CheckpointState {
     segments = List.copyOf(segments);
+  }
+
+  /** The same position with other segments. */
+  public CheckpointState with(long otherNextSegmentId, List<SegmentView> others) {
+    return new CheckpointState(position, transactions, schemaId, otherNextSegmentId, others);
   }
 }

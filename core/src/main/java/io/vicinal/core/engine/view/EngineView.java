@@ -1,6 +1,8 @@
 package io.vicinal.core.engine.view;
 
 import io.vicinal.api.RecordId;
+import io.vicinal.api.internal.schema.SchemaMapping;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.Lifetime;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.log.LogPosition;
@@ -8,6 +10,7 @@ import io.vicinal.core.segment.ReferenceCount;
 import io.vicinal.core.transaction.TransactionState;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds what a reader sees: all segments after one log entry and before the next. Immutable. The
@@ -16,16 +19,22 @@ import java.util.Optional;
 public final class EngineView implements AutoCloseable {
   private final LogPosition position;
   private final TransactionState transactions;
+  private final SchemaVersion schema;
   private final List<SegmentView> segments;
   private final ReferenceCount users;
+
+  /** The last result of {@link #as}: most readers know the same schema. */
+  private volatile @Nullable EngineView projection;
 
   private EngineView(
       LogPosition position,
       TransactionState transactions,
+      SchemaVersion schema,
       List<SegmentView> segments,
       Runnable freed) {
     this.position = position;
     this.transactions = transactions;
+    this.schema = schema;
     this.segments = List.copyOf(segments);
     this.users =
         new ReferenceCount(
@@ -35,14 +44,23 @@ public final class EngineView implements AutoCloseable {
             });
   }
 
+  private EngineView(EngineView stored, SchemaVersion schema) {
+    this.position = stored.position;
+    this.transactions = stored.transactions;
+    this.schema = schema;
+    this.segments = SegmentView.as(stored.segments, schema);
+    this.users = stored.users;
+  }
+
   /** A view with one user, the caller; {@code freed} runs after the last has gone. */
   public static EngineView of(
       LogPosition position,
       TransactionState transactions,
+      SchemaVersion schema,
       List<SegmentView> segments,
       Runnable freed) {
     segments.forEach(segment -> segment.rows().retain());
-    return new EngineView(position, transactions, segments, freed);
+    return new EngineView(position, transactions, schema, segments, freed);
   }
 
   /** The last entry that it contains. */
@@ -60,7 +78,25 @@ public final class EngineView implements AutoCloseable {
     return transactions;
   }
 
-  /** The segments, the oldest first. */
+  /** The newest schema that an entry up to this one was written in, or that of {@link #as}. */
+  public SchemaVersion schema() {
+    return schema;
+  }
+
+  /**
+   * This view with every segment in one version of the schema, which must have no {@linkplain
+   * SchemaMapping#lostColumn lost column}. A user of either view is a user of both.
+   */
+  public EngineView as(SchemaVersion version) {
+    EngineView known = projection;
+    if (known == null || !known.schema.ref().equals(version.ref())) {
+      known = new EngineView(this, version);
+      projection = known;
+    }
+    return known;
+  }
+
+  /** The segments, the oldest first, each in the schema that it was written in; see {@link #as}. */
   public List<SegmentView> segments() {
     return segments;
   }

@@ -2,10 +2,13 @@ package io.vicinal.core.engine.view;
 
 import io.vicinal.api.RecordId;
 import io.vicinal.api.SegmentStatistics;
+import io.vicinal.api.internal.schema.SchemaVersion;
+import io.vicinal.core.segment.ProjectedSegment;
 import io.vicinal.core.segment.Rows;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.Segment;
 import io.vicinal.core.segment.VectorOrdinals;
+import java.util.List;
 import java.util.Set;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -34,13 +37,13 @@ public record SegmentView(Segment segment, Rows rows, RoaringBitmap deleted) {
 
   /** The size of its files; 0 unless it is sealed. */
   public long bytes() {
-    return segment instanceof SealedSegment sealed ? sealed.descriptor().bytes() : 0;
+    return segment.stored() instanceof SealedSegment sealed ? sealed.descriptor().bytes() : 0;
   }
 
   public SegmentStatistics statistics() {
     return new SegmentStatistics(
         segment.id(),
-        segment instanceof SealedSegment,
+        segment.stored() instanceof SealedSegment,
         liveRows(),
         deleted.getCardinality(),
         bytes());
@@ -65,6 +68,20 @@ public record SegmentView(Segment segment, Rows rows, RoaringBitmap deleted) {
 
   public SegmentView with(Segment otherSegment, Rows otherRows) {
     return new SegmentView(otherSegment, otherRows, deleted);
+  }
+
+  /** Some segments as they are stored, in a version of the schema. */
+  public static List<SegmentView> as(List<SegmentView> stored, SchemaVersion version) {
+    return stored.stream().map(each -> each.as(version)).toList();
+  }
+
+  /** This view of a segment as it is stored, in a version of the schema. */
+  public SegmentView as(SchemaVersion version) {
+    if (segment.schema().ref().equals(version.ref())) {
+      return this;
+    }
+    ProjectedSegment projected = segment.as(version);
+    return with(projected, projected.project(rows));
   }
 
   /** With every row deleted. */

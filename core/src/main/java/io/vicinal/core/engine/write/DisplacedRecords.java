@@ -5,9 +5,11 @@ import io.vicinal.api.CommitMode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.BatchScan;
+import io.vicinal.core.engine.KnownSchemas;
 import io.vicinal.core.engine.scan.RowSelection;
 import io.vicinal.core.engine.scan.ViewScan;
 import io.vicinal.core.engine.view.EngineView;
@@ -19,6 +21,7 @@ import io.vicinal.core.segment.Keys;
 import io.vicinal.core.segment.RowChunk;
 import io.vicinal.core.segment.Rows;
 import io.vicinal.core.segment.ShardKeys;
+import io.vicinal.core.transaction.HeldBatch;
 import io.vicinal.core.transaction.PendingCommit;
 import io.vicinal.core.transaction.StagedChunk;
 import java.util.ArrayList;
@@ -29,8 +32,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.roaringbitmap.RoaringBitmap;
@@ -43,30 +46,31 @@ public final class DisplacedRecords {
   private final CollectionSchema schema;
   private final PendingCommit commit;
   private final List<SegmentView> before;
-  private final List<StagedChunk> pieces;
-  private final Function<StagedChunk, EntryBatch> reader;
+  private final List<HeldBatch> parts;
+  private final BiFunction<HeldBatch, StagedChunk, EntryBatch> reader;
+  private final KnownSchemas schemas;
+  private final SchemaVersion version;
   private final BufferAllocator allocator;
   private final ShardKeys keys;
 
   /**
    * A run on a view, which the caller holds until {@link #scan} returns.
    *
+   * @param view in the schema of the result, which is none earlier than that of any part
    * @param reader decodes a staged batch
    */
   public DisplacedRecords(
-      CollectionSchema schema,
+      KnownSchemas schemas,
       PendingCommit commit,
       EngineView view,
-      Function<StagedChunk, EntryBatch> reader,
+      BiFunction<HeldBatch, StagedChunk, EntryBatch> reader,
       BufferAllocator allocator) {
-    this.schema = schema;
+    this.schemas = schemas;
+    this.version = view.schema();
+    this.schema = version.schema();
     this.commit = commit;
     this.before = commit.mode() == CommitMode.REPLACE ? List.of() : view.segments();
-    this.pieces =
-        commit.parts().stream()
-            .flatMap(id -> Stream.ofNullable(view.transactions().parts().get(id)))
-            .flatMap(part -> part.pieces().stream())
-            .toList();
+    this.parts = view.transactions().held(commit.parts());
     this.reader = reader;
     this.allocator = allocator;
     this.keys = ShardKeys.of(schema);
@@ -74,7 +78,7 @@ public final class DisplacedRecords {
 
   /** The whole records, as the commit would leave them. */
   public BatchScan scan() {
-    if (pieces.stream().anyMatch(piece -> piece.segmentFile().isPresent())) {
+    if (parts.stream().anyMatch(HeldBatch::isSegment)) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           "a commit with segments and with patches of the partition key '%s'; commit them apart"
@@ -96,40 +100,54 @@ public final class DisplacedRecords {
     String partitionKey = schema.partitionKey().orElseThrow();
     Set<RecordId> upserted = new HashSet<>();
     Set<RecordId> candidates = new LinkedHashSet<>();
-    for (StagedChunk piece : pieces) {
-      try (VectorSchemaRoot batch = reader.apply(piece).changes()) {
-        ChangeColumn changes = ChangeColumn.of(batch);
-        for (int row = 0; row < batch.getRowCount(); row++) {
-          if (!changes.writes(row, partitionKey)) {
-            continue;
+    forEachBatch(
+        staged -> {
+          VectorSchemaRoot batch = staged.changes();
+          ChangeColumn changes = ChangeColumn.of(batch);
+          for (int row = 0; row < batch.getRowCount(); row++) {
+            if (!changes.writes(row, partitionKey)) {
+              continue;
+            }
+            StoredRow change = new StoredRow(batch, row);
+            RecordId id = change.id();
+            if (!changes.isPartial(row)) {
+              upserted.add(id);
+            } else if ((upserted.contains(id) || StoredRow.find(before, id).isPresent())
+                && isForeign(change)) {
+              candidates.add(id);
+            }
           }
-          StoredRow change = new StoredRow(batch, row);
-          RecordId id = change.id();
-          if (!changes.isPartial(row)) {
-            upserted.add(id);
-          } else if ((upserted.contains(id) || StoredRow.find(before, id).isPresent())
-              && isForeign(change)) {
-            candidates.add(id);
-          }
+        });
+    return candidates;
+  }
+
+  /** Lends the staged batches to an action, one at a time and in the schema of the result. */
+  private void forEachBatch(Consumer<EntryBatch> action) {
+    for (HeldBatch part : parts) {
+      for (StagedChunk piece : part.pieces()) {
+        EntryBatch staged = reader.apply(part, piece);
+        try (MappedBatches mapped = new MappedBatches(schemas, version, allocator)) {
+          action.accept(mapped.map(staged));
+        } finally {
+          staged.changes().close();
         }
       }
     }
-    return candidates;
   }
 
   private List<RowChunk> displaced(Set<RecordId> candidates) {
     ChangeResolver resolution = new ChangeResolver(schema, before, allocator);
     List<ResolvedBatch> resolved = new ArrayList<>();
     try (RowGatherer displaced = new RowGatherer(schema, allocator)) {
-      for (StagedChunk piece : pieces) {
-        EntryBatch staged = reader.apply(piece);
-        RowChunk changes = takeChanges(candidates, staged.changes());
-        try {
-          resolved.add(resolution.resolve(staged.with(changes.columns())));
-        } finally {
-          changes.release();
-        }
-      }
+      forEachBatch(
+          staged -> {
+            RowChunk changes = takeChanges(candidates, staged.changes());
+            try {
+              resolved.add(resolution.resolve(staged.with(changes.columns())));
+            } finally {
+              changes.release();
+            }
+          });
       candidates.forEach(
           id -> resolution.outcome(id).filter(this::isForeign).ifPresent(displaced::addRecord));
       return displaced.finish();
@@ -138,15 +156,12 @@ public final class DisplacedRecords {
     }
   }
 
-  /** Closes the batch. */
   private RowChunk takeChanges(Set<RecordId> ids, VectorSchemaRoot batch) {
-    try (batch) {
-      BitSet rows = new BitSet();
-      for (int row = 0; row < batch.getRowCount(); row++) {
-        rows.set(row, ids.contains(Keys.id(WriteBatches.ids(batch), row)));
-      }
-      return ChunkBuilder.copy(batch, rows, allocator);
+    BitSet rows = new BitSet();
+    for (int row = 0; row < batch.getRowCount(); row++) {
+      rows.set(row, ids.contains(Keys.id(WriteBatches.ids(batch), row)));
     }
+    return ChunkBuilder.copy(batch, rows, allocator);
   }
 
   private boolean isForeign(StoredRow row) {

@@ -1,10 +1,12 @@
 package io.vicinal.core.engine.write;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
+import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.CloseReason;
+import io.vicinal.core.engine.KnownSchemas;
 import io.vicinal.core.engine.growing.GrowingSegment;
 import io.vicinal.core.engine.growing.TailIndexer;
 import io.vicinal.core.engine.memory.MemoryAccount;
@@ -42,15 +44,15 @@ import org.roaringbitmap.RoaringBitmap;
  *   <li>Whoever changes the segments holds this object's monitor: the writer while it applies an
  *       entry, a checkpoint while it freezes or replaces segments. Each change publishes a new view
  *       in one volatile write, so that a reader sees an entry whole or not at all.
- *   <li>The last segment of a view is the growing one. Only the writer adds to it.
+ *   <li>The last segment of a view is the growing one. Only the writer adds to it. It is in the
+ *       newest schema that an entry has named, so every replica changes schemas at the same entry.
  *   <li>A view keeps the rows of its segments alive, and with them the vectors that searches read
  *       from mapped files: a search holds its view until it is closed. The memory of all goes back
  *       when the last view and the state itself have let go.
  * </ol>
  */
 public final class EngineState {
-  private final CollectionSchema schema;
-  private final Schema columns;
+  private final KnownSchemas schemas;
   private final BufferAllocator allocator;
   private final TailIndexer indexer;
   private final ReferenceCount memory;
@@ -62,22 +64,23 @@ public final class EngineState {
   private volatile long growingBytes;
   private volatile @Nullable CloseReason ending;
   private GrowingSegment growing;
+  private Schema columns;
   private long nextSegmentId;
   private @Nullable Throwable failure;
 
   private EngineState(
-      CollectionSchema schema,
+      KnownSchemas schemas,
       BufferAllocator allocator,
       TailIndexer indexer,
       CheckpointState saved,
       GrowingSegment growing,
       MemoryBudget budget,
       Runnable freed) {
-    this.schema = schema;
-    this.columns = SegmentSchema.of(schema);
+    this.schemas = schemas;
+    this.columns = SegmentSchema.of(growing.schema().schema());
     this.allocator = allocator;
     this.indexer = indexer;
-    this.history = new CommitHistory(schema);
+    this.history = new CommitHistory(growing.schema().schema());
     this.memory =
         new ReferenceCount(
             () -> {
@@ -89,9 +92,11 @@ public final class EngineState {
     List<SegmentView> segments = new ArrayList<>(saved.segments());
     segments.add(empty(growing));
     memory.retain();
-    this.view = EngineView.of(saved.position(), saved.transactions(), segments, memory::release);
+    this.view =
+        EngineView.of(
+            saved.position(), saved.transactions(), growing.schema(), segments, memory::release);
     indexer.follow(growing.indexes());
-    this.account = new MemoryAccount(budget, schema);
+    this.account = new MemoryAccount(budget, schemas.history().current().schema());
     account.count(segments);
   }
 
@@ -102,14 +107,15 @@ public final class EngineState {
    * @param freed runs after the last user of the allocator has gone
    */
   public static EngineState of(
-      CollectionSchema schema,
+      KnownSchemas schemas,
       BufferAllocator allocator,
       TailIndexer indexer,
       CheckpointState saved,
       MemoryBudget budget,
       Runnable freed) {
-    GrowingSegment growing = GrowingSegment.create(saved.nextSegmentId(), schema, allocator);
-    EngineState state = new EngineState(schema, allocator, indexer, saved, growing, budget, freed);
+    GrowingSegment growing =
+        GrowingSegment.create(saved.nextSegmentId(), schemas.version(saved.schemaId()), allocator);
+    EngineState state = new EngineState(schemas, allocator, indexer, saved, growing, budget, freed);
     state.watch(saved.segments());
     return state;
   }
@@ -129,10 +135,11 @@ public final class EngineState {
     return damage;
   }
 
-  /** Has the damage that readers find in the rows of some segments become known. */
+  /** Has some segments follow the current schema, and report the damage that readers find. */
   private void watch(List<SegmentView> segments) {
     for (SegmentView each : segments) {
       if (each.segment() instanceof SealedSegment sealed) {
+        sealed.follow(schemas.history().current());
         sealed.reportDamageTo(
             found ->
                 has(sealed)
@@ -142,8 +149,24 @@ public final class EngineState {
     }
   }
 
-  public CollectionSchema schema() {
-    return schema;
+  public KnownSchemas schemas() {
+    return schemas;
+  }
+
+  /**
+   * Takes the schemas that the catalog has now. It waits for no entry: one may be waiting for them.
+   */
+  public void follow(SchemaHistory latest) {
+    schemas.follow(latest);
+    account.follow(latest.current().schema());
+  }
+
+  /** Has the segments and the memory account follow the storage of the current schema. */
+  public synchronized void followStorage() {
+    if (ending == null) {
+      watch(view.segments());
+      account.count(view.segments());
+    }
   }
 
   public MemoryAccount account() {
@@ -182,6 +205,7 @@ public final class EngineState {
     requireNext(position);
     return change(
         position,
+        batches.stream().mapToInt(EntryBatch::schemaId).max().orElse(0),
         draft -> {
           List<BatchOutcome> outcomes = draft.write(batches);
           history.writtenAt(transactions().visible());
@@ -194,12 +218,15 @@ public final class EngineState {
    * Applies a decision as {@link #apply} does an entry. An entry may have several, so the position
    * stays until {@link #advance}; a manifest that is written between does no harm, since no
    * decision is applied twice.
+   *
+   * @param schemaId the newest schema of its parts
    */
   public synchronized WriteResult commit(
-      LogPosition position, CommitDecision decision, Consumer<ViewDraft> changes) {
+      LogPosition position, CommitDecision decision, int schemaId, Consumer<ViewDraft> changes) {
     requireNext(position);
     return change(
         position,
+        schemaId,
         draft -> {
           TransactionState after = transactions().applying(decision);
           changes.accept(draft);
@@ -226,9 +253,29 @@ public final class EngineState {
     }
   }
 
-  private <T> T change(LogPosition position, Function<ViewDraft, T> work) {
+  /**
+   * Begins a growing segment in a later schema. The former one is sealed by the next checkpoint.
+   */
+  private void advanceTo(SchemaVersion later) {
+    GrowingSegment former = growing;
+    boolean isEmpty = former.rows().count() == 0;
+    List<SegmentView> segments = new ArrayList<>(view.segments());
+    segments.removeIf(each -> isEmpty && each.segment() == former);
+    growing = GrowingSegment.create(isEmpty ? former.id() : nextSegmentId++, later, allocator);
+    columns = SegmentSchema.of(later.schema());
+    segments.add(empty(growing));
+    publish(view.position(), view.transactions(), segments);
+    if (isEmpty) {
+      former.release();
+    }
+  }
+
+  private <T> T change(LogPosition position, int schemaId, Function<ViewDraft, T> work) {
+    if (schemaId > growing.schema().id()) {
+      advanceTo(schemas.version(schemaId));
+    }
     try (ViewDraft draft =
-        new ViewDraft(position.sequenceNumber(), view, growing, schema, columns, allocator)) {
+        new ViewDraft(position.sequenceNumber(), view, growing, schemas, columns, allocator)) {
       return work.apply(draft);
     } catch (RuntimeException | Error e) {
       // Rows may have been appended that no key addresses: only a replay gets this right again.
@@ -278,13 +325,18 @@ public final class EngineState {
     List<SegmentView> segments = new ArrayList<>(view.segments());
     if (growing.rows().count() == 0) {
       segments.remove(segments.size() - 1);
-      return new CheckpointState(view.position(), view.transactions(), nextSegmentId, segments);
+      return captured(segments);
     }
     List<SegmentView> frozen = List.copyOf(segments);
-    growing = GrowingSegment.create(nextSegmentId++, schema, allocator);
+    growing = GrowingSegment.create(nextSegmentId++, growing.schema(), allocator);
     segments.add(empty(growing));
     publish(view.position(), view.transactions(), segments);
-    return new CheckpointState(view.position(), view.transactions(), nextSegmentId, frozen);
+    return captured(frozen);
+  }
+
+  private CheckpointState captured(List<SegmentView> segments) {
+    return new CheckpointState(
+        view.position(), view.transactions(), view.schema().id(), nextSegmentId, segments);
   }
 
   /** A segment number that no other segment has had or will have. */
@@ -326,18 +378,22 @@ public final class EngineState {
 
   /** A view of other segments, which its user closes; it holds the same memory. */
   public synchronized EngineView viewOf(
-      LogPosition position, TransactionState transactions, List<SegmentView> segments) {
+      LogPosition position,
+      TransactionState transactions,
+      int schemaId,
+      List<SegmentView> segments) {
     requireOpen();
+    SchemaVersion schema = schemas.version(schemaId);
     watch(segments);
     memory.retain();
-    return EngineView.of(position, transactions, segments, memory::release);
+    return EngineView.of(position, transactions, schema, segments, memory::release);
   }
 
   private void publish(
       LogPosition position, TransactionState transactions, List<SegmentView> segments) {
     EngineView before = view;
     memory.retain();
-    view = EngineView.of(position, transactions, segments, memory::release);
+    view = EngineView.of(position, transactions, growing.schema(), segments, memory::release);
     growingBytes = growing().mapToLong(GrowingSegment::bytes).sum();
     indexer.follow(growing().flatMap(segment -> segment.indexes().stream()).toList());
     account.count(segments);

@@ -11,9 +11,19 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  * @param changes the columns of a write batch, which whoever made them closes
  * @param transaction which one the changes are, if they are to be applied only once
  * @param guard what the present record of each change must pass; not beside a transaction
+ * @param schemaId the version of the schema in which changes and guard name their columns
  */
 public record EntryBatch(
-    VectorSchemaRoot changes, Optional<TransactionId> transaction, Optional<WriteGuard> guard) {
+    VectorSchemaRoot changes,
+    Optional<TransactionId> transaction,
+    Optional<WriteGuard> guard,
+    int schemaId) {
+  /** Changes in the first schema of their collection; see {@link #inSchema}. */
+  public EntryBatch(
+      VectorSchemaRoot changes, Optional<TransactionId> transaction, Optional<WriteGuard> guard) {
+    this(changes, transaction, guard, 0);
+  }
+
   /** Changes without a guard. */
   public EntryBatch(VectorSchemaRoot changes, Optional<TransactionId> transaction) {
     this(changes, transaction, Optional.empty());
@@ -31,7 +41,12 @@ public record EntryBatch(
 
   /** Other changes under the same transaction or guard. */
   public EntryBatch with(VectorSchemaRoot others) {
-    return new EntryBatch(others, transaction, guard);
+    return new EntryBatch(others, transaction, guard, schemaId);
+  }
+
+  /** The same batch, said to be in a version of the schema. */
+  public EntryBatch inSchema(int id) {
+    return new EntryBatch(changes, transaction, guard, id);
   }
 
   /** Whether its effect depends on the present records. */

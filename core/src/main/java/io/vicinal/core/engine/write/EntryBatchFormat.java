@@ -4,6 +4,7 @@ import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.BatchMessages;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.core.engine.KnownSchemas;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.FormatVersions;
 import io.vicinal.core.io.UnsupportedFormatException;
@@ -27,8 +28,8 @@ import org.apache.arrow.vector.types.pojo.Schema;
  * +--------+---------------+--------+------------+-------------------
  * | "VGRD" | filter length | filter ...          | Arrow message ...
  * +--------+---------------+---------------------+-------------------
- * | "VEXT" | features      | one of the above, or an Arrow message ...
- * +--------+---------------+-----------------------------------------
+ * | "VEXT" | features      | [schema id] | one of the above, or an Arrow message ...
+ * +--------+---------------+-------------+---------------------------
  * </pre>
  *
  * <p>Integers are little-endian. An Arrow message begins with four bytes 0xff, so that the marker
@@ -47,8 +48,11 @@ public final class EntryBatchFormat {
   /** The feature of a batch with merges. */
   static final int MERGES = 1;
 
+  /** The feature of a batch in a later schema than the first, whose id (int32) follows. */
+  static final int SCHEMA_ID = 2;
+
   /** Features are bits, and a new one is the next higher. */
-  private static final FormatVersions FEATURES = new FormatVersions(1, MERGES);
+  private static final FormatVersions FEATURES = new FormatVersions(1, MERGES | SCHEMA_ID);
 
   private static final int EXTENSION_MARKER = 'V' | 'E' << 8 | 'X' << 16 | 'T' << 24;
   private static final int MARKER = 'V' | 'T' << 8 | 'X' << 16 | 'N' << 24;
@@ -70,16 +74,32 @@ public final class EntryBatchFormat {
         batch.changes());
   }
 
-  /** Empty if the batch needs none. */
-  static byte[] extension(EntryBatch batch) {
-    if (!WriteBatches.hasMerge(batch.changes())) {
+  /** The extension header of a batch; empty if it needs none. */
+  public static byte[] extension(EntryBatch batch) {
+    boolean hasSchemaId = batch.schemaId() > 0;
+    int features =
+        (WriteBatches.hasMerge(batch.changes()) ? MERGES : 0) | (hasSchemaId ? SCHEMA_ID : 0);
+    if (features == 0) {
       return new byte[0];
     }
-    return ByteBuffer.allocate(EXTENSION_BYTES)
-        .order(ByteOrder.LITTLE_ENDIAN)
-        .putInt(MARKER_OFFSET, EXTENSION_MARKER)
-        .putInt(FEATURES_OFFSET, MERGES)
-        .array();
+    ByteBuffer header =
+        ByteBuffer.allocate(EXTENSION_BYTES + (hasSchemaId ? Integer.BYTES : 0))
+            .order(ByteOrder.LITTLE_ENDIAN)
+            .putInt(EXTENSION_MARKER)
+            .putInt(features);
+    return (hasSchemaId ? header.putInt(batch.schemaId()) : header).array();
+  }
+
+  /** The version of the schema that the bytes of a batch name; 0 if they name none. */
+  public static int schemaId(ByteBuffer bytes) {
+    ByteBuffer source = bytes.slice().order(ByteOrder.LITTLE_ENDIAN);
+    return hasSchemaId(source) ? source.getInt(EXTENSION_BYTES) : 0;
+  }
+
+  private static boolean hasSchemaId(ByteBuffer source) {
+    return isExtended(source)
+        && (source.getInt(FEATURES_OFFSET) & SCHEMA_ID) != 0
+        && source.remaining() >= EXTENSION_BYTES + Integer.BYTES;
   }
 
   static byte[] header(TransactionId transaction) {
@@ -145,7 +165,16 @@ public final class EntryBatchFormat {
     Optional<WriteGuard> guard =
         isGuarded ? Optional.of(readGuard(source, location)) : Optional.empty();
     return new EntryBatch(
-        BatchMessages.decode(source, schemas, allocator, location), transaction, guard);
+        BatchMessages.decode(source, schemas, allocator, location),
+        transaction,
+        guard,
+        schemaId(bytes));
+  }
+
+  /** As {@link #decode(ByteBuffer, List, BufferAllocator, String)}, in the schema that it names. */
+  public static EntryBatch decode(
+      ByteBuffer bytes, KnownSchemas schemas, BufferAllocator allocator, String location) {
+    return decode(bytes, schemas.batches(schemaId(bytes)).schemas(), allocator, location);
   }
 
   /** See {@link BatchMessages#hasColumns}. */
@@ -167,7 +196,7 @@ public final class EntryBatchFormat {
       if (!FEATURES.contains(features)) {
         throw new UnsupportedFormatException(location, FEATURES_OFFSET, features, FEATURES);
       }
-      source.position(EXTENSION_BYTES);
+      source.position(EXTENSION_BYTES + (hasSchemaId(source) ? Integer.BYTES : 0));
     }
     return source.slice().order(ByteOrder.LITTLE_ENDIAN);
   }

@@ -3,10 +3,13 @@ package io.vicinal.core.engine.write;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.WriteResult;
+import io.vicinal.api.internal.schema.SchemaVersion;
+import io.vicinal.core.engine.KnownSchemas;
 import io.vicinal.core.engine.growing.GrowingSegment;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.view.StoredRow;
+import io.vicinal.core.segment.Rows;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.transaction.Conflict;
 import io.vicinal.core.transaction.Writers;
@@ -22,6 +25,8 @@ import org.roaringbitmap.RoaringBitmap;
 public final class ViewDraft implements AutoCloseable {
   private final long sequenceNumber;
   private final GrowingSegment growing;
+  private final KnownSchemas schemas;
+  private final SchemaVersion version;
   private final CollectionSchema schema;
   private final Schema columns;
   private final BufferAllocator allocator;
@@ -35,20 +40,23 @@ public final class ViewDraft implements AutoCloseable {
    * A draft that begins as a view.
    *
    * @param sequenceNumber of the entry that makes the changes
-   * @param columns those of segments
+   * @param growing in a schema that is none earlier than that of any change
+   * @param columns those of that segment
    */
   ViewDraft(
       long sequenceNumber,
       EngineView before,
       GrowingSegment growing,
-      CollectionSchema schema,
+      KnownSchemas schemas,
       Schema columns,
       BufferAllocator allocator) {
     this.sequenceNumber = sequenceNumber;
     this.segments = before.segments();
     this.writers = before.transactions().writers();
     this.growing = growing;
-    this.schema = schema;
+    this.schemas = schemas;
+    this.version = growing.schema();
+    this.schema = version.schema();
     this.columns = columns;
     this.allocator = allocator;
   }
@@ -56,8 +64,8 @@ public final class ViewDraft implements AutoCloseable {
   /** Applies batches, one after the other. */
   public List<BatchOutcome> write(List<EntryBatch> batches) {
     List<ResolvedBatch> resolved = new ArrayList<>();
-    try {
-      resolve(batches, resolved);
+    try (MappedBatches mapped = new MappedBatches(schemas, version, allocator)) {
+      resolve(batches, mapped, resolved);
       EntryApplier entry = new EntryApplier(sequenceNumber, segments, growing);
       entry.appendRows(
           resolved.stream().flatMap(batch -> batch.changes().stream()).toList(),
@@ -79,19 +87,32 @@ public final class ViewDraft implements AutoCloseable {
   }
 
   /** Adds what each batch comes to after those before it. */
-  private void resolve(List<EntryBatch> batches, List<ResolvedBatch> resolved) {
+  private void resolve(
+      List<EntryBatch> batches, MappedBatches mapped, List<ResolvedBatch> resolved) {
     Function<EntryBatch, ResolvedBatch> resolution =
         ChangeResolver.isNeeded(schema, batches)
-            ? new ChangeResolver(schema, segments, allocator)::resolve
+            ? resolver()::resolve
             : batch -> ResolvedBatch.plain(batch.changes());
     for (EntryBatch batch : batches) {
       ResolvedBatch next =
-          batch.transaction().flatMap(this::leftOut).orElseGet(() -> resolution.apply(batch));
+          batch
+              .transaction()
+              .flatMap(this::leftOut)
+              .or(
+                  () ->
+                      mapped
+                          .conflict(batch)
+                          .map(why -> ResolvedBatch.refused(why.code(), why.message())))
+              .orElseGet(() -> resolution.apply(mapped.map(batch)));
       resolved.add(next);
       if (next.changes().isPresent() && batch.transaction().isPresent()) {
         writers = writers.after(batch.transaction().get());
       }
     }
+  }
+
+  private ChangeResolver resolver() {
+    return new ChangeResolver(schema, SegmentView.as(segments, version), allocator);
   }
 
   /** What becomes of a transaction whose changes are not even looked at. */
@@ -108,11 +129,12 @@ public final class ViewDraft implements AutoCloseable {
   /** Upserts the rows of a segment, whose ids all differ, by taking it over. */
   public void add(SealedSegment segment) {
     added.add(segment);
-    ChangeResolver resolution = new ChangeResolver(schema, segments, allocator);
+    ChangeResolver resolution = resolver();
     Deletions replaced = new Deletions(segments);
     RoaringBitmap outdated = new RoaringBitmap();
-    for (int row = 0; row < segment.rows().count(); row++) {
-      StoredRow stored = StoredRow.of(segment.rows(), row);
+    Rows rows = new SegmentView(segment, segment.rows(), outdated).as(version).rows();
+    for (int row = 0; row < rows.count(); row++) {
+      StoredRow stored = StoredRow.of(rows, row);
       if (resolution.isOutdated(stored)) {
         outdated.add(row);
       } else {

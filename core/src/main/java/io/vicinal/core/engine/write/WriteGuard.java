@@ -5,6 +5,9 @@ import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterBinding;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.api.filter.FilterText;
+import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.schema.FilterMapping;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.view.StoredRow;
 import io.vicinal.core.filter.FilterExtensions;
 import io.vicinal.core.filter.RowFilter;
@@ -24,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * @param sql the filter as the log has it
  */
 public record WriteGuard(String sql) {
+  /** A guard that no record passes. */
+  static final WriteGuard NEVER = new WriteGuard("FALSE");
+
   /** Takes the text as UTF-8 keeps it, so that what is validated is what a replay reads. */
   public WriteGuard {
     sql = new String(sql.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
@@ -37,6 +43,13 @@ public record WriteGuard(String sql) {
   /** Names a part of the filter that release 0.2.0 cannot apply, if it has one. */
   public Optional<String> extension(CollectionSchema schema) {
     return FilterExtensions.in(FilterParser.parse(sql), schema).findFirst();
+  }
+
+  /** This guard for a later schema; empty if that has dropped or widened one of its columns. */
+  Optional<WriteGuard> mapped(SchemaVersion own, SchemaVersion later) {
+    // What is logged must be applied, even if this thread's request is refused or abandoned.
+    return RequestMeter.none()
+        .call(() -> FilterMapping.of(FilterParser.parse(sql), own, later).map(WriteGuard::of));
   }
 
   /** A test of records, for one thread; throws if the filter does not fit the schema. */

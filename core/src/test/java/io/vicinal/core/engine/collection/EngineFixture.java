@@ -17,6 +17,7 @@ import io.vicinal.api.Storage;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.WriteResult;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.write.EntryBatch;
 import io.vicinal.core.io.StorageDirectory;
@@ -135,13 +136,15 @@ public final class EngineFixture {
 
   public static CollectionEngine open(
       StorageDirectory directory, CollectionSchema schema, BufferAllocator allocator) {
-    return CollectionEngine.open(directory, schema, EngineOptions.singleThreaded(), allocator);
+    return CollectionEngine.open(
+        directory, SchemaHistory.of(schema), EngineOptions.singleThreaded(), allocator);
   }
 
   /** Applies one entry of one batch. */
   public static WriteResult apply(
       CollectionEngine engine, long sequence, List<Mutation> mutations, BufferAllocator allocator) {
-    try (VectorSchemaRoot batch = WriteBatches.of(engine.schema()).encode(mutations, allocator)) {
+    try (VectorSchemaRoot batch =
+        WriteBatches.of(engine.reader().schema()).encode(mutations, allocator)) {
       engine.admission().check(EntryBatch.of(batch));
       return engine.apply(sequence, List.of(batch)).get(0).result();
     }

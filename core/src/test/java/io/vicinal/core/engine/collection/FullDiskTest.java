@@ -7,6 +7,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.io.FaultyDirectory;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +30,8 @@ class FullDiskTest {
     EngineOptions options =
         EngineOptions.singleThreaded().withGrowingLimits(SEALED_AT, Long.MAX_VALUE);
     try (BufferAllocator allocator = new RootAllocator();
-        CollectionEngine engine = CollectionEngine.open(directory, SCHEMA, options, allocator)) {
+        CollectionEngine engine =
+            CollectionEngine.open(directory, SchemaHistory.of(SCHEMA), options, allocator)) {
       directory.capacity(0);
       int applied = 0;
       Optional<ErrorCode> refused = Optional.empty();

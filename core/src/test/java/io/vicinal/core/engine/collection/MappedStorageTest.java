@@ -25,6 +25,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.FilterParser;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.io.FileSystemDirectory;
 import java.nio.file.Path;
@@ -235,7 +236,10 @@ class MappedStorageTest {
     EngineOptions options =
         EngineOptions.of(StorageOptions.DEFAULT, 1, Runnable::run, task -> {}, task -> {});
     return CollectionEngine.open(
-        FileSystemDirectory.open(folder.resolve(name)), schema, options, allocator);
+        FileSystemDirectory.open(folder.resolve(name)),
+        SchemaHistory.of(schema),
+        options,
+        allocator);
   }
 
   /** The same records, with vectors in memory and with mapped ones. */
@@ -247,7 +251,7 @@ class MappedStorageTest {
     void upsert(long from, long to) {
       write(
           LongStream.range(from, to)
-              .mapToObj(number -> EngineFixture.upsert(record(mapped.schema(), number)))
+              .mapToObj(number -> EngineFixture.upsert(record(mapped.reader().schema(), number)))
               .toList());
     }
 

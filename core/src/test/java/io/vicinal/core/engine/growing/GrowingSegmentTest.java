@@ -16,6 +16,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.filter.FilterBinding;
 import io.vicinal.api.filter.FilterParser;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.search.AcceptedRows;
 import io.vicinal.core.engine.search.FilterCache;
@@ -85,7 +86,7 @@ class GrowingSegmentTest {
   /** With rows whose indices are all different. */
   private static void withSegment(Consumer<GrowingSegment> test) {
     try (BufferAllocator allocator = new RootAllocator()) {
-      GrowingSegment segment = GrowingSegment.create(1, SCHEMA, allocator);
+      GrowingSegment segment = GrowingSegment.create(1, SchemaVersion.first(SCHEMA), allocator);
       segment.append(List.of(chunk(allocator)));
       test.accept(segment);
       segment.release();

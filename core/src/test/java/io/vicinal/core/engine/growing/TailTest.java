@@ -15,6 +15,7 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.filter.FilterParser;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.engine.collection.CollectionEngine;
 import io.vicinal.core.engine.collection.EngineFixture;
@@ -159,7 +160,7 @@ class TailTest {
   private CollectionEngine open() {
     EngineOptions options =
         EngineOptions.of(StorageOptions.DEFAULT, 1, builds::add, Runnable::run, task -> {});
-    return CollectionEngine.open(disk, SCHEMA, options, allocator);
+    return CollectionEngine.open(disk, SchemaHistory.of(SCHEMA), options, allocator);
   }
 
   private void upsert(long from, long to) {

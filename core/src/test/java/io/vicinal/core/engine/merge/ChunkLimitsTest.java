@@ -9,6 +9,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.ChunkLimits;
@@ -84,7 +85,8 @@ class ChunkLimitsTest {
             random -> {
               List<VectorRecord> records = records(random);
               Rows rows = SegmentFixture.rows(SCHEMA, records, 7, allocator);
-              GrowingSegment segment = GrowingSegment.create(1, SCHEMA, allocator);
+              GrowingSegment segment =
+                  GrowingSegment.create(1, SchemaVersion.first(SCHEMA), allocator);
               RoaringBitmap deleted = RoaringBitmap.bitmapOf(3, 4, 50, 51, 52, 199);
               List<VectorRecord> live = new ArrayList<>(records);
               deleted.forEach((int row) -> live.remove(records.get(row)));
@@ -92,7 +94,7 @@ class ChunkLimitsTest {
 
               List<RowChunk> chunks = new ArrayList<>();
               try (LiveRows merged =
-                  new LiveRows(merge, SegmentSchema.of(SCHEMA), LIMITS, allocator)) {
+                  new LiveRows(merge.sources(), SegmentSchema.of(SCHEMA), LIMITS, allocator)) {
                 merged.forEachRemaining(
                     chunk -> {
                       chunk.retain();
@@ -113,7 +115,8 @@ class ChunkLimitsTest {
         .run(
             random -> {
               List<VectorRecord> records = records(random);
-              GrowingSegment segment = GrowingSegment.create(1, SCHEMA, LIMITS, allocator);
+              GrowingSegment segment =
+                  GrowingSegment.create(1, SchemaVersion.first(SCHEMA), LIMITS, allocator);
               for (VectorRecord record : records) {
                 segment.append(gather(List.of(EngineFixture.upsert(record))));
               }

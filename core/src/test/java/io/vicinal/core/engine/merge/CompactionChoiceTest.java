@@ -3,9 +3,11 @@ package io.vicinal.core.engine.merge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.RecordId;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.attribute.AttributeIndexes;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.index.VectorIndex;
+import io.vicinal.core.segment.ProjectedSegment;
 import io.vicinal.core.segment.RowChunk;
 import io.vicinal.core.segment.Rows;
 import io.vicinal.core.segment.Segment;
@@ -57,6 +59,16 @@ class CompactionChoiceTest {
   }
 
   private static final class Unread implements Segment {
+    @Override
+    public SchemaVersion schema() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public ProjectedSegment as(SchemaVersion version) {
+      throw new UnsupportedOperationException();
+    }
+
     @Override
     public long id() {
       throw new AssertionError("not needed to choose");

@@ -15,6 +15,7 @@ import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.engine.collection.CollectionEngine;
 import io.vicinal.core.engine.collection.EngineFixture;
@@ -335,6 +336,6 @@ class CompactionTest {
   private CollectionEngine open() {
     EngineOptions options =
         EngineOptions.of(StorageOptions.DEFAULT, 1, Runnable::run, task -> {}, task -> {});
-    return CollectionEngine.open(directory, SCHEMA, options, allocator);
+    return CollectionEngine.open(directory, SchemaHistory.of(SCHEMA), options, allocator);
   }
 }

@@ -11,6 +11,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.engine.collection.CollectionEngine;
 import io.vicinal.core.engine.collection.EngineFixture;
@@ -161,7 +162,8 @@ class EngineSeamsTest {
     FaultyDirectory disk = FaultyDirectory.create();
     EngineOptions unlimited =
         EngineOptions.singleThreaded().withGrowingLimits(Long.MAX_VALUE, Long.MAX_VALUE);
-    try (CollectionEngine engine = CollectionEngine.open(disk, SCHEMA, unlimited, allocator)) {
+    try (CollectionEngine engine =
+        CollectionEngine.open(disk, SchemaHistory.of(SCHEMA), unlimited, allocator)) {
       SplittableRandom random = new SplittableRandom(1);
       for (int entry = 1; entry <= 3; entry++) {
         Mutation upsert = EngineFixture.upsert(EngineFixture.record(SCHEMA, entry, random));
@@ -181,7 +183,8 @@ class EngineSeamsTest {
     EngineOptions options =
         EngineOptions.of(StorageOptions.DEFAULT, 1, Runnable::run, seals::add, merges::add)
             .withGrowingLimits(1, 1L << 20);
-    try (CollectionEngine engine = CollectionEngine.open(disk, SCHEMA, options, allocator)) {
+    try (CollectionEngine engine =
+        CollectionEngine.open(disk, SchemaHistory.of(SCHEMA), options, allocator)) {
       SplittableRandom random = new SplittableRandom(1);
       for (int entry = 1; entry <= 2; entry++) {
         Mutation upsert = EngineFixture.upsert(EngineFixture.record(SCHEMA, entry, random));
@@ -268,7 +271,7 @@ class EngineSeamsTest {
     private CollectionEngine open(FaultyDirectory directory) {
       EngineOptions options =
           EngineOptions.of(StorageOptions.DEFAULT, 1, Runnable::run, task -> {}, task -> {});
-      return CollectionEngine.open(directory, SCHEMA, options, allocator);
+      return CollectionEngine.open(directory, SchemaHistory.of(SCHEMA), options, allocator);
     }
   }
 }

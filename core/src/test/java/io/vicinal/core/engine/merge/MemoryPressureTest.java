@@ -31,6 +31,7 @@ import io.vicinal.api.Storage;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.FilterParser;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.engine.collection.CollectionEngine;
@@ -203,7 +204,8 @@ class MemoryPressureTest {
     CollectionEngine follower = open("a", WIDE.with(Storage.MEMORY), NOW, NEVER);
     for (int entry = 1; entry <= 6; entry++) {
       List<Mutation> records = upserts(follower, 250L * entry, 250L * entry + 250);
-      try (VectorSchemaRoot batch = WriteBatches.of(follower.schema()).encode(records, allocator)) {
+      try (VectorSchemaRoot batch =
+          WriteBatches.of(follower.reader().schema()).encode(records, allocator)) {
         follower.apply(entry, List.of(batch));
       }
     }
@@ -279,8 +281,11 @@ class MemoryPressureTest {
     CollectionEngine engine =
         CollectionEngine.open(
             FileSystemDirectory.open(folder.resolve(name)),
-            new CollectionSchema(
-                IdType.INT64, List.of(field), List.of(new Attribute("number", ScalarType.INT64))),
+            SchemaHistory.of(
+                new CollectionSchema(
+                    IdType.INT64,
+                    List.of(field),
+                    List.of(new Attribute("number", ScalarType.INT64)))),
             EngineOptions.of(
                 StorageOptions.within(budget).withMergePace(Long.MAX_VALUE).withFilterMemory(0),
                 1,
@@ -294,7 +299,8 @@ class MemoryPressureTest {
 
   private List<Mutation> upserts(CollectionEngine engine, long from, long to) {
     return LongStream.range(from, to)
-        .mapToObj(id -> EngineFixture.upsert(EngineFixture.record(engine.schema(), id, random)))
+        .mapToObj(
+            id -> EngineFixture.upsert(EngineFixture.record(engine.reader().schema(), id, random)))
         .toList();
   }
 

@@ -8,6 +8,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.engine.collection.CollectionEngine;
 import io.vicinal.core.engine.collection.EngineFixture;
@@ -82,7 +83,7 @@ class PacedMergeTest {
     EngineOptions options =
         EngineOptions.of(StorageOptions.DEFAULT, 1, Runnable::run, Runnable::run, task -> {})
             .withMergePace(pace);
-    return CollectionEngine.open(directory, SCHEMA, options, allocator);
+    return CollectionEngine.open(directory, SchemaHistory.of(SCHEMA), options, allocator);
   }
 
   private void seal(CollectionEngine engine, int segments) {

@@ -186,7 +186,11 @@ class ChangeScanTest {
 
   private State keep(CollectionEngine engine) {
     Snapshot snapshot =
-        engine.snapshots().create("s" + states.size(), engine.snapshots().now(), Optional.empty());
+        engine
+            .snapshots()
+            .create(
+                new Snapshot(
+                    "s" + states.size(), engine.snapshots().now(), Optional.empty(), 0, 0));
     State state = new State(snapshot, Map.copyOf(model));
     states.add(state);
     return state;
@@ -217,7 +221,7 @@ class ChangeScanTest {
 
   private List<RecordChange> read(
       CollectionEngine engine, Optional<Snapshot> from, State to, ChangeSelection selection) {
-    RecordBatches records = RecordBatches.of(engine.schema(), selection.projection());
+    RecordBatches records = RecordBatches.of(engine.reader().schema(), selection.projection());
     List<RecordChange> changes = new ArrayList<>();
     try (BatchScan scan = open(engine, from, to, selection)) {
       while (scan.loadNext()) {

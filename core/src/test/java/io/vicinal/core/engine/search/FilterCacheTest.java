@@ -3,6 +3,7 @@ package io.vicinal.core.engine.search;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.filter.FilterParser;
+import io.vicinal.api.internal.schema.SchemaRef;
 import io.vicinal.core.filter.RowFilter;
 import io.vicinal.core.segment.RowSet;
 import java.time.Duration;
@@ -50,8 +51,8 @@ class FilterCacheTest {
   @Test
   void keepsSegmentsApart() {
     RowSet first = get(one, "n = 1");
-    assertThat(one.find(SEGMENT, filter("n = 1"))).containsSame(first);
-    assertThat(one.find(2, filter("n = 1"))).isEmpty();
+    assertThat(one.find(SEGMENT, SchemaRef.FIRST, filter("n = 1"))).containsSame(first);
+    assertThat(one.find(2, SchemaRef.FIRST, filter("n = 1"))).isEmpty();
   }
 
   @Test
@@ -78,11 +79,11 @@ class FilterCacheTest {
   }
 
   private static RowSet get(FilterCache.RowSets sets, String sql) {
-    return sets.find(SEGMENT, filter(sql))
+    return sets.find(SEGMENT, SchemaRef.FIRST, filter(sql))
         .orElseGet(
             () -> {
               RowSet rows = RowSet.copyOf(RoaringBitmap.bitmapOfRange(0, SET_BYTES * Byte.SIZE));
-              sets.put(SEGMENT, filter(sql), rows);
+              sets.put(SEGMENT, SchemaRef.FIRST, filter(sql), rows);
               return rows;
             });
   }

@@ -14,6 +14,7 @@ import io.vicinal.api.SearchExplanation.Way;
 import io.vicinal.api.SearchExplanation.Width;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.engine.collection.CollectionEngine;
 import io.vicinal.core.engine.collection.EngineFixture;
@@ -130,7 +131,7 @@ class RecallTargetTest {
   private CollectionEngine open() {
     return CollectionEngine.open(
         disk,
-        schema,
+        SchemaHistory.of(schema),
         EngineOptions.of(StorageOptions.DEFAULT, 1, Runnable::run, Runnable::run, background::add),
         allocator);
   }

@@ -9,6 +9,7 @@ import io.vicinal.api.IdType;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.engine.SettableClock;
 import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.engine.collection.CollectionEngine;
@@ -61,7 +62,8 @@ class SnapshotCacheTest {
   void countsASegmentOfTwoSnapshotsOnce() {
     CollectionEngine engine = open(SnapshotCache.of(Long.MAX_VALUE));
     Snapshot first = create(engine, "a");
-    Snapshot second = engine.snapshots().create("b", clock.instant(), Optional.empty());
+    Snapshot second =
+        engine.snapshots().create(new Snapshot("b", clock.instant(), Optional.empty(), 0, 0));
     read(engine, first);
     read(engine, second);
     replaceAll(engine);
@@ -108,7 +110,13 @@ class SnapshotCacheTest {
     Snapshot snapshot =
         engine
             .snapshots()
-            .create("day", clock.instant(), Optional.of(clock.instant().plus(Duration.ofDays(1))));
+            .create(
+                new Snapshot(
+                    "day",
+                    clock.instant(),
+                    Optional.of(clock.instant().plus(Duration.ofDays(1))),
+                    0,
+                    0));
     replaceAll(engine);
     read(engine, snapshot);
     engine.snapshots().forgetExpired();
@@ -146,7 +154,8 @@ class SnapshotCacheTest {
             .withSnapshotMemory(memory)
             .withClock(clock);
     CollectionEngine engine =
-        CollectionEngine.open(FaultyDirectory.create(), SCHEMA, options, allocator);
+        CollectionEngine.open(
+            FaultyDirectory.create(), SchemaHistory.of(SCHEMA), options, allocator);
     engines.add(engine);
     return engine;
   }
@@ -175,7 +184,7 @@ class SnapshotCacheTest {
 
   private Snapshot create(CollectionEngine engine, String name) {
     write(engine);
-    return engine.snapshots().create(name, clock.instant(), Optional.empty());
+    return engine.snapshots().create(new Snapshot(name, clock.instant(), Optional.empty(), 0, 0));
   }
 
   private void replaceAll(CollectionEngine engine) {

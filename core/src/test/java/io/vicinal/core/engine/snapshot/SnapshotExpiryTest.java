@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.core.engine.ExpiryClock;
 import io.vicinal.core.engine.SettableClock;
 import io.vicinal.core.engine.collection.CollectionEngine;
@@ -30,7 +31,10 @@ class SnapshotExpiryTest {
   private final BufferAllocator allocator = new RootAllocator();
   private final CollectionEngine engine =
       CollectionEngine.open(
-          directory, SCHEMA, EngineOptions.singleThreaded().withClock(clock), allocator);
+          directory,
+          SchemaHistory.of(SCHEMA),
+          EngineOptions.singleThreaded().withClock(clock),
+          allocator);
 
   /** Fails when memory was left behind. */
   @AfterEach
@@ -117,6 +121,11 @@ class SnapshotExpiryTest {
     return engine
         .snapshots()
         .create(
-            name, engine.snapshots().now(), Optional.of(engine.snapshots().now().plus(keepFor)));
+            new Snapshot(
+                name,
+                engine.snapshots().now(),
+                Optional.of(engine.snapshots().now().plus(keepFor)),
+                0,
+                0));
   }
 }

@@ -17,6 +17,7 @@ import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.WriteResult;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.arrow.BatchMessages;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.collection.CollectionEngine;
@@ -112,7 +113,10 @@ class EntryBatchTest {
     CollectionSchema schema = SCHEMA.withAttributes(List.of(new Attribute("n", ScalarType.INT64)));
     try (CollectionEngine engine =
             CollectionEngine.open(
-                FaultyDirectory.create(), schema, EngineOptions.singleThreaded(), allocator);
+                FaultyDirectory.create(),
+                SchemaHistory.of(schema),
+                EngineOptions.singleThreaded(),
+                allocator);
         VectorSchemaRoot rows = WriteBatches.of(schema).encode(List.of(merge(1)), allocator)) {
       ((BigIntVector) rows.getVector("n")).set(0, 7);
 
@@ -179,7 +183,8 @@ class EntryBatchTest {
   }
 
   private CollectionEngine open(FaultyDirectory directory) {
-    return CollectionEngine.open(directory, SCHEMA, EngineOptions.singleThreaded(), allocator);
+    return CollectionEngine.open(
+        directory, SchemaHistory.of(SCHEMA), EngineOptions.singleThreaded(), allocator);
   }
 
   private EntryBatch decode(ByteBuffer bytes) {

@@ -1,0 +1,139 @@
+package io.vicinal.cluster.alter;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.SnapshotAddress;
+import io.vicinal.api.StagedName;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaVersion;
+import io.vicinal.cluster.collection.CollectionLayout;
+import io.vicinal.cluster.collection.CollectionLifecycle;
+import io.vicinal.cluster.metadata.MetadataLog;
+import io.vicinal.cluster.node.Futures;
+import io.vicinal.cluster.peer.PeerRequest;
+import io.vicinal.cluster.peer.PeerRequest.Kind;
+import io.vicinal.cluster.raft.entry.Alteration;
+import io.vicinal.cluster.raft.entry.EntryHeader;
+import io.vicinal.cluster.raft.entry.MetadataResult;
+import io.vicinal.cluster.raft.entry.Renaming;
+import io.vicinal.cluster.split.SplitCoordinator;
+import io.vicinal.core.catalog.CatalogEntry;
+import io.vicinal.core.catalog.SplitAlteration;
+import io.vicinal.core.engine.FutureValue;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Changes the schema or the name of a collection by one entry in the log of the metadata. No shard
+ * takes part: each learns of a schema from the catalog, and from the writes that name it. Thread
+ * safe.
+ *
+ * @param splits for the changes that need frozen shards; see {@link SplitAlteration}
+ * @param self the name of this node
+ */
+public record Alterations(CollectionLifecycle lifecycle, SplitCoordinator splits, String self) {
+  private static final Logger logger = LoggerFactory.getLogger(Alterations.class);
+
+  /** For how long other nodes are waited for. One that is slower follows by itself. */
+  private static final Duration ANNOUNCEMENT = Duration.ofSeconds(2);
+
+  /**
+   * Gives a collection what a function makes of its current schema, and asks again if overtaken.
+   */
+  public void alter(String name, UnaryOperator<SchemaVersion> change) {
+    if (!lifecycle.peers().allKnow(EntryHeader.WITH_SCHEMA_IDS)
+        && !latest(name).schemas().hasEvolved()) {
+      splits.alter(name, entry -> forOlderNodes(entry, change));
+      return;
+    }
+    long start = System.nanoTime();
+    CatalogEntry entry = latest(name);
+    while (!tryToAlter(entry, change)) {
+      entry = splits.afterAlteration(entry, start);
+    }
+  }
+
+  private boolean tryToAlter(CatalogEntry entry, UnaryOperator<SchemaVersion> change) {
+    SchemaVersion from = entry.schemas().current();
+    Alteration alteration = new Alteration(entry.id(), from, change.apply(from));
+    if (alteration.to().isIdenticalTo(from)) {
+      return true;
+    }
+    boolean isDone = lifecycle.update(log -> log.alter(alteration)) == MetadataResult.DONE;
+    if (isDone) {
+      announce();
+    }
+    return isDone;
+  }
+
+  /** Release 0.2.0 can add columns, by a split that leaves the collection with one schema. */
+  private SplitAlteration forOlderNodes(CatalogEntry entry, UnaryOperator<SchemaVersion> change) {
+    SchemaVersion from = entry.schemas().current();
+    SchemaVersion to = change.apply(from);
+    if (!to.continues(from)) {
+      lifecycle.peers().requireAllKnow(EntryHeader.WITH_SCHEMA_IDS, "this change of columns");
+      throw new VicinalException(
+          ErrorCode.UNAVAILABLE,
+          "Cannot change columns: the cluster was upgraded just now; try again");
+    }
+    return SplitAlteration.between(entry.spec(), to.schema());
+  }
+
+  /** See {@link io.vicinal.api.VectorDatabase#revertAlteration}. */
+  public void revert(String name, CollectionSchema altered, CollectionSchema before) {
+    splits.alter(name, entry -> SplitAlteration.reverting(entry.spec(), altered, before));
+  }
+
+  /** See {@link io.vicinal.api.VectorDatabase#renameCollection}. */
+  public void rename(String name, String newName) {
+    if (StagedName.is(name)) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "Cannot rename '" + name + "': it is staged; publish it instead");
+    }
+    CatalogEntry entry = latest(name);
+    Renaming renaming = new Renaming(entry.id(), name, entry.spec().named(newName).name());
+    switch (lifecycle.update(log -> log.rename(renaming))) {
+      case DONE -> announce();
+      case NAME_TAKEN -> throw MetadataLog.nameTaken(newName);
+      default ->
+          throw new VicinalException(
+              ErrorCode.UNAVAILABLE,
+              "Cannot rename '%s': it is being split, or has just changed; try again"
+                  .formatted(name));
+    }
+  }
+
+  /** A collection that cannot be opened here is refused before anything changes. */
+  private CatalogEntry latest(String name) {
+    SnapshotAddress.requireCollection(name);
+    CatalogEntry entry = lifecycle.latest(name);
+    CollectionLayout unused = lifecycle.find(name);
+    return entry;
+  }
+
+  /** Has the other nodes follow now, so that the caller's next request may go to any of them. */
+  private void announce() {
+    MetadataLog metadata = lifecycle.metadata();
+    ByteBuffer request =
+        new PeerRequest(Kind.FOLLOW_CATALOG, metadata.cluster(), ByteBuffer.allocate(0)).encode();
+    metadata.members().stream()
+        .filter(node -> !node.equals(self))
+        .map(node -> tell(node, request.duplicate()))
+        .toList()
+        .forEach(FutureValue::of);
+  }
+
+  private CompletableFuture<Void> tell(String node, ByteBuffer request) {
+    return Futures.within(lifecycle.peers().ask(node, request).thenAccept(done -> {}), ANNOUNCEMENT)
+        .exceptionally(
+            failure -> {
+              logger.info("node {} will follow an alteration later: {}", node, failure.toString());
+              return null;
+            });
+  }
+}

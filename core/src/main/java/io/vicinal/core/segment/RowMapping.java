@@ -1,0 +1,31 @@
+package io.vicinal.core.segment;
+
+import io.vicinal.api.internal.schema.SchemaMapping;
+import io.vicinal.api.internal.schema.SchemaRef;
+import io.vicinal.arrow.ColumnMapping;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Says how the rows of a segment are read in another version of their schema. Immutable.
+ *
+ * @param target that version
+ * @param columns those of {@link SegmentSchema}, in their order
+ */
+record RowMapping(SchemaRef target, List<ColumnMapping> columns) {
+  static RowMapping of(SchemaMapping mapping) {
+    ColumnMapping sequence =
+        ColumnMapping.renamed(
+            mapping.source().schema().systemColumn(SegmentSchema.SEQUENCE),
+            SegmentSchema.of(mapping.target().schema()).getFields().get(0));
+    return new RowMapping(
+        mapping.target().ref(),
+        Stream.concat(Stream.of(sequence), ColumnMapping.ofRecords(mapping).stream()).toList());
+  }
+
+  /** Whether a column has the name, type and values that the segment stores. */
+  boolean isUnchanged(String column) {
+    return columns.stream()
+        .anyMatch(each -> each.isUnchanged() && each.field().getName().equals(column));
+  }
+}
