@@ -21,6 +21,7 @@ import io.vicinal.api.Projection;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SearchExplanation;
 import io.vicinal.api.SearchExplanation.Way;
 import io.vicinal.api.SearchRequest;
@@ -38,6 +39,8 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.ValuePath;
+import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -61,17 +64,29 @@ public final class ExactCollection implements VectorCollection {
           .thenComparing(neighbor -> neighbor.record().id());
 
   private final CollectionSpec spec;
+  private final SchemaHistory schemas;
   private final AtomicInteger openScans;
   private final Map<RecordId, VectorRecord> records = new TreeMap<>();
   private final Map<String, ExactSnapshot> snapshots = new TreeMap<>();
   private final Map<String, Long> writers = new TreeMap<>();
   private Optional<SnapshotAddress> address = Optional.empty();
+  private Optional<Successor> successor = Optional.empty();
   private long sequence;
   private boolean closed;
   private boolean dropped;
 
-  ExactCollection(CollectionSpec spec, AtomicInteger openScans) {
-    this.spec = spec;
+  /** The collection after an alteration, which takes the writes of this handle. */
+  private record Successor(ExactCollection collection, List<ExactChange> changes) {
+    List<Mutation> map(List<Mutation> mutations) {
+      List<Mutation> mapped = new ArrayList<>(mutations);
+      changes.forEach(change -> mapped.replaceAll(change::apply));
+      return mapped;
+    }
+  }
+
+  ExactCollection(CollectionSpec spec, SchemaHistory schemas, AtomicInteger openScans) {
+    this.spec = spec.withSchema(schemas.current().schema());
+    this.schemas = schemas;
     this.openScans = openScans;
   }
 
@@ -81,12 +96,25 @@ public final class ExactCollection implements VectorCollection {
   }
 
   @Override
+  public int schemaId() {
+    return schemas.current().id();
+  }
+
+  SchemaVersion version() {
+    return schemas.current();
+  }
+
+  @Override
   public String name() {
     return address.map(SnapshotAddress::toString).orElse(spec.name());
   }
 
   @Override
   public synchronized WriteResult write(List<Mutation> mutations) {
+    if (successor.isPresent()) {
+      mutations.forEach(mutation -> mutation.check(schema()));
+      return successor.get().collection().write(successor.get().map(mutations));
+    }
     requireOpen();
     requireChangeable();
     mutations.forEach(mutation -> mutation.check(schema()));
@@ -104,6 +132,10 @@ public final class ExactCollection implements VectorCollection {
 
   @Override
   public synchronized WriteResult commit(TransactionId transaction, List<Mutation> mutations) {
+    if (successor.isPresent()) {
+      mutations.forEach(mutation -> mutation.check(schema()));
+      return successor.get().collection().commit(transaction, successor.get().map(mutations));
+    }
     requireOpen();
     requireChangeable();
     mutations.forEach(mutation -> mutation.check(schema()));
@@ -331,7 +363,8 @@ public final class ExactCollection implements VectorCollection {
     requireChangeable();
     Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
     Snapshot created =
-        new Snapshot(snapshot, now, Snapshot.expiry(now, keepFor), records.size(), sequence);
+        new Snapshot(
+            snapshot, now, Snapshot.expiry(now, keepFor), records.size(), sequence, schemaId());
     snapshots().stream()
         .filter(each -> each.name().equals(snapshot))
         .forEach(
@@ -380,7 +413,8 @@ public final class ExactCollection implements VectorCollection {
   /** A collection with the records of a snapshot; with all snapshots, if it has the same name. */
   synchronized ExactCollection restored(SnapshotAddress wanted, String name) {
     ExactSnapshot chosen = Objects.requireNonNull(snapshots.get(wanted.choose(snapshots()).name()));
-    ExactCollection copy = new ExactCollection(spec.named(name), openScans);
+    ExactCollection copy =
+        new ExactCollection(spec.named(name), schemas.restoredTo(chosen.description()), openScans);
     copy.records.putAll(chosen.records());
     copy.writers.putAll(chosen.writers());
     copy.sequence = chosen.description().sequenceNumber();
@@ -390,10 +424,16 @@ public final class ExactCollection implements VectorCollection {
     return copy;
   }
 
-  /** The same with another schema, which is the last that is done with this one. */
-  synchronized ExactCollection successor(CollectionSpec wider) {
-    ExactCollection next = new ExactCollection(wider, openScans);
+  /** The same with another name or schema. This one passes writes on to it, and refuses reads. */
+  synchronized ExactCollection successor(
+      String name, SchemaVersion version, List<SchemaChange> changes) {
+    ExactCollection next = new ExactCollection(spec.named(name), schemas.with(version), openScans);
+    successor = Optional.of(new Successor(next, ExactChange.all(schema(), changes)));
     next.records.putAll(records);
+    successor
+        .get()
+        .changes()
+        .forEach(change -> next.records.replaceAll((id, record) -> change.apply(record)));
     next.writers.putAll(writers);
     next.snapshots.putAll(snapshots);
     next.sequence = sequence;

@@ -5,14 +5,18 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -39,7 +43,7 @@ public final class ExactDatabase implements VectorDatabase {
       throw new VicinalException(
           ErrorCode.COLLECTION_EXISTS, "collection '" + spec.name() + "' exists already");
     }
-    ExactCollection created = new ExactCollection(spec, openScans);
+    ExactCollection created = new ExactCollection(spec, SchemaHistory.of(spec.schema()), openScans);
     collections.put(spec.name(), created);
     return created;
   }
@@ -76,13 +80,37 @@ public final class ExactDatabase implements VectorDatabase {
       String name, UnaryOperator<CollectionSchema> change) {
     SnapshotAddress.requireCollection(name);
     ExactCollection present = collection(name);
-    CollectionSchema schema = change.apply(present.schema());
-    schema.checkContinues(present.schema());
-    CollectionSpec wider = present.spec().withSchema(schema);
-    if (!schema.isIdenticalTo(present.schema())) {
-      collections.put(name, present.successor(wider));
+    return alter(present, present.version().continuedAs(change.apply(present.schema())), List.of());
+  }
+
+  @Override
+  public synchronized ExactCollection updateSchema(
+      String name, Function<CollectionSchema, List<SchemaChange>> plan) {
+    SnapshotAddress.requireCollection(name);
+    ExactCollection present = collection(name);
+    List<SchemaChange> changes = plan.apply(present.schema());
+    return alter(present, present.version().after(changes), changes);
+  }
+
+  private ExactCollection alter(
+      ExactCollection present, SchemaVersion next, List<SchemaChange> changes) {
+    if (!next.isIdenticalTo(present.version())) {
+      collections.put(present.name(), present.successor(present.name(), next, changes));
     }
-    return collection(name);
+    return collection(present.name());
+  }
+
+  @Override
+  public synchronized ExactCollection renameCollection(String name, String newName) {
+    SnapshotAddress.requireCollection(name);
+    ExactCollection present = collection(name);
+    if (collections.containsKey(present.spec().named(newName).name())) {
+      throw new VicinalException(
+          ErrorCode.COLLECTION_EXISTS, "collection '" + newName + "' exists already");
+    }
+    collections.remove(name);
+    collections.put(newName, present.successor(newName, present.version(), List.of()));
+    return collection(newName);
   }
 
   @Override

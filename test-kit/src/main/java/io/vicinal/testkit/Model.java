@@ -14,6 +14,7 @@ import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.ScanRequest;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
@@ -48,6 +49,10 @@ final class Model {
   private final int keys;
   private final List<Supplier<String>> told;
   private final ExactDatabase exactDatabase = new ExactDatabase();
+
+  /** Handles of both from before each alteration, which go on writing. */
+  private final List<List<VectorCollection>> former = new ArrayList<>();
+
   private VectorCollection actual;
   private ExactCollection exact;
   private double recall;
@@ -292,6 +297,7 @@ final class Model {
   void restore(String name) {
     if (hasSnapshot(name)) {
       tell(() -> "restore " + name);
+      former.clear();
       actual = subject.database().restoreCollection(NAME + "@" + name, NAME, Existing.REPLACED);
       exact = exactDatabase.restoreCollection(NAME + "@" + name, NAME, Existing.REPLACED);
     }
@@ -305,14 +311,41 @@ final class Model {
   void add(TableColumn column) {
     if (!schema().layout().order().contains(column.name())) {
       tell(() -> "add " + column);
+      former.add(List.of(actual, exact));
       CollectionSchema wider = schema().withColumns(List.of(column));
       actual = subject.database().alterCollection(NAME, wider);
       exact = exactDatabase.alterCollection(NAME, present -> wider);
     }
   }
 
+  void alter(List<SchemaChange> changes) {
+    tell(() -> "alter " + changes);
+    former.add(List.of(actual, exact));
+    actual = subject.database().updateSchema(NAME, changes);
+    exact = (ExactCollection) exactDatabase.updateSchema(NAME, changes);
+    assertThat(actual.schema()).isEqualTo(exact.schema());
+  }
+
+  /** Has a writer that knows only an earlier schema do something, if there is one. */
+  void asFormerWriter(SplittableRandom random, Runnable writes) {
+    if (!former.isEmpty()) {
+      List<VectorCollection> present = List.of(actual, exact);
+      use(ValueGenerator.oneOf(former, random));
+      int schemaId = exact.schemaId();
+      tell(() -> "in schema " + schemaId + ":");
+      writes.run();
+      use(present);
+    }
+  }
+
+  private void use(List<VectorCollection> handles) {
+    actual = handles.get(0);
+    exact = (ExactCollection) handles.get(1);
+  }
+
   void reopen() {
     tell(() -> "reopen");
+    former.clear();
     subject.reopen();
     actual = subject.database().collection(NAME);
   }
@@ -331,6 +364,7 @@ final class Model {
   }
 
   private static void checkRecords(VectorCollection found, VectorCollection expected) {
+    assertThat(found.schema()).as("schema of %s", expected.name()).isEqualTo(expected.schema());
     assertThat(DatabaseUnderTest.records(found))
         .as("records of %s", expected.name())
         .isEqualTo(DatabaseUnderTest.records(expected));

@@ -171,6 +171,21 @@ enum ModelOperation {
       model.add(SchemaGenerator.added("added " + random.nextInt(2), random));
     }
   },
+  /** Adds, drops, renames, moves or widens columns and fields. */
+  ALTER(3) {
+    @Override
+    void run(Model model, SplittableRandom random) {
+      model.alter(ChangeGenerator.any(model.schema(), random));
+    }
+  },
+  /** A write through a handle from before an alteration. */
+  FORMER_WRITE(8) {
+    @Override
+    void run(Model model, SplittableRandom random) {
+      ModelOperation write = ValueGenerator.oneOf(List.of(WRITE, PATCH, MERGE), random);
+      model.asFormerWriter(random, () -> write.run(model, random));
+    }
+  },
   REOPEN(1) {
     @Override
     void run(Model model, SplittableRandom random) {

@@ -19,6 +19,7 @@ package io.vicinal.testkit;
 public abstract class VectorDatabaseContract extends DatabaseReadContract
     implements CollectionContract,
         AttributeContract,
+        SchemaContract,
         EmbeddingModelContract,
         TableContract,
         WriteContract,
