@@ -1,6 +1,8 @@
 package io.vicinal.client;
 
+import io.vicinal.arrow.RecordBatches;
 import io.vicinal.client.RemoteErrors.Effect;
+import io.vicinal.protocol.records.ResponseColumns;
 import java.nio.charset.StandardCharsets;
 import org.apache.arrow.flight.Ticket;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -37,6 +39,18 @@ public final class BatchStream implements AutoCloseable {
             throw e;
           }
         });
+  }
+
+  /** A stream that has the columns of a layout, which may be of an earlier schema. */
+  static BatchStream open(Connection connection, String ticket, RecordBatches layout) {
+    BatchStream batches = open(connection, ticket);
+    try {
+      ResponseColumns.require(layout.schema(), batches.schema());
+      return batches;
+    } catch (RuntimeException e) {
+      Closing.after(e, batches);
+      throw e;
+    }
   }
 
   /** The columns. */

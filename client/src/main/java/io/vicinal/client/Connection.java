@@ -11,8 +11,10 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.TraceContext;
 import io.vicinal.arrow.ArrowMemory;
 import io.vicinal.client.RemoteErrors.Effect;
+import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.protocol.transport.LayoutHeader;
 import io.vicinal.protocol.transport.RateLimitHeaders;
+import io.vicinal.protocol.transport.SchemaHeader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,6 +27,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
@@ -56,8 +59,9 @@ final class Connection implements AutoCloseable {
   private final FlightClient client;
   private final RemoteErrors errors;
   private final SilenceWatch silence;
-  private final Set<String> unknownActions = ConcurrentHashMap.newKeySet();
-  private volatile boolean closed;
+  private final Set<String> unknownActions;
+  private final AtomicBoolean closed;
+  private final String schemaHeader;
 
   private Connection(ConnectionOptions options, BufferAllocator allocator, ManagedChannel channel) {
     this.options = options;
@@ -66,6 +70,26 @@ final class Connection implements AutoCloseable {
     this.client = FlightGrpcUtils.createFlightClient(allocator, channel);
     this.errors = new RemoteErrors(options.uri());
     this.silence = new SilenceWatch(options);
+    this.unknownActions = ConcurrentHashMap.newKeySet();
+    this.closed = new AtomicBoolean();
+    this.schemaHeader = SchemaHeader.CURRENT;
+  }
+
+  private Connection(Connection shared, SchemaKey schema) {
+    this.options = shared.options;
+    this.allocator = shared.allocator;
+    this.channel = shared.channel;
+    this.client = shared.client;
+    this.errors = shared.errors;
+    this.silence = shared.silence;
+    this.unknownActions = shared.unknownActions;
+    this.closed = shared.closed;
+    this.schemaHeader = schema.toString();
+  }
+
+  /** A view of this connection whose calls name a schema. */
+  Connection inSchema(SchemaKey schema) {
+    return new Connection(this, schema);
   }
 
   /**
@@ -209,6 +233,7 @@ final class Connection implements AutoCloseable {
 
   private CallOption[] optionsWith(FlightCallHeaders headers) {
     headers.insert(LayoutHeader.NAME, LayoutHeader.STORAGE);
+    headers.insert(SchemaHeader.NAME, schemaHeader);
     options.apiKey().ifPresent(key -> headers.insert("authorization", "Bearer " + key.strip()));
     Tracing.traceparent().ifPresent(trace -> headers.insert(TraceContext.HEADER, trace));
     return new CallOption[] {new HeaderCallOption(headers)};
@@ -238,7 +263,7 @@ final class Connection implements AutoCloseable {
         } else {
           reported.addSuppressed(error);
         }
-        if (closed
+        if (closed.get()
             || Thread.currentThread().isInterrupted()
             || attempt >= policy.attempts()
             || !policy.isRetryable(error)) {
@@ -266,7 +291,7 @@ final class Connection implements AutoCloseable {
         Duration pause = told.plusNanos((long) (told.toNanos() * random.nextDouble() / 2));
         waited = waited.plus(pause);
         boolean overdue = waited.compareTo(options.requestTimeout()) > 0;
-        if (closed || (overdue && policy.attempts() == 1)) {
+        if (closed.get() || (overdue && policy.attempts() == 1)) {
           throw error;
         }
         if (overdue) {
@@ -285,7 +310,7 @@ final class Connection implements AutoCloseable {
 
   @Override
   public void close() {
-    closed = true;
+    closed.set(true);
     silence.close();
     try {
       client.close();
@@ -297,7 +322,7 @@ final class Connection implements AutoCloseable {
   }
 
   private void requireOpen() {
-    if (closed) {
+    if (closed.get()) {
       throw new VicinalException(
           ErrorCode.UNAVAILABLE, "the connection to " + options.uri() + " was closed");
     }

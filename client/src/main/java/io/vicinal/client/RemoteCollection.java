@@ -25,6 +25,7 @@ import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.TextQuery;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
@@ -33,6 +34,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterText;
+import io.vicinal.api.internal.Counting;
 import io.vicinal.api.internal.ForwardingPage;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.arrow.WriteBatches;
@@ -65,9 +67,11 @@ import io.vicinal.protocol.collection.CollectionUuid;
 import io.vicinal.protocol.collection.CompactionDocument;
 import io.vicinal.protocol.collection.FederationMemberDocument;
 import io.vicinal.protocol.collection.NewAttributes;
+import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.records.DeleteDocument;
 import io.vicinal.protocol.records.PatchDocument;
+import io.vicinal.protocol.records.ResponseColumns;
 import io.vicinal.protocol.search.FusedBatches;
 import io.vicinal.protocol.search.FusedCall;
 import io.vicinal.protocol.search.FusedDocument;
@@ -104,49 +108,64 @@ public final class RemoteCollection implements VectorCollection {
   private static final Logger logger = LoggerFactory.getLogger(RemoteCollection.class);
 
   private final Connection connection;
+
+  /** The connection for writes, which names this handle's schema. */
+  private final Connection writing;
+
+  /** The connection for reads, which names the schema only if it is {@link Definition#isReadIn}. */
+  private final Connection reading;
+
+  private final Definition definition;
   private final String name;
-  private final CollectionSpec spec;
-  private final List<FederationMember> members;
+
   private final WriteBatches writes;
   private final @Nullable ReadDocument read;
 
-  private RemoteCollection(
-      Connection connection,
-      String name,
+  /**
+   * What the node has said of the collection.
+   *
+   * @param key none for a federation, and from a node before release 0.3.0
+   * @param isReadIn whether reads name the schema, as those of a snapshot do after {@link
+   *     #atSchema}
+   */
+  private record Definition(
       CollectionSpec spec,
       List<FederationMember> members,
-      @Nullable ReadDocument read) {
-    this.members = members;
-    this.read = read;
+      Optional<SchemaKey> key,
+      boolean isReadIn) {
+    static Definition of(CollectionDefinition document, boolean isReadIn) {
+      return new Definition(
+          document.collection().toSpec(),
+          FederationMemberDocument.toMembers(document.members()),
+          document.schemaKey(),
+          isReadIn);
+    }
+  }
+
+  private RemoteCollection(
+      Connection connection, String name, Definition definition, @Nullable ReadDocument read) {
     this.connection = connection;
+    this.writing = definition.key().map(connection::inSchema).orElse(connection);
+    this.reading = definition.isReadIn() ? writing : connection;
+    this.definition = definition;
     this.name = name;
-    this.spec = spec;
-    this.writes = WriteBatches.of(spec.schema());
+    this.read = read;
+    this.writes = WriteBatches.of(definition.spec().schema());
   }
 
   /** The collection, or the snapshot, of that name. */
   static RemoteCollection of(
       Connection connection, String name, CollectionDescription description) {
-    return new RemoteCollection(
-        connection,
-        name,
-        description.collection().toSpec(),
-        FederationMemberDocument.toMembers(description.members()),
-        null);
+    return of(connection, name, description.definition());
   }
 
   static RemoteCollection of(Connection connection, String name, CollectionDefinition definition) {
-    return new RemoteCollection(
-        connection,
-        name,
-        definition.collection().toSpec(),
-        FederationMemberDocument.toMembers(definition.members()),
-        null);
+    return new RemoteCollection(connection, name, Definition.of(definition, false), null);
   }
 
   @Override
   public RemoteCollection reading(ReadOptions options) {
-    return new RemoteCollection(connection, name, spec, members, ReadDocument.of(options));
+    return new RemoteCollection(connection, name, definition, ReadDocument.of(options));
   }
 
   @Override
@@ -156,12 +175,60 @@ public final class RemoteCollection implements VectorCollection {
 
   @Override
   public CollectionSpec spec() {
-    return spec;
+    return definition.spec();
+  }
+
+  @Override
+  public int schemaId() {
+    return definition.key().map(SchemaKey::id).orElse(0);
+  }
+
+  /**
+   * The UUID of the collection that this handle was made of, to which its {@link #schemaId}
+   * belongs. No node is asked. Once another collection has the name, writes go to that one's
+   * columns by name.
+   *
+   * @return none for a federation, and from a node before release 0.3.0
+   */
+  public Optional<UUID> knownUuid() {
+    return definition.key().map(SchemaKey::uuid);
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * <p>Only a snapshot is read in that schema. A collection is read by name in its present one.
+   *
+   * @throws VicinalException also {@link ErrorCode#UNKNOWN_COLLECTION} if another collection has
+   *     taken the name since this handle was made
+   */
+  @Override
+  public RemoteCollection atSchema(int id) {
+    if (definition.key().isEmpty() || id < 0) {
+      return (RemoteCollection) VectorCollection.super.atSchema(id);
+    }
+    SchemaKey wanted = new SchemaKey(definition.key().get().uuid(), id);
+    CollectionDefinition found = definition(connection.inSchema(wanted));
+    if (!wanted.uuid().equals(found.uuid())) {
+      throw new VicinalException(
+          ErrorCode.UNKNOWN_COLLECTION,
+          "Cannot find schema %d of '%s': the collection was replaced; ask the database for it again"
+              .formatted(id, name));
+    }
+    boolean isSnapshot = SnapshotAddress.parse(name).isPresent();
+    Definition known = Definition.of(found.with(wanted), isSnapshot);
+    return new RemoteCollection(connection, name, known, read);
+  }
+
+  private CollectionDefinition definition(Connection via) {
+    byte[] body = Json.write(new CollectionReference(name));
+    byte[] answer = via.attempt(Effect.NONE, () -> via.action(Actions.COLLECTION_DEFINITION, body));
+    return Json.read(answer, CollectionDefinition.class, "answer");
   }
 
   @Override
   public List<FederationMember> members() {
-    return members;
+    return definition.members();
   }
 
   @Override
@@ -210,7 +277,7 @@ public final class RemoteCollection implements VectorCollection {
         Effect.NONE,
         () -> {
           List<VectorRecord> records = new ArrayList<>();
-          try (BatchStream batches = BatchStream.open(connection, ticket)) {
+          try (BatchStream batches = BatchStream.open(reading, ticket, layout)) {
             while (batches.loadNext()) {
               for (int row = 0; row < batches.root().getRowCount(); row++) {
                 records.add(layout.read(batches.root(), row));
@@ -224,7 +291,7 @@ public final class RemoteCollection implements VectorCollection {
   @Override
   public SearchResult search(SearchRequest request) {
     request.check(schema());
-    return new SearchCall(connection, name(), schema(), request, read).run();
+    return new SearchCall(reading, name(), schema(), request, read).run();
   }
 
   /**
@@ -246,7 +313,7 @@ public final class RemoteCollection implements VectorCollection {
     }
     queries.forEach(query -> request.withQuery(query.vector()).check(schema()));
     SearchRequest first = request.withQuery(queries.get(0).vector());
-    return new SearchCall(connection, name(), schema(), first, read).runEach(queries);
+    return new SearchCall(reading, name(), schema(), first, read).runEach(queries);
   }
 
   @Override
@@ -259,7 +326,8 @@ public final class RemoteCollection implements VectorCollection {
         Effect.NONE,
         () -> {
           List<FusedNeighbor> neighbors = new ArrayList<>();
-          try (BatchStream batches = BatchStream.open(connection, ticket)) {
+          try (BatchStream batches = BatchStream.open(reading, ticket)) {
+            layout.requireColumns(batches.schema());
             while (batches.loadNext()) {
               for (int row = 0; row < batches.root().getRowCount(); row++) {
                 neighbors.add(layout.read(batches.root(), row));
@@ -288,7 +356,7 @@ public final class RemoteCollection implements VectorCollection {
   public RecordCursor scan(ScanRequest request) {
     RecordBatches layout = RecordBatches.of(schema(), request.projection());
     TicketDocument ticket = TicketDocument.of(ScanDocument.of(name(), request).reading(read));
-    return new BatchCursor(BatchStream.open(connection, Json.writeString(ticket)), layout);
+    return new BatchCursor(BatchStream.open(reading, Json.writeString(ticket), layout), layout);
   }
 
   /** {@inheritDoc} A node of release 0.1.0 sends all matches for each page. */
@@ -297,7 +365,7 @@ public final class RemoteCollection implements VectorCollection {
     RecordBatches layout = RecordBatches.of(schema(), request.projection());
     String ticket = Json.writeString(TicketDocument.of(PageDocument.of(name(), request, read)));
     try {
-      BatchStream batches = BatchStream.open(connection, ticket);
+      BatchStream batches = BatchStream.open(reading, ticket, layout);
       String next = batches.schema().getCustomMetadata().get(PageDocument.NEXT);
       return new ForwardingPage(new BatchCursor(batches, layout), () -> Optional.ofNullable(next));
     } catch (VicinalException e) {
@@ -319,8 +387,21 @@ public final class RemoteCollection implements VectorCollection {
   @Override
   public FacetResult facets(FacetRequest request) {
     return readIfKnown(Actions.FACETS, FacetsDocument.of(request), FacetsDocument.Answer.class)
-        .map(answer -> answer.toResult(schema()))
+        .map(answer -> answer.toResult(checkedSchema(request)))
         .orElseGet(() -> VectorCollection.super.facets(request));
+  }
+
+  /** This handle's schema, if it has the types of the facets: their JSON does not tell them. */
+  private CollectionSchema checkedSchema(FacetRequest request) {
+    if (definition.key().isPresent() && !definition.isReadIn()) {
+      CollectionSchema current = currentSchema();
+      for (String field : request.fields()) {
+        if (!Counting.facetType(current, field).equals(Counting.facetType(schema(), field))) {
+          throw ResponseColumns.changedType(field);
+        }
+      }
+    }
+    return schema();
   }
 
   @Override
@@ -413,13 +494,12 @@ public final class RemoteCollection implements VectorCollection {
    * it had when this object was made.
    */
   public CollectionSchema currentSchema() {
-    byte[] answer = action(Effect.NONE, Actions.COLLECTION_DEFINITION);
-    return Json.read(answer, CollectionDefinition.class, "answer").collection().toSpec().schema();
+    return definition(connection).collection().toSpec().schema();
   }
 
   /** Transactions in two phases, and bulk commits of segments. */
   public RemoteStaging staging() {
-    return new RemoteStaging(connection, name, schema());
+    return new RemoteStaging(writing, name, schema());
   }
 
   /** What has changed from one snapshot to another. */
@@ -433,7 +513,7 @@ public final class RemoteCollection implements VectorCollection {
   }
 
   private BatchWriter openWriter(Schema columns) {
-    return BatchWriter.open(connection, FlightDescriptor.path(name()), writes, columns);
+    return BatchWriter.open(writing, FlightDescriptor.path(name()), writes, columns);
   }
 
   /**
@@ -462,7 +542,7 @@ public final class RemoteCollection implements VectorCollection {
   /** As {@link #openWriter(WriterName)}, for batches of one of {@link WriteBatches#schemas}. */
   public BatchWriter openWriter(WriterName writer, Schema columns) {
     FlightDescriptor target = FlightDescriptor.path(name(), writer.toString());
-    return BatchWriter.open(connection, target, writes, columns);
+    return BatchWriter.open(writing, target, writes, columns);
   }
 
   /**
@@ -492,21 +572,21 @@ public final class RemoteCollection implements VectorCollection {
   }
 
   private List<ScanEndpoint> plan(ScanDocument scan) {
-    byte[] command = Json.write(FlightCommand.of(scan.reading(read)));
+    FlightDescriptor command =
+        FlightDescriptor.command(Json.write(FlightCommand.of(scan.reading(read))));
     FlightInfo info =
         connection.attempt(
-            Effect.NONE,
-            () ->
-                connection
-                    .client()
-                    .getInfo(FlightDescriptor.command(command), connection.requestOptions()));
-    return info.getEndpoints().stream()
-        .map(
-            endpoint ->
-                new ScanEndpoint(
-                    connection.options().uri().toString(),
-                    new String(endpoint.getTicket().getBytes(), StandardCharsets.UTF_8)))
-        .toList();
+            Effect.NONE, () -> reading.client().getInfo(command, reading.requestOptions()));
+    return info.getEndpoints().stream().map(each -> endpoint(each.getTicket().getBytes())).toList();
+  }
+
+  /** The ticket names the schema itself, as any connection may open it. */
+  private ScanEndpoint endpoint(byte[] ticket) {
+    String text =
+        definition.isReadIn()
+            ? Json.writeString(TicketDocument.parse(ticket).in(definition.key().orElseThrow()))
+            : new String(ticket, StandardCharsets.UTF_8);
+    return new ScanEndpoint(connection.options().uri().toString(), text);
   }
 
   /** Opens an endpoint of {@link #planScan} or of {@link #changes} on this connection. */
@@ -541,7 +621,7 @@ public final class RemoteCollection implements VectorCollection {
     }
     options.toRequest(schema(), DenseVector.of());
     int dimension = options.vectorField(schema()).dimension();
-    return NeighborStream.open(connection, command, dimension);
+    return NeighborStream.open(reading, command, dimension);
   }
 
   /** The allocator that batches of this collection live in. */
@@ -569,14 +649,14 @@ public final class RemoteCollection implements VectorCollection {
 
   private WriteResult writeWhere(String type, Record document) {
     byte[] body = new CollectionCall<>(name(), null, document).encode();
-    byte[] answer = connection.attempt(Effect.WRITE, () -> connection.longAction(type, body));
+    byte[] answer = connection.attempt(Effect.WRITE, () -> writing.longAction(type, body));
     return Json.read(answer, WriteResult.class, "answer");
   }
 
   private <T> T read(String type, Record document, Class<T> answer) {
     byte[] body = new CollectionCall<>(name(), read, document).encode();
     return Json.read(
-        connection.attempt(Effect.NONE, () -> connection.action(type, body)), answer, "answer");
+        connection.attempt(Effect.NONE, () -> reading.action(type, body)), answer, "answer");
   }
 
   private <T> Optional<T> readIfKnown(String type, Record document, Class<T> answer) {

@@ -7,11 +7,13 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.FederationMember;
 import io.vicinal.api.ReadOptions;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.ArrowMemory;
 import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.protocol.Actions;
+import io.vicinal.protocol.CollectionCall;
 import io.vicinal.protocol.collection.AlterationDocument;
 import io.vicinal.protocol.collection.CollectionDefinition;
 import io.vicinal.protocol.collection.CollectionDescription;
@@ -22,10 +24,14 @@ import io.vicinal.protocol.collection.CollectionReference;
 import io.vicinal.protocol.collection.CollectionStaging;
 import io.vicinal.protocol.collection.FederationDocument;
 import io.vicinal.protocol.collection.FederationMemberDocument;
+import io.vicinal.protocol.collection.NewName;
+import io.vicinal.protocol.collection.SchemaUpdate;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.snapshot.RestoreDocument;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
@@ -141,11 +147,94 @@ public final class RemoteDatabase implements VectorDatabase {
   /** A compare-and-set, which is tried again for as long as other alterations come first. */
   @Override
   public RemoteCollection alterCollection(String name, UnaryOperator<CollectionSchema> change) {
+    return compareAndSet(
+        name,
+        present -> {
+          AlterationDocument wanted =
+              AlterationDocument.of(name, present.schema(), change.apply(present.schema()));
+          return () -> altered(Actions.ALTER_COLLECTION, wanted);
+        });
+  }
+
+  /**
+   * A compare-and-set, which is tried again for as long as other alterations come first, but never
+   * after an unknown outcome.
+   */
+  @Override
+  public RemoteCollection updateSchema(
+      String name, Function<CollectionSchema, List<SchemaChange>> plan) {
+    return compareAndSet(
+        name,
+        present -> {
+          List<SchemaChange> changes = plan.apply(present.schema());
+          return () -> update(present, changes);
+        });
+  }
+
+  @Override
+  public RemoteCollection updateSchema(String name, List<? extends SchemaChange> changes) {
+    return updateSchema(name, present -> List.copyOf(changes));
+  }
+
+  private RemoteCollection update(RemoteCollection present, List<SchemaChange> changes) {
+    String name = present.name();
+    SchemaUpdate update = SchemaUpdate.of(changes).onlyFor(present);
+    try {
+      return RemoteCollection.of(connection, name, once(Actions.UPDATE_SCHEMA, name, update));
+    } catch (VicinalException e) {
+      if (!connection.learnsUnknown(Actions.UPDATE_SCHEMA, e)) {
+        throw e;
+      }
+      if (!changes.stream().allMatch(RemoteDatabase::isKnownToOldNodes)) {
+        throw tooOld("make the changes " + changes + " to", name, e);
+      }
+      CollectionSchema next = SchemaChange.applyAll(present.schema(), changes);
+      return altered(Actions.ALTER_COLLECTION, AlterationDocument.of(name, present.schema(), next));
+    }
+  }
+
+  /** Whether a whole new schema says the same as a change. */
+  private static boolean isKnownToOldNodes(SchemaChange change) {
+    return (change instanceof SchemaChange.Add add && add.parent().isEmpty())
+        || (change instanceof SchemaChange.Move move && move.path().size() == 1)
+        || (change instanceof SchemaChange.SetComment comment && comment.path().size() == 1)
+        || change instanceof SchemaChange.SetProperty;
+  }
+
+  /** It is not tried again after an unknown outcome. */
+  @Override
+  public RemoteCollection renameCollection(String name, String newName) {
+    try {
+      return RemoteCollection.of(
+          connection, newName, once(Actions.RENAME_COLLECTION, name, new NewName(newName)));
+    } catch (VicinalException e) {
+      throw connection.learnsUnknown(Actions.RENAME_COLLECTION, e) ? tooOld("rename", name, e) : e;
+    }
+  }
+
+  private static VicinalException tooOld(String action, String name, VicinalException cause) {
+    return new VicinalException(
+        ErrorCode.INVALID_ARGUMENT,
+        "Cannot %s collection '%s': the node is older than 0.3.0; upgrade the cluster"
+            .formatted(action, name),
+        cause);
+  }
+
+  /** Runs an action that must not have its effect twice. */
+  private CollectionDescription once(String type, String name, Record document) {
+    byte[] body = new CollectionCall<>(name, null, document).encode();
+    RetryPolicy policy = connection.options().retry().on(RetryPolicy.UnknownOutcome.FAIL);
+    return description(
+        connection.attempt(Effect.WRITE, policy, () -> connection.longAction(type, body)));
+  }
+
+  /** Plans a request for the present schema and sends it, until no other alteration comes first. */
+  private RemoteCollection compareAndSet(
+      String name, Function<RemoteCollection, Supplier<RemoteCollection>> plan) {
     for (int attempt = 1; ; attempt++) {
-      CollectionSchema present = collection(name).schema();
-      AlterationDocument wanted = AlterationDocument.of(name, present, change.apply(present));
+      Supplier<RemoteCollection> request = plan.apply(collection(name));
       try {
-        return altered(Actions.ALTER_COLLECTION, wanted);
+        return request.get();
       } catch (VicinalException e) {
         if (e.code() != ErrorCode.CONDITION_FAILED || attempt == MOST_ALTERATION_ATTEMPTS) {
           throw e;

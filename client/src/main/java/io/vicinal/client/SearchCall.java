@@ -18,6 +18,7 @@ import io.vicinal.protocol.NearestColumns;
 import io.vicinal.protocol.NearestProgress;
 import io.vicinal.protocol.NearestQuery;
 import io.vicinal.protocol.SearchOptions;
+import io.vicinal.protocol.records.ResponseColumns;
 import io.vicinal.protocol.search.ExplanationDocument;
 import io.vicinal.protocol.search.PackedNeighbors;
 import io.vicinal.protocol.search.PackedVectors;
@@ -142,6 +143,7 @@ final class SearchCall {
   /** Adds the results that the loaded batch has; a query without neighbours has no row in it. */
   private void read(NeighborStream stream, List<SearchResult> results) {
     VectorSchemaRoot batch = stream.root();
+    ResponseColumns.require(NearestColumns.neighbors(schema, options), batch.getSchema());
     IntVector numbers = NearestColumns.queryNumbers(batch);
     long answered = stream.answered() - results.size();
     RecordBatches records = RecordBatches.of(schema, options.projection());

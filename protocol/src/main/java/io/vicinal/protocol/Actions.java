@@ -13,6 +13,8 @@ import io.vicinal.protocol.collection.CollectionStaging;
 import io.vicinal.protocol.collection.CollectionUuid;
 import io.vicinal.protocol.collection.CompactionDocument;
 import io.vicinal.protocol.collection.FederationDocument;
+import io.vicinal.protocol.collection.NewName;
+import io.vicinal.protocol.collection.SchemaUpdate;
 import io.vicinal.protocol.records.DeleteDocument;
 import io.vicinal.protocol.records.PatchDocument;
 import io.vicinal.protocol.records.PutAcknowledgement;
@@ -48,6 +50,12 @@ public final class Actions {
 
   /** Gives a collection a new schema: an {@link AlterationDocument}, answered by a description. */
   public static final String ALTER_COLLECTION = "alter-collection";
+
+  /** A {@link CollectionCall} of a {@link SchemaUpdate} to a {@link CollectionDescription}. */
+  public static final String UPDATE_SCHEMA = "update-schema";
+
+  /** A {@link CollectionCall} of a {@link NewName} to a {@link CollectionDescription}. */
+  public static final String RENAME_COLLECTION = "rename-collection";
 
   /** Takes an alteration back: its {@link AlterationDocument}, answered by a description. */
   public static final String REVERT_ALTERATION = "revert-alteration";

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorCollection;
-import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.json.Required;
 import io.vicinal.protocol.search.ReadDocument;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,8 +50,8 @@ public record CollectionCall<T>(String collection, @Nullable ReadDocument read, 
   }
 
   /** The collection, with the read options. */
-  public VectorCollection collectionIn(VectorDatabase database) {
-    VectorCollection found = database.collection(collection);
+  public VectorCollection collectionIn(Function<String, VectorCollection> collections) {
+    VectorCollection found = collections.apply(collection);
     return read == null ? found : found.reading(read.toOptions());
   }
 }

@@ -5,6 +5,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VicinalException;
+import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.json.Required;
 import io.vicinal.protocol.records.RecordCodec;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What DoGet returns: {@code {"scan": …}}, {@code {"page": …}}, {@code {"records": …}}, {@code
- * {"fused": …}} or {@code {"changes": …}}. Exactly one key is there. Clients may write tickets
+ * {"fused": …}} or {@code {"changes": …}}. Exactly one of these is there. Clients may write tickets
  * themselves; they need not come from GetFlightInfo.
  *
  * @param scan records that pass a filter
@@ -26,13 +27,15 @@ import org.jspecify.annotations.Nullable;
  * @param fused the neighbours of a fused search, as {@link FusedBatches}
  * @param changes the difference of two snapshots, as {@link io.vicinal.arrow.ChangeColumns}
  * @param page records in order, from a cursor on
+ * @param schema the text of a {@link SchemaKey} to read in; the present schema if absent
  */
 public record TicketDocument(
     @Nullable ScanDocument scan,
     @Nullable RecordsDocument records,
     @Nullable FusedCall fused,
     @Nullable ChangeScanDocument changes,
-    @Nullable PageDocument page) {
+    @Nullable PageDocument page,
+    @Nullable String schema) {
   /** Refuses none and several. */
   public TicketDocument {
     if (Stream.of(scan, records, fused, changes, page).filter(Objects::nonNull).count() != 1) {
@@ -44,27 +47,32 @@ public record TicketDocument(
 
   /** A ticket for a scan. */
   public static TicketDocument of(ScanDocument scan) {
-    return new TicketDocument(scan, null, null, null, null);
+    return new TicketDocument(scan, null, null, null, null, null);
   }
 
   /** A ticket for records by id. */
   public static TicketDocument of(RecordsDocument records) {
-    return new TicketDocument(null, records, null, null, null);
+    return new TicketDocument(null, records, null, null, null, null);
   }
 
   /** A ticket for a fused search. */
   public static TicketDocument of(FusedCall fused) {
-    return new TicketDocument(null, null, fused, null, null);
+    return new TicketDocument(null, null, fused, null, null, null);
   }
 
   /** A ticket for changes. */
   public static TicketDocument of(ChangeScanDocument changes) {
-    return new TicketDocument(null, null, null, changes, null);
+    return new TicketDocument(null, null, null, changes, null, null);
   }
 
   /** A ticket for a page. */
   public static TicketDocument of(PageDocument page) {
-    return new TicketDocument(null, null, null, null, page);
+    return new TicketDocument(null, null, null, null, page, null);
+  }
+
+  /** This ticket for a schema of the collection or the snapshot. */
+  public TicketDocument in(SchemaKey key) {
+    return new TicketDocument(scan, records, fused, changes, page, key.toString());
   }
 
   /** The collection that is read. */

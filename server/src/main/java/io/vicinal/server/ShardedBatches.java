@@ -68,6 +68,11 @@ final class ShardedBatches implements BatchDatabase {
     }
 
     @Override
+    public BatchCollection atSchema(int id) {
+      return new Batches((ShardedCollection) sharded.atSchema(id), cluster);
+    }
+
+    @Override
     public int shards() {
       return sharded.shards();
     }

@@ -5,6 +5,7 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.protocol.Actions;
 import io.vicinal.protocol.json.Required;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,11 +14,15 @@ import org.jspecify.annotations.Nullable;
  * @param collection what it was created from
  * @param statistics its counts
  * @param members of a federation; absent otherwise
+ * @param uuid of the collection; absent for a federation, and unless the client has asked for it
+ * @param schemaId the number of the schema within that collection; absent unless asked for
  */
 public record CollectionDescription(
     CollectionDocument collection,
     CollectionStatistics statistics,
-    @Nullable List<FederationMemberDocument> members) {
+    @Nullable List<FederationMemberDocument> members,
+    @Nullable UUID uuid,
+    @Nullable Integer schemaId) {
   /** Refuses a document that lacks one of the two. */
   public CollectionDescription {
     collection = Required.present(collection, "collection");
@@ -26,7 +31,7 @@ public record CollectionDescription(
 
   /** Of a collection that is no federation. */
   public CollectionDescription(CollectionDocument collection, CollectionStatistics statistics) {
-    this(collection, statistics, null);
+    this(collection, statistics, null, null, null);
   }
 
   /** The description of a collection, which is asked for its counts. */
@@ -34,6 +39,23 @@ public record CollectionDescription(
     return new CollectionDescription(
         CollectionDocument.of(collection.spec()),
         collection.statistics(),
-        FederationMemberDocument.allOf(collection));
+        FederationMemberDocument.allOf(collection),
+        null,
+        null);
+  }
+
+  /** This description with the number of its schema. */
+  public CollectionDescription withSchemaId(int id) {
+    return new CollectionDescription(collection, statistics, members, uuid, id);
+  }
+
+  /** This description with the identity of its schema. */
+  public CollectionDescription with(SchemaKey key) {
+    return new CollectionDescription(collection, statistics, members, key.uuid(), key.id());
+  }
+
+  /** All of it but the counts. */
+  public CollectionDefinition definition() {
+    return new CollectionDefinition(collection, members, uuid, schemaId);
   }
 }

@@ -7,6 +7,7 @@ import io.vicinal.api.FusedRequest;
 import io.vicinal.api.SearchStatistics;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.protocol.json.Json;
+import io.vicinal.protocol.records.ResponseColumns;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -83,6 +84,11 @@ public final class FusedBatches {
         .read()
         .ifPresent(read -> metadata.put(READ, Json.writeString(ReportDocument.of(read))));
     return new Schema(columns, metadata);
+  }
+
+  /** Refuses a response in which the records have other columns; see {@link ResponseColumns}. */
+  public void requireColumns(Schema found) {
+    ResponseColumns.require(records.schema(), found);
   }
 
   /** How the search went that was answered with that schema. */

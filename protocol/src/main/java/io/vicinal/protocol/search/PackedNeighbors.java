@@ -11,6 +11,7 @@ import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.arrow.BatchMessages;
 import io.vicinal.arrow.ColumnWidth;
 import io.vicinal.arrow.RecordBatches;
+import io.vicinal.protocol.records.ResponseColumns;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -139,6 +140,7 @@ public final class PackedNeighbors {
     // The sender's columns: the collection may have got more since the reader learned its schema.
     Schema columns = Schema.deserializeMessage(part(bytes));
     RecordBatches records = RecordBatches.of(schema, fields);
+    ResponseColumns.require(records.schema(), columns);
     try (VectorSchemaRoot batch =
         BatchMessages.decode(part(bytes), List.of(columns), allocator, "neighbours from a node")) {
       return neighbors(distances, row -> records.read(batch, row));

@@ -66,4 +66,9 @@ public record SnapshotDocument(
           e);
     }
   }
+
+  /** This document for a client that may refuse keys which release 0.2.0 did not have. */
+  public SnapshotDocument withoutSchemaId() {
+    return new SnapshotDocument(name, createdAt, expiresAt, records, sequenceNumber, null);
+  }
 }

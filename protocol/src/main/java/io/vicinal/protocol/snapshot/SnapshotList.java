@@ -20,4 +20,9 @@ public record SnapshotList(List<SnapshotDocument> snapshots) {
   public static SnapshotList of(List<Snapshot> snapshots) {
     return new SnapshotList(snapshots.stream().map(SnapshotDocument::of).toList());
   }
+
+  /** See {@link SnapshotDocument#withoutSchemaId}. */
+  public SnapshotList withoutSchemaIds() {
+    return new SnapshotList(snapshots.stream().map(SnapshotDocument::withoutSchemaId).toList());
+  }
 }

@@ -37,6 +37,16 @@ record GuardedCollection(VectorCollection inner, Caller caller) implements Vecto
   }
 
   @Override
+  public int schemaId() {
+    return inner.schemaId();
+  }
+
+  @Override
+  public VectorCollection atSchema(int id) {
+    return new GuardedCollection(inner.atSchema(id), caller);
+  }
+
+  @Override
   public List<FederationMember> members() {
     return inner.members();
   }

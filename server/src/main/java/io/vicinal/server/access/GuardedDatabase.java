@@ -6,6 +6,7 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.FederationMember;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
@@ -15,6 +16,7 @@ import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -106,6 +108,29 @@ public final class GuardedDatabase implements BatchDatabase {
       String name = inner.resolve(given);
       caller.require(Role.ADMIN, name, given);
       return guarded(find(name, () -> inner.database().alterCollection(name, change)));
+    }
+
+    @Override
+    public VectorCollection updateSchema(
+        String given, Function<CollectionSchema, List<SchemaChange>> plan) {
+      String name = inner.resolve(given);
+      caller.require(Role.ADMIN, name, given);
+      return guarded(find(name, () -> inner.database().updateSchema(name, plan)));
+    }
+
+    @Override
+    public VectorCollection renameCollection(String name, String newName) {
+      // The check that fails comes first: a refused request is no administration.
+      if (caller.may(Role.ADMIN, name)) {
+        caller.require(Role.ADMIN, newName);
+      }
+      caller.require(Role.ADMIN, name);
+      if (!inner.resolve(name).equals(name)) {
+        throw new VicinalException(
+            ErrorCode.INVALID_ARGUMENT,
+            "Cannot rename '" + name + "': it is an alias; give its collection's own name");
+      }
+      return guarded(find(name, () -> inner.database().renameCollection(name, newName)));
     }
 
     @Override

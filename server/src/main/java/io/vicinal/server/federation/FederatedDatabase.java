@@ -7,6 +7,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.FederationMember;
 import io.vicinal.api.ReadOptions;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -73,6 +75,15 @@ public final class FederatedDatabase implements BatchDatabase {
 
   private VectorCollection open(FederationEntry entry) {
     return new FederatedCollection(entry, federations, clusters, embedder, ReadOptions.DEFAULT);
+  }
+
+  private void requireNoFederation(String name, String action) {
+    if (federations.find(name).isPresent()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "Cannot %s federation '%s'; drop it and create it again, which loses no record"
+              .formatted(action, name));
+    }
   }
 
   /** That of the first member, if all have its fields. */
@@ -146,6 +157,19 @@ public final class FederatedDatabase implements BatchDatabase {
     @Override
     public VectorCollection alterCollection(String name, UnaryOperator<CollectionSchema> change) {
       return inner.database().alterCollection(name, change);
+    }
+
+    @Override
+    public VectorCollection updateSchema(
+        String name, Function<CollectionSchema, List<SchemaChange>> plan) {
+      requireNoFederation(name, "change the columns of");
+      return inner.database().updateSchema(name, plan);
+    }
+
+    @Override
+    public VectorCollection renameCollection(String name, String newName) {
+      requireNoFederation(name, "rename");
+      return inner.database().renameCollection(name, newName);
     }
 
     @Override

@@ -30,6 +30,9 @@ import io.vicinal.protocol.collection.CollectionUuid;
 import io.vicinal.protocol.collection.CompactionDocument;
 import io.vicinal.protocol.collection.FederationDocument;
 import io.vicinal.protocol.collection.NewAttributes;
+import io.vicinal.protocol.collection.NewName;
+import io.vicinal.protocol.collection.SchemaKey;
+import io.vicinal.protocol.collection.SchemaUpdate;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.records.DeleteDocument;
 import io.vicinal.protocol.records.PatchDocument;
@@ -50,6 +53,8 @@ import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
 import io.vicinal.server.flight.search.SearchAction;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.function.BiFunction;
 import org.apache.arrow.flight.ActionType;
 import org.apache.arrow.memory.BufferAllocator;
@@ -63,6 +68,8 @@ final class FlightActions {
           new ActionType(Actions.DROP_COLLECTION, "Removes a collection and its records."),
           new ActionType(Actions.ADD_ATTRIBUTES, "Adds attributes to a collection."),
           new ActionType(Actions.ALTER_COLLECTION, "Gives a collection a new schema."),
+          new ActionType(Actions.UPDATE_SCHEMA, "Adds, drops, renames or widens columns."),
+          new ActionType(Actions.RENAME_COLLECTION, "Gives a collection another name."),
           new ActionType(Actions.REVERT_ALTERATION, "Takes unused new columns back."),
           new ActionType(Actions.STAGE_COLLECTION, "Creates a collection to publish later."),
           new ActionType(Actions.PUBLISH_COLLECTION, "Gives a staged collection its name."),
@@ -94,9 +101,11 @@ final class FlightActions {
 
   private final BatchDatabase batches;
   private final VectorDatabase database;
+  private final boolean tellsSchemaIds;
   private final BufferAllocator allocator;
 
-  FlightActions(BatchDatabase batches, BufferAllocator allocator) {
+  FlightActions(BatchDatabase batches, boolean tellsSchemaIds, BufferAllocator allocator) {
+    this.tellsSchemaIds = tellsSchemaIds;
     this.batches = batches;
     this.database = batches.database();
     this.allocator = allocator;
@@ -109,7 +118,7 @@ final class FlightActions {
   /** The result of an action. */
   byte[] run(String type, byte[] body) {
     return switch (type) {
-      case Actions.SEARCH -> SearchAction.run(database, body, allocator);
+      case Actions.SEARCH -> SearchAction.run(batches, body, allocator);
       case Actions.EMBED -> call(body, Remedy.ANY, EmbedDocument.class, EmbedDocument::applyTo);
       case Actions.COUNT -> call(body, Remedy.COUNT, CountDocument.class, CountDocument::applyTo);
       case Actions.FACETS ->
@@ -129,12 +138,12 @@ final class FlightActions {
       byte[] body, Remedy remedy, Class<T> type, BiFunction<T, VectorCollection, Record> action) {
     CallMemory.current().account().advise(remedy);
     CollectionCall<T> call = CollectionCall.parse(body, type);
-    return Json.write(action.apply(call.document(), call.collectionIn(database)));
+    return Json.write(action.apply(call.document(), call.collectionIn(batches::records)));
   }
 
   private CollectionDescription create(byte[] body) {
     CollectionSpec spec = Json.readRequest(body, CollectionDocument.class, "collection").toSpec();
-    return CollectionDescription.of(database.createCollection(spec));
+    return describe(database.createCollection(spec));
   }
 
   private Object document(String type, byte[] body) {
@@ -148,16 +157,16 @@ final class FlightActions {
         yield reference;
       }
       case Actions.ADD_ATTRIBUTES -> add(Json.readRequest(body, AttributeAddition.class, "body"));
-      case Actions.ALTER_COLLECTION -> CollectionDescription.of(alteration(body).applyTo(database));
+      case Actions.ALTER_COLLECTION -> describe(alteration(body).applyTo(database));
+      case Actions.UPDATE_SCHEMA -> update(CollectionCall.parse(body, SchemaUpdate.class));
+      case Actions.RENAME_COLLECTION -> rename(CollectionCall.parse(body, NewName.class));
       case Actions.REVERT_ALTERATION -> revert(alteration(body));
       case Actions.STAGE_COLLECTION -> stage(body);
       case Actions.PUBLISH_COLLECTION ->
           publish(Json.readRequest(body, CollectionPublication.class, "body"));
       case Actions.LIST_COLLECTIONS -> new CollectionList(database.collectionNames());
-      case Actions.DESCRIBE_COLLECTION ->
-          CollectionDescription.of(database.collection(reference(body).collection()));
-      case Actions.COLLECTION_DEFINITION ->
-          CollectionDefinition.of(database.collection(reference(body).collection()));
+      case Actions.DESCRIBE_COLLECTION -> describe(batches(body));
+      case Actions.COLLECTION_DEFINITION -> define(batches(body));
       case Actions.COLLECTION_UUID -> new CollectionUuid(batches(body).uuid().orElse(null));
       case Actions.AWAIT_LATEST -> {
         CollectionReference reference = reference(body);
@@ -179,8 +188,7 @@ final class FlightActions {
       case Actions.LIST_SHARDS -> batches(body).describeShards();
       case Actions.CREATE_SNAPSHOT ->
           createSnapshot(Json.readRequest(body, SnapshotCreation.class, "body"));
-      case Actions.LIST_SNAPSHOTS ->
-          SnapshotList.of(database.collection(reference(body).collection()).snapshots());
+      case Actions.LIST_SNAPSHOTS -> snapshots(reference(body));
       case Actions.VERIFY_SNAPSHOT -> {
         SnapshotReference verified = Json.readRequest(body, SnapshotReference.class, "body");
         database.collection(verified.collection()).verifySnapshot(verified.snapshot());
@@ -207,11 +215,45 @@ final class FlightActions {
 
   private CollectionDescription add(AttributeAddition wanted) {
     List<Attribute> attributes = new NewAttributes(wanted.attributes()).toAttributes();
-    return CollectionDescription.of(database.addAttributes(wanted.collection(), attributes));
+    return describe(database.addAttributes(wanted.collection(), attributes));
+  }
+
+  private CollectionDescription update(CollectionCall<SchemaUpdate> call) {
+    return describe(call.document().applyTo(database, call.collection()));
+  }
+
+  private CollectionDescription rename(CollectionCall<NewName> call) {
+    return describe(database.renameCollection(call.collection(), call.document().name()));
+  }
+
+  /** Of a collection that this call has made or altered. */
+  private CollectionDescription describe(VectorCollection made) {
+    CollectionDescription description = CollectionDescription.of(made);
+    Optional<UUID> uuid =
+        tellsSchemaIds ? batches.collection(made.name()).uuid() : Optional.empty();
+    return uuid.map(each -> description.with(new SchemaKey(each, made.schemaId())))
+        .orElse(description);
+  }
+
+  private CollectionDescription describe(BatchCollection found) {
+    CollectionDescription description = CollectionDescription.of(found.collection());
+    return tellsSchemaIds
+        ? found.schemaKey().map(description::with).orElse(description)
+        : description;
+  }
+
+  private CollectionDefinition define(BatchCollection found) {
+    CollectionDefinition definition = CollectionDefinition.of(found.collection());
+    return tellsSchemaIds ? found.schemaKey().map(definition::with).orElse(definition) : definition;
+  }
+
+  private SnapshotList snapshots(CollectionReference asked) {
+    SnapshotList all = SnapshotList.of(database.collection(asked.collection()).snapshots());
+    return tellsSchemaIds ? all : all.withoutSchemaIds();
   }
 
   private CollectionDescription revert(AlterationDocument made) {
-    return CollectionDescription.of(made.revertIn(database));
+    return describe(made.revertIn(database));
   }
 
   private static AlterationDocument alteration(byte[] body) {
@@ -220,17 +262,16 @@ final class FlightActions {
 
   private CollectionDescription stage(byte[] body) {
     CollectionStaging wanted = Json.readRequest(body, CollectionStaging.class, "body");
-    return CollectionDescription.of(
-        database.stageCollection(wanted.collection().toSpec(), wanted.keep()));
+    return describe(database.stageCollection(wanted.collection().toSpec(), wanted.keep()));
   }
 
   private CollectionDescription publish(CollectionPublication wanted) {
-    return CollectionDescription.of(
+    return describe(
         database.publishCollection(wanted.staged(), wanted.collection(), wanted.existing()));
   }
 
   private CollectionDescription restore(RestoreDocument wanted) {
-    return CollectionDescription.of(
+    return describe(
         database.restoreCollection(wanted.snapshot(), wanted.collection(), wanted.existing()));
   }
 
@@ -259,10 +300,12 @@ final class FlightActions {
   }
 
   private SnapshotDocument createSnapshot(SnapshotCreation wanted) {
-    return SnapshotDocument.of(
-        database
-            .collection(wanted.collection())
-            .createSnapshot(wanted.snapshot().name(), wanted.snapshot().duration()));
+    SnapshotDocument made =
+        SnapshotDocument.of(
+            database
+                .collection(wanted.collection())
+                .createSnapshot(wanted.snapshot().name(), wanted.snapshot().duration()));
+    return tellsSchemaIds ? made : made.withoutSchemaId();
   }
 
   private BatchCollection batches(byte[] body) {

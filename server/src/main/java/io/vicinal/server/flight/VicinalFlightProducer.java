@@ -25,6 +25,7 @@ import io.vicinal.protocol.ScanDocument;
 import io.vicinal.protocol.StageCommand;
 import io.vicinal.protocol.TicketDocument;
 import io.vicinal.protocol.TicketDocument.RecordsDocument;
+import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.records.IdCodec;
 import io.vicinal.protocol.search.FusedBatches;
@@ -70,6 +71,9 @@ import org.apache.arrow.flight.FlightEndpoint;
 import org.apache.arrow.flight.FlightInfo;
 import org.apache.arrow.flight.FlightMethod;
 import org.apache.arrow.flight.FlightProducer;
+import org.apache.arrow.flight.FlightProducer.CallContext;
+import org.apache.arrow.flight.FlightProducer.ServerStreamListener;
+import org.apache.arrow.flight.FlightProducer.StreamListener;
 import org.apache.arrow.flight.FlightRuntimeException;
 import org.apache.arrow.flight.FlightStream;
 import org.apache.arrow.flight.Location;
@@ -179,9 +183,14 @@ final class VicinalFlightProducer implements FlightProducer {
         wanted.records() != null
             ? Remedy.GET
             : wanted.fused() != null ? Remedy.SEARCH : Remedy.SCAN);
-    BatchDatabase batches = batches(context);
-    Supplier<BatchSource> stored = open(batches, wanted);
-    TableView view = view(context, batches, wanted);
+    BatchDatabase batches =
+        wanted.schema() == null
+            ? batches(context)
+            : batches(context).inSchema(SchemaKey.parse(wanted.schema()));
+    // One handle for both: the schema may change between two lookups.
+    BatchCollection collection = batches.collection(wanted.collection());
+    Supplier<BatchSource> stored = open(collection, wanted);
+    TableView view = view(context, collection, wanted);
     Supplier<BatchSource> shown =
         () -> new PermittedSource(new TableSource(stored.get(), view), batches.permit());
     int backlog = ScanStream.backlogBytes(limits.admission());
@@ -237,7 +246,7 @@ final class VicinalFlightProducer implements FlightProducer {
               throw invalid("DoExchange with a scan; expected the key 'nearest'");
             }
             VectorCollection collection =
-                reading(batches.database().collection(nearest.collection()), nearest.read());
+                reading(batches.records(nearest.collection()), nearest.read());
             NearestStream.answer(collection, nearest, call, queries, writer, limits);
           }
           return true;
@@ -250,8 +259,11 @@ final class VicinalFlightProducer implements FlightProducer {
         context,
         FlightMethod.DO_ACTION,
         () -> {
-          BatchDatabase batches = access.open(CallOrigin.request(context, action.getType()));
-          FlightActions actions = new FlightActions(batches, limits.allocator());
+          FlightActions actions =
+              new FlightActions(
+                  batches(context, action.getType()),
+                  CallOrigin.knowsSchemaIds(context),
+                  limits.allocator());
           listener.onNext(new Result(actions.run(action.getType(), action.getBody())));
           listener.onCompleted();
         });
@@ -269,8 +281,9 @@ final class VicinalFlightProducer implements FlightProducer {
         });
   }
 
-  private static TableView view(CallContext context, BatchDatabase batches, TicketDocument ticket) {
-    CollectionSchema schema = batches.collection(ticket.collection()).collection().schema();
+  private static TableView view(
+      CallContext context, BatchCollection collection, TicketDocument ticket) {
+    CollectionSchema schema = collection.collection().schema();
     if (ticket.scan() != null) {
       return view(context, ticket.scan(), schema);
     }
@@ -282,7 +295,7 @@ final class VicinalFlightProducer implements FlightProducer {
     return scan.aggregates() == null ? CallOrigin.view(context, schema) : TableView.STORAGE;
   }
 
-  private Supplier<BatchSource> open(BatchDatabase batches, TicketDocument ticket) {
+  private Supplier<BatchSource> open(BatchCollection batches, TicketDocument ticket) {
     if (ticket.scan() != null) {
       return open(batches, ticket.scan());
     }
@@ -298,19 +311,16 @@ final class VicinalFlightProducer implements FlightProducer {
     return open(batches, Objects.requireNonNull(ticket.page()));
   }
 
-  private Supplier<BatchSource> open(BatchDatabase batches, PageDocument page) {
-    VectorCollection collection =
-        reading(batches.database().collection(page.collection()), page.read());
+  private Supplier<BatchSource> open(BatchCollection batches, PageDocument page) {
+    VectorCollection collection = reading(batches.collection(), page.read());
     return () -> RecordSource.ofPage(collection, page.toRequest(), limits.allocator());
   }
 
-  private Supplier<BatchSource> open(BatchDatabase batches, ChangeScanDocument changes) {
-    BatchCollection collection = batches.collection(changes.collection());
-    return () ->
-        collection.scanChanges(changes.toRange(), changes.toSelection(), limits.allocator());
+  private Supplier<BatchSource> open(BatchCollection batches, ChangeScanDocument changes) {
+    return () -> batches.scanChanges(changes.toRange(), changes.toSelection(), limits.allocator());
   }
 
-  private Supplier<BatchSource> open(BatchDatabase batches, ScanDocument scan) {
+  private Supplier<BatchSource> open(BatchCollection batches, ScanDocument scan) {
     BatchCollection collection = scanned(batches, scan);
     checkShard(scan, collection);
     Reduction reduction = Reduction.of(scan, collection.collection().schema()).orElse(null);
@@ -335,8 +345,8 @@ final class VicinalFlightProducer implements FlightProducer {
         : collection.scan(one, request, limits.allocator());
   }
 
-  private Supplier<BatchSource> open(BatchDatabase batches, RecordsDocument records) {
-    VectorCollection collection = batches.database().collection(records.collection());
+  private Supplier<BatchSource> open(BatchCollection batches, RecordsDocument records) {
+    VectorCollection collection = batches.collection();
     RecordBatches layout = RecordBatches.of(collection.schema(), records.projection());
     List<RecordId> ids = new IdCodec(collection.schema()).decode(records.ids());
     return () ->
@@ -348,9 +358,8 @@ final class VicinalFlightProducer implements FlightProducer {
             limits.allocator());
   }
 
-  private Supplier<BatchSource> open(BatchDatabase batches, FusedCall call) {
-    VectorCollection collection =
-        reading(batches.database().collection(call.collection()), call.read());
+  private Supplier<BatchSource> open(BatchCollection batches, FusedCall call) {
+    VectorCollection collection = reading(batches.collection(), call.read());
     FusedRequest request = call.search().toRequest(collection.schema());
     request.check(collection.schema());
     FusedBatches layout = FusedBatches.of(collection.schema(), request);
@@ -362,8 +371,7 @@ final class VicinalFlightProducer implements FlightProducer {
     return read == null ? collection : collection.reading(read.toOptions());
   }
 
-  private static BatchCollection scanned(BatchDatabase batches, ScanDocument scan) {
-    BatchCollection whole = batches.collection(scan.collection());
+  private static BatchCollection scanned(BatchCollection whole, ScanDocument scan) {
     return scan.read() == null ? whole : whole.reading(scan.read().toOptions());
   }
 
@@ -408,7 +416,7 @@ final class VicinalFlightProducer implements FlightProducer {
    * What can be known to be wrong with a scan is refused here, before anybody reads an endpoint.
    */
   private FlightInfo info(CallContext context, BatchDatabase batches, ScanDocument scan) {
-    BatchCollection collection = scanned(batches, scan);
+    BatchCollection collection = scanned(batches.collection(scan.collection()), scan);
     checkShard(scan, collection);
     CollectionSchema fields = collection.collection().schema();
     scan.toRequest().filter().ifPresent(filter -> FilterBinding.bind(filter, fields));
@@ -500,7 +508,12 @@ final class VicinalFlightProducer implements FlightProducer {
 
   /** The database as whoever calls may use it. */
   private BatchDatabase batches(CallContext context) {
-    return access.open(CallOrigin.request(context, ""));
+    return batches(context, "");
+  }
+
+  private BatchDatabase batches(CallContext context, String action) {
+    BatchDatabase allowed = access.open(CallOrigin.request(context, action));
+    return CallOrigin.schema(context).map(allowed::inSchema).orElse(allowed);
   }
 
   private RunningCalls.Call begin(CallContext context, FlightMethod method) {

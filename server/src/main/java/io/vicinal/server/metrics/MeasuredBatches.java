@@ -40,6 +40,11 @@ final class MeasuredBatches implements BatchCollection {
   }
 
   @Override
+  public BatchCollection atSchema(int id) {
+    return new MeasuredBatches(inner.atSchema(id), metrics);
+  }
+
+  @Override
   public int shards() {
     return inner.shards();
   }

@@ -47,6 +47,16 @@ final class MeasuredCollection implements VectorCollection {
   }
 
   @Override
+  public int schemaId() {
+    return inner.schemaId();
+  }
+
+  @Override
+  public VectorCollection atSchema(int id) {
+    return new MeasuredCollection(inner.atSchema(id), metrics);
+  }
+
+  @Override
   public List<FederationMember> members() {
     return inner.members();
   }

@@ -5,12 +5,14 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.Existing;
 import io.vicinal.api.FederationMember;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** A database whose operations are counted, whoever asks for them. */
@@ -77,6 +79,21 @@ public final class MeasuredDatabase implements BatchDatabase {
       return metrics.measure(
           Operation.ALTER_COLLECTION,
           () -> new MeasuredCollection(inner.database().alterCollection(name, change), metrics));
+    }
+
+    @Override
+    public VectorCollection updateSchema(
+        String name, Function<CollectionSchema, List<SchemaChange>> plan) {
+      return metrics.measure(
+          Operation.ALTER_COLLECTION,
+          () -> new MeasuredCollection(inner.database().updateSchema(name, plan), metrics));
+    }
+
+    @Override
+    public VectorCollection renameCollection(String name, String newName) {
+      return metrics.measure(
+          Operation.ALTER_COLLECTION,
+          () -> new MeasuredCollection(inner.database().renameCollection(name, newName), metrics));
     }
 
     @Override

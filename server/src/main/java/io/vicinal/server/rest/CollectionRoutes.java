@@ -9,12 +9,16 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.admission.Remedy;
 import io.vicinal.protocol.collection.AlterationDocument;
+import io.vicinal.protocol.collection.CollectionDefinition;
 import io.vicinal.protocol.collection.CollectionDescription;
 import io.vicinal.protocol.collection.CollectionDocument;
 import io.vicinal.protocol.collection.CollectionList;
 import io.vicinal.protocol.collection.CollectionReference;
 import io.vicinal.protocol.collection.FederationDocument;
 import io.vicinal.protocol.collection.NewAttributes;
+import io.vicinal.protocol.collection.NewName;
+import io.vicinal.protocol.collection.SchemaUpdate;
+import io.vicinal.protocol.json.Json;
 import io.vicinal.server.access.Caller;
 import java.util.List;
 import java.util.function.Function;
@@ -38,7 +42,9 @@ final class CollectionRoutes {
         Route.get(COLLECTION, this::describe),
         Route.delete(COLLECTION, this::drop),
         Route.post(COLLECTION + "/attributes", this::addAttributes),
+        Route.get(COLLECTION + "/schema", this::schema),
         Route.post(COLLECTION + "/schema", this::alter),
+        Route.post(COLLECTION + "/rename", this::rename),
         Route.post(COLLECTION + "/flush", this::flush));
   }
 
@@ -83,7 +89,15 @@ final class CollectionRoutes {
   private void alter(Exchange exchange) {
     exchange.advise(Remedy.SCHEMA);
     exchange.allowParameters();
-    AlterationDocument wanted = AlterationDocument.read(exchange.body(JsonNode.class));
+    JsonNode body = exchange.body(JsonNode.class);
+    if (body.has("changes")) {
+      SchemaUpdate update = Json.read(body, SchemaUpdate.class, "body");
+      VectorDatabase allowed = database.apply(exchange.caller());
+      VectorCollection updated = update.applyTo(allowed, exchange.collectionName());
+      exchange.answer(200, describe(updated).withSchemaId(updated.schemaId()));
+      return;
+    }
+    AlterationDocument wanted = AlterationDocument.read(body);
     if (!wanted.to().name().equals(exchange.collectionName())) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
@@ -91,6 +105,21 @@ final class CollectionRoutes {
               .formatted(wanted.to().name(), exchange.collectionName()));
     }
     exchange.answer(200, describe(wanted.applyTo(database.apply(exchange.caller()))));
+  }
+
+  /** A route of its own: the command line of 0.2.0 refuses a description with more keys. */
+  private void schema(Exchange exchange) {
+    exchange.allowParameters();
+    VectorCollection found =
+        database.apply(exchange.caller()).collection(exchange.collectionName());
+    exchange.answer(200, CollectionDefinition.of(found).withSchemaId(found.schemaId()));
+  }
+
+  private void rename(Exchange exchange) {
+    exchange.allowParameters();
+    String name = exchange.body(NewName.class).name();
+    VectorDatabase allowed = database.apply(exchange.caller());
+    exchange.answer(200, describe(allowed.renameCollection(exchange.collectionName(), name)));
   }
 
   private void flush(Exchange exchange) {

@@ -35,7 +35,7 @@ final class SnapshotRoutes {
 
   private void list(Exchange exchange) {
     exchange.allowParameters();
-    exchange.answer(200, SnapshotList.of(collection(exchange).snapshots()));
+    exchange.answer(200, SnapshotList.of(collection(exchange).snapshots()).withoutSchemaIds());
   }
 
   private void create(Exchange exchange) {
@@ -43,7 +43,8 @@ final class SnapshotRoutes {
     NewSnapshot wanted = exchange.body(NewSnapshot.class);
     exchange.answer(
         201,
-        SnapshotDocument.of(collection(exchange).createSnapshot(wanted.name(), wanted.duration())));
+        SnapshotDocument.of(collection(exchange).createSnapshot(wanted.name(), wanted.duration()))
+            .withoutSchemaId());
   }
 
   private void delete(Exchange exchange) {

@@ -3,10 +3,13 @@ package io.vicinal.server.flight.call;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.internal.TraceContext;
 import io.vicinal.arrow.TableView;
+import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.protocol.transport.LayoutHeader;
 import io.vicinal.protocol.transport.RateLimitHeaders;
+import io.vicinal.protocol.transport.SchemaHeader;
 import io.vicinal.server.audit.ClientRequest;
 import io.vicinal.server.logging.RequestIds;
+import java.util.Optional;
 import org.apache.arrow.flight.CallHeaders;
 import org.apache.arrow.flight.CallInfo;
 import org.apache.arrow.flight.CallStatus;
@@ -18,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the headers that identify a call: its request id, which is generated if absent and sent
- * back, its trace, its caller, and whether the caller reads the storage layout.
+ * back, its trace, its caller, its schema, and whether it reads the storage layout.
  */
 public final class CallOrigin implements FlightServerMiddleware {
   private static final Key<CallOrigin> KEY = Key.of(RequestIds.HEADER);
@@ -27,6 +30,7 @@ public final class CallOrigin implements FlightServerMiddleware {
   private final FlightMethod method;
   private final TraceContext trace;
   private final @Nullable String authorization;
+  private final @Nullable String schema;
   private final boolean readsStorage;
   private final boolean takesHeartbeats;
 
@@ -36,6 +40,7 @@ public final class CallOrigin implements FlightServerMiddleware {
         TraceContext.parse(incoming.get(TraceContext.HEADER))
             .withRequestId(RequestIds.accept(incoming.get(RequestIds.HEADER)));
     this.authorization = incoming.get(AUTHORIZATION);
+    this.schema = incoming.get(SchemaHeader.NAME);
     this.readsStorage = LayoutHeader.STORAGE.equals(incoming.get(LayoutHeader.NAME));
     this.takesHeartbeats =
         method == FlightMethod.DO_PUT && incoming.containsKey(RateLimitHeaders.HEARTBEATS);
@@ -68,6 +73,18 @@ public final class CallOrigin implements FlightServerMiddleware {
   /** See {@link RateLimitHeaders#HEARTBEATS}. */
   static boolean takesHeartbeats(CallContext context) {
     return context.getMiddleware(KEY).takesHeartbeats;
+  }
+
+  /** Whether the caller takes the ids of schemas in responses; see {@link SchemaHeader}. */
+  public static boolean knowsSchemaIds(CallContext context) {
+    return context.getMiddleware(KEY).schema != null;
+  }
+
+  /** The schema that the caller names; none for the present one. */
+  public static Optional<SchemaKey> schema(CallContext context) {
+    return Optional.ofNullable(context.getMiddleware(KEY).schema)
+        .filter(text -> !text.equals(SchemaHeader.CURRENT))
+        .map(SchemaKey::parse);
   }
 
   /** How the caller wants to see the records of a collection. */

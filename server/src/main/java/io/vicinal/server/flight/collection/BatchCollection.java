@@ -13,6 +13,7 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.transaction.ShardedStaging;
 import io.vicinal.protocol.ShardList;
+import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.protocol.transaction.CommitDocument;
 import io.vicinal.server.flight.scan.BatchSource;
 import java.util.List;
@@ -45,6 +46,16 @@ public interface BatchCollection {
   /** See {@link VectorCollection#reading}. By way of records, where there is no shorter one. */
   default BatchCollection reading(ReadOptions options) {
     return new RecordBatchCollection(collection().reading(options));
+  }
+
+  /** See {@link VectorCollection#atSchema}. By way of records, where there is no shorter one. */
+  default BatchCollection atSchema(int id) {
+    return new RecordBatchCollection(collection().atSchema(id));
+  }
+
+  /** The identity of this handle's schema; none where there is no {@link #uuid}. */
+  default Optional<SchemaKey> schemaKey() {
+    return uuid().map(uuid -> new SchemaKey(uuid, collection().schemaId()));
   }
 
   /**

@@ -1,8 +1,10 @@
 package io.vicinal.server.flight.collection;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.server.flight.call.CallPermit;
 
 /** Opens collections that read and write Arrow batches. Thread safe. */
@@ -16,6 +18,16 @@ public interface BatchDatabase {
    * @throws VicinalException {@link ErrorCode#UNKNOWN_COLLECTION}
    */
   BatchCollection collection(String name);
+
+  /** As {@link #collection}, record by record. */
+  default VectorCollection records(String name) {
+    return collection(name).collection();
+  }
+
+  /** This database, where {@link #collection} and {@link #records} are in a caller's schema. */
+  default BatchDatabase inSchema(SchemaKey key) {
+    return new NamedSchemaDatabase(this, key);
+  }
 
   /** A name, or the address of a snapshot, with the collection in the place of an alias. */
   default String resolve(String name) {

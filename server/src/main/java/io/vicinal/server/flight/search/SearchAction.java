@@ -6,7 +6,6 @@ import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.VectorCollection;
-import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.admission.Remedy;
 import io.vicinal.protocol.FlightCommand.NearestDocument;
@@ -17,6 +16,7 @@ import io.vicinal.protocol.search.PackedNeighbors;
 import io.vicinal.protocol.search.PackedVectors;
 import io.vicinal.protocol.search.SearchMessage;
 import io.vicinal.server.flight.call.CallMemory;
+import io.vicinal.server.flight.collection.BatchDatabase;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +27,7 @@ public final class SearchAction {
   private SearchAction() {}
 
   /** The result for a body; both are {@link SearchMessage}s. */
-  public static byte[] run(VectorDatabase database, byte[] body, BufferAllocator allocator) {
+  public static byte[] run(BatchDatabase database, byte[] body, BufferAllocator allocator) {
     CallMemory.current().account().advise(Remedy.SEARCH);
     SearchMessage message = SearchMessage.of(body);
     NearestDocument command = Json.readRequest(message.document(), NearestDocument.class, "search");
@@ -36,7 +36,7 @@ public final class SearchAction {
           ErrorCode.INVALID_ARGUMENT,
           "the key 'groupBy' or 'filterColumn' in a single search; expected them in DoExchange");
     }
-    VectorCollection collection = database.collection(command.collection());
+    VectorCollection collection = database.records(command.collection());
     if (command.read() != null) {
       collection = collection.reading(command.read().toOptions());
     }

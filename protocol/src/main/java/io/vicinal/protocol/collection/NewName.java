@@ -1,0 +1,11 @@
+package io.vicinal.protocol.collection;
+
+import io.vicinal.protocol.json.Required;
+
+/** Gives the name that a collection is to have: {@code {"name": "novels"}}. */
+public record NewName(String name) {
+  /** Refuses a document without a name. */
+  public NewName {
+    name = Required.present(name, "name");
+  }
+}

@@ -1,0 +1,38 @@
+package io.vicinal.server.flight.collection;
+
+import io.vicinal.api.VectorDatabase;
+import io.vicinal.protocol.collection.SchemaKey;
+import io.vicinal.server.flight.call.CallPermit;
+import java.util.Optional;
+
+/**
+ * Opens collections in the schema that a call names. A collection with another UUID has taken the
+ * name since the caller learned that schema, and is opened in its present one.
+ */
+record NamedSchemaDatabase(BatchDatabase inner, SchemaKey key) implements BatchDatabase {
+  @Override
+  public VectorDatabase database() {
+    return inner.database();
+  }
+
+  @Override
+  public BatchCollection collection(String name) {
+    BatchCollection found = inner.collection(name);
+    return found.uuid().equals(Optional.of(key.uuid())) ? found.atSchema(key.id()) : found;
+  }
+
+  @Override
+  public BatchDatabase inSchema(SchemaKey other) {
+    return inner.inSchema(other);
+  }
+
+  @Override
+  public String resolve(String name) {
+    return inner.resolve(name);
+  }
+
+  @Override
+  public CallPermit permit() {
+    return inner.permit();
+  }
+}
