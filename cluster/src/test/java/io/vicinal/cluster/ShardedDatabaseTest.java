@@ -128,7 +128,7 @@ class ShardedDatabaseTest {
       patients.upsert(Secrets.records(10, 20));
       database.addAttributes("patients", Secrets.added()).upsert(Secrets.treated(20, 25));
       patients.flush();
-      patients.upsert(Secrets.treated(25, 30));
+      database.collection("patients").upsert(Secrets.treated(25, 30));
     }
 
     assertThat(Secrets.foundIn(path)).isEmpty();

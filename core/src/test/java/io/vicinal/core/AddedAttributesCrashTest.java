@@ -1,6 +1,5 @@
 package io.vicinal.core;
 
-import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.Attribute;
@@ -8,7 +7,6 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.Condition;
 import io.vicinal.api.DenseVector;
-import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IdType;
 import io.vicinal.api.ListType;
 import io.vicinal.api.Metric;
@@ -138,7 +136,7 @@ class AddedAttributesCrashTest {
       check(disk.afterPowerFailure(Unsynced.DROPPED, 0), acknowledged);
       boolean unused = succeeds(database::close);
     }
-    assertThat(refusals).isGreaterThan(10);
+    assertThat(refusals).isGreaterThan(3);
   }
 
   private static boolean succeeds(Runnable call) {
@@ -163,7 +161,8 @@ class AddedAttributesCrashTest {
 
       assertThat(points.statistics().segments()).as("the merged and the growing one").isEqualTo(2);
       assertThat(all(points)).containsExactly(point(1), point(2), point(3), TAGGED);
-      assertRefused(ErrorCode.UNAVAILABLE, () -> before.upsert(List.of(point(4))), "for it again");
+      before.upsert(List.of(point(4)));
+      assertThat(all(points)).contains(point(4));
     }
   }
 }

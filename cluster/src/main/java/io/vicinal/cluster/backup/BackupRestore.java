@@ -196,7 +196,7 @@ public final class BackupRestore {
             .mapToObj(shard -> preparedFiles.shard(files, shard))
             .toList());
     peers.requireAllKnow(
-        RestoredFormats.versionOf(preparedFiles.directory(files), backup.spec().schema()),
+        RestoredFormats.versionOf(preparedFiles.directory(files), backup.schemas()),
         "backup '" + backup.address() + "'");
     backups.progress().checkCancelled();
   }

@@ -1,6 +1,7 @@
 package io.vicinal.cluster.upgrade;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.raft.entry.EntryHeader;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.manifest.ChecksummedJson;
@@ -22,7 +23,11 @@ public final class RestoredFormats {
   /**
    * The version of entries that a node must know to read the shards in a directory. Thread safe.
    */
-  public static int versionOf(StorageDirectory collection, CollectionSchema schema) {
+  public static int versionOf(StorageDirectory collection, SchemaHistory schemas) {
+    if (schemas.hasEvolved()) {
+      return EntryHeader.WITH_SCHEMA_IDS;
+    }
+    CollectionSchema schema = schemas.current().schema();
     if (within(collection).flatMap(RestoredFormats::within).anyMatch(SegmentCopies::isUpgraded)) {
       return EntryHeader.WITH_BLOCK_CHECKSUMS;
     }

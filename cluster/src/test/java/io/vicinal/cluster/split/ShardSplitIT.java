@@ -192,7 +192,7 @@ class ShardSplitIT {
 
     long end = 50 + 5L * writes.join();
     handles.get(2).awaitLatest();
-    handles.get(2).upsert(List.of(Points.tagged(end)));
+    handles.get(2).atSchema(1).upsert(List.of(Points.tagged(end)));
     List<VectorRecord> written = new ArrayList<>(Points.points(0, end));
     written.add(Points.tagged(end));
     cluster.awaitCaughtUp("y-1");

@@ -127,7 +127,7 @@ class ShardSplitTest {
     VectorCollection used = database.alterCollection("points", retyped);
     VectorRecord last = Points.points(40, 41).get(0);
     assertRefused(
-        ErrorCode.INVALID_RECORD,
+        ErrorCode.UNKNOWN_FIELD,
         () -> outdated.upsert(List.of(last.withAttributes(Map.of("x", "text")))));
     List<VectorRecord> records = new ArrayList<>(Points.points(0, 40));
     records.add(last.withAttributes(Map.of("x", 7L)));

@@ -13,7 +13,9 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.PageRequest;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.cluster.Layouts;
@@ -27,6 +29,7 @@ import io.vicinal.cluster.metadata.ApiKeys;
 import io.vicinal.cluster.peer.PeerHandler;
 import io.vicinal.cluster.peer.PeerRequest;
 import io.vicinal.cluster.peer.Peers;
+import io.vicinal.cluster.peer.VersionMessage;
 import io.vicinal.cluster.raft.Applied;
 import io.vicinal.cluster.raft.ForwardingLog;
 import io.vicinal.cluster.raft.ForwardingLogs;
@@ -129,6 +132,37 @@ class RollingUpgradeIT {
   }
 
   @Test
+  void addsColumnsAsTheLastReleaseDoesAndRefusesOtherChanges(@TempDir Path folder) {
+    try (TestCluster cluster =
+        new TestCluster(
+            folder,
+            SimulatedDatabase.OPTIONS,
+            0,
+            List.of("a", "b", "c"),
+            (node, logs) -> new Version15(logs))) {
+      ShardedDatabase database = cluster.node("a");
+      await().atMost(TestCluster.PATIENCE).until(() -> database.status().versions().agreed() == 15);
+      ShardedCollection before = database.createCollection(Points.spec(1));
+      before.upsert(Points.points(0, 3));
+
+      VectorCollection points =
+          database.updateSchema("points", List.of(new SchemaChange.Add(Points.TAGS.get(0))));
+      points.upsert(List.of(Points.tagged(3)));
+
+      assertThat(points.schemaId()).isZero();
+      assertThat(Points.all(before).values()).hasSize(4).contains(Points.tagged(3));
+      assertRefused(
+          ErrorCode.INVALID_ARGUMENT,
+          () -> database.updateSchema("points", List.of(new SchemaChange.Drop("n"))),
+          "needs format version 16");
+      assertRefused(
+          ErrorCode.INVALID_ARGUMENT,
+          () -> database.renameCollection("points", "places"),
+          "needs format version 16");
+    }
+  }
+
+  @Test
   void pagesAndCountsTheShardsOfAnOldNode(@TempDir Path folder) {
     try (TestCluster cluster =
         new TestCluster(
@@ -191,7 +225,7 @@ class RollingUpgradeIT {
       assertRefused(
           ErrorCode.INVALID_ARGUMENT,
           () -> target.restoreBackup(store, "points@wider", "copy", Existing.KEPT),
-          why);
+          "needs format version 16");
     }
   }
 
@@ -249,6 +283,31 @@ class RollingUpgradeIT {
           || Pattern.compile("(?i)\"(scan.?ordered|count)\"")
               .matcher(StandardCharsets.ISO_8859_1.decode(request.duplicate()))
               .find();
+    }
+  }
+
+  /** Has a node hear that the others support no later version than release 0.2.0 does. */
+  private static final class Version15 extends ForwardingLogs {
+    Version15(ReplicatedLogs logs) {
+      super(logs);
+    }
+
+    @Override
+    public Peers peers() {
+      return (node, request) ->
+          isVersions(request)
+              ? super.peers().ask(node, request).thenApply(Version15::lowered)
+              : super.peers().ask(node, request);
+    }
+
+    private static boolean isVersions(ByteBuffer request) {
+      return PeerRequest.decode(request).kind() == PeerRequest.Kind.VERSIONS;
+    }
+
+    private static ByteBuffer lowered(ByteBuffer answer) {
+      VersionMessage said = VersionMessage.decode(answer);
+      return new VersionMessage(said.node(), 15, said.promised(), said.agreed(), said.members())
+          .encode();
     }
   }
 }

@@ -12,6 +12,7 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.SimulatedDatabase;
@@ -65,7 +66,8 @@ class SegmentVersionTest {
   }
 
   private int versionOf(int collection) {
-    return RestoredFormats.versionOf(disk.subdirectory("collection-" + collection), SCHEMA);
+    return RestoredFormats.versionOf(
+        disk.subdirectory("collection-" + collection), SchemaHistory.of(SCHEMA));
   }
 
   private static ShardedCollection load(ShardedDatabase database, String name) {

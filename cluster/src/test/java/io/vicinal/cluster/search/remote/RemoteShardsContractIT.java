@@ -4,6 +4,7 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.Existing;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.cluster.TestCluster;
@@ -11,6 +12,7 @@ import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.testkit.DatabaseReadContract;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -75,6 +77,17 @@ class RemoteShardsContractIT extends DatabaseReadContract {
     @Override
     public VectorCollection alterCollection(String name, UnaryOperator<CollectionSchema> change) {
       return shared.alterCollection(name, change);
+    }
+
+    @Override
+    public VectorCollection updateSchema(
+        String name, Function<CollectionSchema, List<SchemaChange>> plan) {
+      return shared.updateSchema(name, plan);
+    }
+
+    @Override
+    public VectorCollection renameCollection(String name, String newName) {
+      return shared.renameCollection(name, newName);
     }
 
     @Override
