@@ -1,10 +1,13 @@
 package io.vicinal.core;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.core.encryption.TestKeys;
 import io.vicinal.core.log.LogOptions;
 import io.vicinal.testkit.VectorDatabaseContract;
 import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
@@ -25,11 +28,19 @@ class EmbeddedDatabaseContractTest {
     }
   }
 
+  /** With no room for decrypted rows; {@link EncryptedDatabaseTest} has room for them. */
   @Nested
   class Encrypted extends VectorDatabaseContract {
+    private final DatabaseOptions options = ScarceMemory.forDecryptedRows(TINY);
+
     @Override
     protected VectorDatabase open(Path directory) {
-      return EmbeddedDatabase.open(directory, TINY.withEncryption(TestKeys.under(1)));
+      return EmbeddedDatabase.open(directory, options.withEncryption(TestKeys.under(1)));
+    }
+
+    @AfterEach
+    void keptNoRowsInMemory() {
+      assertThat(options.storage().budget().blockCache().decryptedRows().room()).isZero();
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.vicinal.core;
 
+import io.vicinal.core.memory.DecryptedRows;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
 
@@ -15,6 +16,14 @@ final class ScarceMemory {
   /** Every index is mapped; a segment of a few records may go on growing. */
   static DatabaseOptions forSealed(DatabaseOptions options) {
     return withoutRoomForIndexes(options, MemoryBudget.ofHeap(128 << 20));
+  }
+
+  /** Encrypted rows are read through the block cache. */
+  static DatabaseOptions forDecryptedRows(DatabaseOptions options) {
+    MemoryBudget budget = MemoryBudget.ofHeap(1L << 30);
+    DecryptedRows rows = budget.blockCache().decryptedRows();
+    rows.add(rows.room());
+    return options.withStorage(options.storage().withBudget(budget));
   }
 
   private static DatabaseOptions withoutRoomForIndexes(

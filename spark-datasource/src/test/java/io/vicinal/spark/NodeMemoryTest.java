@@ -83,7 +83,7 @@ final class NodeMemoryTest {
     spark.sql(
         "CREATE TABLE filled.filled (id BIGINT, v ARRAY<FLOAT>)"
             + " TBLPROPERTIES ('vector.v.dimension' = '1', 'vector.v.storage' = 'memory')");
-    Demand all = new Demand(0, 2 * budget.limit(SEALED), 0);
+    Demand all = new Demand(0, 2 * budget.limit(SEALED));
 
     budget.addDemand(all);
     try {

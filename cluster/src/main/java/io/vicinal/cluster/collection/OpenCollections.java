@@ -290,8 +290,7 @@ public final class OpenCollections {
             CollectionEngine.open(shard, schemas, context.engineOptions(), context.memory())
                 ::close);
       }
-      // Opening decrypts no rows of a large segment.
-      context.engineOptions().budget().requireRoomToDecrypt();
+
     } catch (RuntimeException | Error e) {
       closer.runAfter(e);
       throw e;

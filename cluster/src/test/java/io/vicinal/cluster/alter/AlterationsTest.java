@@ -204,7 +204,7 @@ class AlterationsTest {
 
     assertThat(Points.changes(database, ChangeRange.between("before", "after"), 1))
         .hasSize(4)
-        .isEqualTo(RecordChange.between(unchanged, Points.all(points)));
+        .containsExactlyInAnyOrderElementsOf(RecordChange.between(unchanged, Points.all(points)));
     try (BackupStore backups =
         BackupStore.open(FaultyDirectory.create(), Compression.NONE, Encryption.NONE)) {
       for (String snapshot : List.of("points@before", "points@after")) {

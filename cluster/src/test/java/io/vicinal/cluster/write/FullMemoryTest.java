@@ -46,7 +46,7 @@ class FullMemoryTest {
   @BeforeEach
   void fill() {
     points.write(Points.upserts(0, 20, 1));
-    budget.addDemand(new Demand(0, budget.limit(MemoryPart.SEALED), 0));
+    budget.addDemand(new Demand(0, budget.limit(MemoryPart.SEALED)));
   }
 
   @AfterEach

@@ -86,17 +86,8 @@ final class SegmentVerification {
           !SegmentSchema.lacksColumns(files.directory(), spec.schema()),
           SegmentFiles.ROWS + " lacks columns; expected all of " + spec.schema().fieldNames());
       for (RowChunk chunk : rows.chunks()) {
-        require(chunk.rowCount() > 0, "a batch of " + SegmentFiles.ROWS + " has no rows");
-        requireExpandable(chunk, spec.schema());
-        requireSoundBuffers(chunk);
-        require(
-            SegmentSchema.sequenceNumbers(chunk.columns()).getNullCount() == 0,
-            "a row has no " + SegmentSchema.SEQUENCE);
-        try (VectorSchemaRoot batch =
-            WriteBatches.of(spec.schema()).conform(chunk.columns().removeVector(0), allocator)) {
-          requireUnconverted(chunk, batch, spec.schema());
-          CheckedBatch checked = CheckedBatch.of(batch, spec.schema());
-          records.admit(checked, checked.all());
+        try (RowChunk open = chunk.open()) {
+          admit(open, spec, records, allocator);
         }
       }
       return records;
@@ -105,6 +96,24 @@ final class SegmentVerification {
           ErrorCode.INVALID_ARGUMENT, SegmentFiles.ROWS + ": " + e.getMessage(), e);
     } finally {
       rows.release();
+    }
+  }
+
+  private static void admit(
+      RowChunk chunk, CollectionSpec spec, SegmentRecords records, BufferAllocator allocator) {
+    require(chunk.rowCount() > 0, "a batch of " + SegmentFiles.ROWS + " has no rows");
+    requireExpandable(chunk, spec.schema());
+    // A partial copy has only what is asked for by its name.
+    chunk.columns().getFieldVectors().forEach(column -> chunk.column(column.getName()));
+    requireSoundBuffers(chunk);
+    require(
+        SegmentSchema.sequenceNumbers(chunk.columns()).getNullCount() == 0,
+        "a row has no " + SegmentSchema.SEQUENCE);
+    try (VectorSchemaRoot batch =
+        WriteBatches.of(spec.schema()).conform(chunk.columns().removeVector(0), allocator)) {
+      requireUnconverted(chunk, batch, spec.schema());
+      CheckedBatch checked = CheckedBatch.of(batch, spec.schema());
+      records.admit(checked, checked.all());
     }
   }
 

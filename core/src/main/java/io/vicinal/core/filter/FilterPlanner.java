@@ -7,6 +7,7 @@ import io.vicinal.core.attribute.IndexedField;
 import io.vicinal.core.attribute.IndexedField.Kind;
 import io.vicinal.core.attribute.Postings;
 import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.segment.RowChunk;
 import io.vicinal.core.segment.Rows;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -91,7 +92,9 @@ public final class FilterPlanner {
       return Optional.empty();
     }
     if (clause == null) {
-      clause = Clauses.of(filter.filter(), rows.chunks().get(0));
+      try (RowChunk sample = rows.chunks().get(0).open()) {
+        clause = Clauses.of(filter.filter(), sample);
+      }
     }
     // With m matches, an index reads m rows, where about wanted · rows / m would be tested.
     double most = Math.sqrt((double) clause.testCost() * wanted * rows.count());

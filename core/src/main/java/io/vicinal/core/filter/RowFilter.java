@@ -135,12 +135,13 @@ public final class RowFilter {
   public BitSet matches(Rows rows) {
     BitSet matches = new BitSet(rows.count());
     for (int c = 0; c < rows.chunks().size(); c++) {
-      RowChunk chunk = rows.chunks().get(c);
-      IntPredicate test = on(chunk);
-      int start = rows.start(c);
-      for (int row = 0; row < chunk.rowCount(); row++) {
-        if (test.test(row)) {
-          matches.set(start + row);
+      try (RowChunk chunk = rows.chunks().get(c).open()) {
+        IntPredicate test = on(chunk);
+        int start = rows.start(c);
+        for (int row = 0; row < chunk.rowCount(); row++) {
+          if (test.test(row)) {
+            matches.set(start + row);
+          }
         }
       }
     }
@@ -153,16 +154,17 @@ public final class RowFilter {
     PeekableIntIterator each = some.getIntIterator();
     while (each.hasNext()) {
       int index = rows.chunkOf(each.peekNext());
-      RowChunk chunk = rows.chunks().get(index);
-      IntPredicate test = on(part, chunk);
-      int start = rows.start(index);
-      int end = start + chunk.rowCount();
-      do {
-        int row = each.next();
-        if (test.test(row - start)) {
-          matches.add(row);
-        }
-      } while (each.hasNext() && each.peekNext() < end);
+      try (RowChunk chunk = rows.chunks().get(index).open()) {
+        IntPredicate test = on(part, chunk);
+        int start = rows.start(index);
+        int end = start + chunk.rowCount();
+        do {
+          int row = each.next();
+          if (test.test(row - start)) {
+            matches.add(row);
+          }
+        } while (each.hasNext() && each.peekNext() < end);
+      }
     }
     return matches;
   }

@@ -197,7 +197,7 @@ public final class BlockFile implements ReadableFile {
   }
 
   /** Reads verified copies of its blocks, which later damage to the file does not reach. */
-  public synchronized RandomInput cached() {
+  public synchronized CachedInput cached() {
     if (cached == null) {
       cached = new CachedInput(this, cache);
     }

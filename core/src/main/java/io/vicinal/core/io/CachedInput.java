@@ -4,7 +4,7 @@ import io.vicinal.core.memory.BlockCache;
 import java.nio.ByteBuffer;
 
 /** Reads a file through the block cache, whose copies were verified. Thread safe. */
-final class CachedInput implements RandomInput {
+public final class CachedInput implements RandomInput {
   /** Four checksummed blocks: a miss costs a few microseconds in the page cache. */
   private static final int SHIFT = 14;
 
@@ -53,6 +53,16 @@ final class CachedInput implements RandomInput {
       long next = position + (long) done * Integer.BYTES;
       int here = Math.min(count - done, (BLOCK_BYTES - offset(next)) / Integer.BYTES);
       blocks.get(number(next)).ints().get(offset(next) / Integer.BYTES, into, at + done, here);
+      done += here;
+    }
+  }
+
+  /** Copies {@code count} float32 to {@code into}, from {@code at} on. */
+  public void getFloats(long position, float[] into, int at, int count) {
+    for (int done = 0; done < count; ) {
+      long next = position + (long) done * Float.BYTES;
+      int here = Math.min(count - done, (BLOCK_BYTES - offset(next)) / Float.BYTES);
+      blocks.get(number(next)).floats().get(offset(next) / Float.BYTES, into, at + done, here);
       done += here;
     }
   }

@@ -24,6 +24,7 @@ import java.util.function.IntToLongFunction;
 import java.util.function.LongToIntFunction;
 import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.vector.FieldVector;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
@@ -183,9 +184,12 @@ public final class StateDivider {
     try {
       int next = 0;
       for (RowChunk chunk : rows.chunks()) {
-        IntToLongFunction keys = ShardKeys.of(files.schema()).in(chunk.columns());
-        for (int row = 0; row < chunk.rowCount(); row++) {
-          parts.get(partOfKey.applyAsInt(keys.applyAsLong(row))).add(next++);
+        try (RowChunk open = chunk.open()) {
+          FieldVector unused = open.column(files.schema().partitionKey().orElseThrow());
+          IntToLongFunction keys = ShardKeys.of(files.schema()).in(open.columns());
+          for (int row = 0; row < chunk.rowCount(); row++) {
+            parts.get(partOfKey.applyAsInt(keys.applyAsLong(row))).add(next++);
+          }
         }
       }
     } finally {

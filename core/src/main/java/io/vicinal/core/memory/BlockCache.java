@@ -2,6 +2,7 @@ package io.vicinal.core.memory;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.FloatBuffer;
 import java.nio.IntBuffer;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -18,11 +19,18 @@ public final class BlockCache {
   private static final int SHARE = 4;
 
   private final MemoryBudget budget;
+  private final DecryptedRows decryptedRows;
   private final Queue<Block> clock = new ArrayDeque<>();
   private long bytes;
 
-  BlockCache(MemoryBudget budget) {
+  BlockCache(MemoryBudget budget, DecryptedRows decryptedRows) {
     this.budget = budget;
+    this.decryptedRows = decryptedRows;
+  }
+
+  /** The rows of encrypted files that stay in memory, and so need no blocks here. */
+  public DecryptedRows decryptedRows() {
+    return decryptedRows;
   }
 
   /** One block of a file, little-endian. Read it by absolute positions only. */
@@ -31,6 +39,7 @@ public final class BlockCache {
     private final int number;
     private final ByteBuffer bytes;
     private final IntBuffer ints;
+    private final FloatBuffer floats;
 
     /** Set without a lock: a lost write only evicts the block early. */
     private boolean isReferenced;
@@ -40,6 +49,7 @@ public final class BlockCache {
       this.number = number;
       this.bytes = bytes.order(ByteOrder.LITTLE_ENDIAN);
       this.ints = bytes.asIntBuffer();
+      this.floats = bytes.asFloatBuffer();
     }
 
     /** Its bytes. */
@@ -50,6 +60,11 @@ public final class BlockCache {
     /** The same as 32-bit integers. */
     public IntBuffer ints() {
       return ints;
+    }
+
+    /** The same as float32. */
+    public FloatBuffer floats() {
+      return floats;
     }
   }
 

@@ -5,11 +5,10 @@ package io.vicinal.core.memory;
  *
  * @param floor bytes of heap that no file can stand in for, such as the checksums of older segments
  * @param requested bytes of heap beyond these, for fields with storage {@code memory}
- * @param decrypted bytes of direct memory for the rows of encrypted files, which cannot be mapped
  */
-public record Demand(long floor, long requested, long decrypted) {
+public record Demand(long floor, long requested) {
   /** That of no records. */
-  public static final Demand NONE = new Demand(0, 0, 0);
+  public static final Demand NONE = new Demand(0, 0);
 
   /** Bytes of heap. */
   public long heap() {
@@ -18,13 +17,11 @@ public record Demand(long floor, long requested, long decrypted) {
 
   /** That of these and other records. */
   public Demand plus(Demand other) {
-    return new Demand(
-        floor + other.floor, requested + other.requested, decrypted + other.decrypted);
+    return new Demand(floor + other.floor, requested + other.requested);
   }
 
   /** That of these without some of them. */
   public Demand minus(Demand other) {
-    return new Demand(
-        floor - other.floor, requested - other.requested, decrypted - other.decrypted);
+    return new Demand(floor - other.floor, requested - other.requested);
   }
 }

@@ -23,13 +23,18 @@ public final class MemoryBudget {
   private final Residents residents = new Residents(this);
   private final GrowingSegments growing = new GrowingSegments(this);
   private final LazyIndexes lazyIndexes = new LazyIndexes(this);
-  private final BlockCache blockCache = new BlockCache(this);
+  private final BlockCache blockCache;
   private long data;
   private Demand demand = Demand.NONE;
 
   private MemoryBudget(MemoryLimits limits) {
     this.limits = limits;
     this.shares = MemoryShares.of(limits);
+    this.blockCache =
+        new BlockCache(
+            this,
+            new DecryptedRows(
+                limits.direct() - shares.requests() - shares.growing() - shares.logs()));
   }
 
   /** The budget that databases of this process share unless they are given another. */
@@ -118,7 +123,10 @@ public final class MemoryBudget {
     return blockCache;
   }
 
-  /** What the records of all collections need. New ones are refused beyond the limits below. */
+  /**
+   * What the records of all collections need. New ones are refused beyond the limit of sealed
+   * segments.
+   */
   public synchronized Demand demand() {
     return demand;
   }
@@ -126,27 +134,6 @@ public final class MemoryBudget {
   /** Adds to the {@link #demand}, or takes from it what is negative. */
   public synchronized void addDemand(Demand change) {
     demand = demand.plus(change);
-  }
-
-  /** The most for {@link Demand#decrypted}; that for its heap is the limit of sealed segments. */
-  public long decryptedLimit() {
-    return limits.direct() - shares.requests() - shares.growing();
-  }
-
-  /**
-   * Refuses encrypted rows that would not fit once they are all read.
-   *
-   * @throws VicinalException {@link ErrorCode#OVERLOADED}
-   */
-  public void requireRoomToDecrypt() {
-    long rows = demand().decrypted();
-    if (rows > limits.direct()) {
-      throw new VicinalException(
-          ErrorCode.OVERLOADED,
-          ("no room for %s of rows, which are encrypted and cannot be mapped; give the process"
-                  + " more than %s outside the heap (-XX:MaxDirectMemorySize)")
-              .formatted(describe(rows), describe(limits.direct())));
-    }
   }
 
   /** The bytes that sealed segments may have beside what the other parts hold. */

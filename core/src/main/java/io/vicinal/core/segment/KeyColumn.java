@@ -13,7 +13,6 @@ import java.util.function.IntPredicate;
 public record KeyColumn(IdType type, Rows rows, IntPredicate exists) {
   /** The {@linkplain Keys key} of a row's id. */
   public long key(int row) {
-    int chunk = rows.chunkOf(row);
-    return Keys.of(rows.chunks().get(chunk).ids(), row - rows.start(chunk));
+    return rows.key(row);
   }
 }

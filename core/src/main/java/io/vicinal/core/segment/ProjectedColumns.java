@@ -25,7 +25,8 @@ final class ProjectedColumns {
 
   /** The chunk in a version; its columns are made at their first use. */
   RowChunk chunk(RowMapping mapping) {
-    return chunks.computeIfAbsent(mapping.target(), ref -> chunk.reading(() -> root(mapping)));
+    return chunks.computeIfAbsent(
+        mapping.target(), ref -> chunk.reading(mapping, () -> root(mapping)));
   }
 
   private VectorSchemaRoot root(RowMapping mapping) {

@@ -1,11 +1,13 @@
 package io.vicinal.core.segment;
 
+import io.vicinal.api.RecordId;
 import io.vicinal.arrow.WriteBatches;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.arrow.memory.ArrowBuf;
 import org.apache.arrow.vector.BaseVariableWidthVector;
@@ -21,14 +23,21 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A column of a file is verified before it is first handed out alone. Who reads a few rows takes
  * {@link #columns} instead, and has a {@link RowVerifier} verify these rows.
+ *
+ * <p>Readers of sealed segments {@link #open} a chunk first. An encrypted one that is read without
+ * that stays in memory, whether or not there is room for it.
  */
-public final class RowChunk {
+public final class RowChunk implements AutoCloseable {
   private final int rowCount;
   private final @Nullable StoredBatch stored;
   private final ReferenceCount users;
 
-  /** Makes the columns of a chunk that shows another one's rows in another schema. */
-  private final @Nullable Supplier<VectorSchemaRoot> mapping;
+  /** What it shows, if these are another chunk's rows in another schema. */
+  private final @Nullable View view;
+
+  private record View(RowChunk source, RowMapping mapping, Supplier<VectorSchemaRoot> columns) {}
+
+  private volatile @Nullable CachedColumn cachedIds;
 
   private volatile @Nullable ProjectedColumns projections;
 
@@ -45,15 +54,16 @@ public final class RowChunk {
     this.stored = stored;
     this.root = root;
     this.users = new ReferenceCount(this::free);
-    this.mapping = null;
+    this.view = null;
     this.verified = stored != null && stored.isVerifiedOnUse() ? new ConcurrentHashMap<>() : null;
   }
 
-  private RowChunk(RowChunk source, Supplier<VectorSchemaRoot> mapping) {
+  private RowChunk(View view) {
+    RowChunk source = view.source();
     this.rowCount = source.rowCount;
     this.stored = source.stored;
     this.users = source.users;
-    this.mapping = mapping;
+    this.view = view;
     this.verified = source.verified == null ? null : new ConcurrentHashMap<>();
   }
 
@@ -92,8 +102,63 @@ public final class RowChunk {
   }
 
   /** As {@link #as}, with columns that somebody else makes and frees. */
-  RowChunk reading(Supplier<VectorSchemaRoot> columns) {
-    return new RowChunk(this, columns);
+  RowChunk reading(RowMapping mapping, Supplier<VectorSchemaRoot> columns) {
+    return new RowChunk(new View(this, mapping, columns));
+  }
+
+  /** Whether it can be read as it is. Only encrypted rows for which there is no room cannot. */
+  public boolean isInMemory() {
+    return stored == null || stored.isInMemory();
+  }
+
+  /**
+   * These rows for a user of this chunk to read, who closes the result. That is this chunk if it is
+   * {@linkplain #isInMemory in memory}, and otherwise a copy for one thread, which holds no more
+   * than has been verified.
+   */
+  public RowChunk open() {
+    if (isInMemory()) {
+      if (isPartialCopy()) {
+        retain();
+      }
+      return this;
+    }
+    return view == null
+        ? unloaded(Objects.requireNonNull(stored).partialCopy(), rowCount)
+        : view.source().open().as(view.mapping());
+  }
+
+  /** Ends the reading that {@link #open} began. */
+  @Override
+  public void close() {
+    if (isPartialCopy()) {
+      release();
+    }
+  }
+
+  private boolean isPartialCopy() {
+    return stored != null && stored.isPartial();
+  }
+
+  /** The id of a row; the chunk need not be open. */
+  RecordId id(int row) {
+    if (isInMemory()) {
+      return Keys.id(ids(), row);
+    }
+    CachedColumn ids = cachedIds;
+    if (ids == null) {
+      ids = view == null ? cached(RowChunk::ids) : view.source().cached(RowChunk::ids);
+      cachedIds = ids;
+    }
+    return ids.id(row);
+  }
+
+  /** Reads a stored column of ids or vectors through the block cache. */
+  CachedColumn cached(Function<RowChunk, FieldVector> column) {
+    StoredBatch batch = Objects.requireNonNull(stored).partialCopy();
+    try (RowChunk copy = unloaded(batch, rowCount)) {
+      return CachedColumn.of(batch, column.apply(copy));
+    }
   }
 
   /** Its batch, if the columns are mapped and can be verified. */
@@ -114,8 +179,8 @@ public final class RowChunk {
 
   private synchronized VectorSchemaRoot loadOnce() {
     VectorSchemaRoot loaded = root;
-    if (loaded == null && mapping != null) {
-      loaded = mapping.get();
+    if (loaded == null && view != null) {
+      loaded = view.columns().get();
       root = loaded;
     } else if (loaded == null) {
       StoredBatch batch = Objects.requireNonNull(stored);

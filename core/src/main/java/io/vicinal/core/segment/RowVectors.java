@@ -20,10 +20,7 @@ public final class RowVectors implements VectorSource {
   private final Optional<IntToDoubleFunction> factors;
 
   /** Filled at first use, without a lock: threads that race make equal, immutable columns. */
-  private final @Nullable Column[] columns;
-
-  /** The vectors of a chunk, with their batch if they may be unverified. */
-  private record Column(VectorColumn vectors, ArrowBuf components, @Nullable StoredBatch batch) {}
+  private final @Nullable VectorSource[] columns;
 
   /** The vectors of rows that stay alive while they are read. */
   public RowVectors(Rows rows, VectorField field) {
@@ -35,14 +32,18 @@ public final class RowVectors implements VectorSource {
     this.field = field;
     this.rows = rows;
     this.factors = factors;
-    this.columns = new Column[rows.chunks().size()];
+    this.columns = new VectorSource[rows.chunks().size()];
     this.ordinals =
-        field.nullable()
-            ? VectorOrdinals.EMPTY.append(
-                rows.chunks().stream()
-                    .map(chunk -> chunk.withVerifiedLayout(field.name()))
-                    .toList())
-            : VectorOrdinals.complete(rows.count());
+        field.nullable() ? readOrdinals(rows, field) : VectorOrdinals.complete(rows.count());
+  }
+
+  private static VectorOrdinals readOrdinals(Rows rows, VectorField field) {
+    try (OpenChunks chunks = new OpenChunks()) {
+      return VectorOrdinals.EMPTY.append(
+          rows.chunks().stream()
+              .map(chunk -> chunks.open(chunk).withVerifiedLayout(field.name()))
+              .toList());
+    }
   }
 
   /** The number of vectors. */
@@ -72,27 +73,32 @@ public final class RowVectors implements VectorSource {
     assert rows.isInUse() : "rows are read that nobody uses";
     int row = ordinals.row(ordinal);
     int chunk = rows.chunkOf(row);
-    int inChunk = row - rows.start(chunk);
-    Column column = columns[chunk];
+    VectorSource column = columns[chunk];
     if (column == null) {
       column = open(rows.chunks().get(chunk));
       columns[chunk] = column;
     }
-    if (column.batch() != null) {
-      long start = (long) column.vectors().start(inChunk) * Float.BYTES;
-      column
-          .batch()
-          .verifyOnce(column.components(), start, start + (long) field.dimension() * Float.BYTES);
-    }
-    column.vectors().read(inChunk, into, offset);
+    column.read(row - rows.start(chunk), into, offset);
   }
 
-  private Column open(RowChunk chunk) {
+  /** The vectors of a chunk, by their rows in it. */
+  private VectorSource open(RowChunk chunk) {
+    int dimension = field.dimension();
+    if (!chunk.isInMemory()) {
+      CachedColumn cached = chunk.cached(copy -> copy.unverified(field.name()));
+      return (row, into, offset) -> cached.readVector(row, dimension, into, offset);
+    }
     FieldVector lists = chunk.withVerifiedLayout(field.name());
+    VectorColumn vectors = VectorColumn.of(lists, field);
     StoredBatch batch = chunk.mapped();
-    return new Column(
-        VectorColumn.of(lists, field),
-        VectorColumn.components(lists).getDataBuffer(),
-        batch != null && batch.isVerifiedOnUse() ? batch : null);
+    if (batch == null || !batch.isVerifiedOnUse()) {
+      return vectors::read;
+    }
+    ArrowBuf components = VectorColumn.components(lists).getDataBuffer();
+    return (row, into, offset) -> {
+      long start = (long) vectors.start(row) * Float.BYTES;
+      batch.verifyOnce(components, start, start + (long) dimension * Float.BYTES);
+      vectors.read(row, into, offset);
+    };
   }
 }

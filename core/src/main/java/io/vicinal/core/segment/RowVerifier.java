@@ -41,7 +41,7 @@ public final class RowVerifier {
   public void verify(RowChunk chunk, List<Field> columns, int from, int to) {
     StoredBatch batch = chunk.mapped();
     if (batch != null) {
-      ChunkCheck check = chunks.computeIfAbsent(batch, ChunkCheck::new);
+      ChunkCheck check = check(batch);
       check.values(chunk.ids(), from, to);
       columns.forEach(column -> check.values(chunk.unverified(column.getName()), from, to));
     }
@@ -53,7 +53,7 @@ public final class RowVerifier {
     if (batch == null) {
       return row -> {};
     }
-    ChunkCheck check = chunks.computeIfAbsent(batch, ChunkCheck::new);
+    ChunkCheck check = check(batch);
     List<FieldVector> columns = names.stream().map(chunk::unverified).toList();
     BitSet runs = new BitSet();
     return row -> {
@@ -64,6 +64,13 @@ public final class RowVerifier {
         runs.set(run);
       }
     };
+  }
+
+  /** A partial copy knows itself what it has read. */
+  private ChunkCheck check(StoredBatch batch) {
+    return batch.isPartial()
+        ? new ChunkCheck(batch)
+        : chunks.computeIfAbsent(batch, ChunkCheck::new);
   }
 
   /** Follows Arrow's layout from rows to bytes. Offsets are verified before they are used. */

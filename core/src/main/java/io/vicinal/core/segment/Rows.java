@@ -1,5 +1,6 @@
 package io.vicinal.core.segment;
 
+import io.vicinal.api.RecordId;
 import io.vicinal.api.internal.schema.SchemaRef;
 import java.util.Arrays;
 import java.util.List;
@@ -105,6 +106,41 @@ public final class Rows {
   /** The first row of a chunk. */
   public int start(int chunk) {
     return starts[chunk];
+  }
+
+  /** The id of a row. */
+  public RecordId id(int row) {
+    int chunk = chunkOf(row);
+    return chunks.get(chunk).id(row - starts[chunk]);
+  }
+
+  /** The {@linkplain Keys key} of a row's id. */
+  long key(int row) {
+    int chunk = chunkOf(row);
+    return chunks.get(chunk).isInMemory()
+        ? Keys.of(chunks.get(chunk).ids(), row - starts[chunk])
+        : Keys.of(id(row));
+  }
+
+  /** Whether a row has that id. */
+  public boolean holds(int row, RecordId id) {
+    int chunk = chunkOf(row);
+    return chunks.get(chunk).isInMemory()
+        ? Keys.holds(chunks.get(chunk).ids(), row - starts[chunk], id)
+        : id(row).equals(id);
+  }
+
+  /** Compares the ids of two rows. */
+  public int compareIds(int row, int other) {
+    int chunk = chunkOf(row);
+    int otherChunk = chunkOf(other);
+    return chunks.get(chunk).isInMemory() && chunks.get(otherChunk).isInMemory()
+        ? Keys.compare(
+            chunks.get(chunk).ids(),
+            row - starts[chunk],
+            chunks.get(otherChunk).ids(),
+            other - starts[otherChunk])
+        : id(row).compareTo(id(other));
   }
 
   /** Adds a user. */

@@ -10,6 +10,7 @@ import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.MappedRegion;
 import io.vicinal.core.io.ReadableFile;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.memory.DecryptedRows;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -91,11 +92,12 @@ final class RowsFile {
       BlockFile file,
       List<Integer> batchRows,
       CollectionSchema collection,
-      BufferAllocator allocator) {
+      BufferAllocator allocator,
+      DecryptedRows room) {
     ArrowFooter footer = footer(file);
     StoredBatch.Source source =
         new StoredBatch.Source(
-            file, stored(file, footer, collection), SegmentSchema.of(collection), allocator);
+            file, stored(file, footer, collection), SegmentSchema.of(collection), allocator, room);
     List<ArrowBlock> blocks = footer.getRecordBatches();
     require(
         file,
@@ -109,10 +111,14 @@ final class RowsFile {
         MappedRegion mapping =
             mappable == null ? null : mappable.map(block.getOffset(), StoredBatch.length(block));
         StoredBatch batch = new StoredBatch(source, block, mapping);
-        chunks.add(
-            file.wasReadWhole()
-                ? RowChunk.loaded(batch)
-                : RowChunk.unloaded(batch, batchRows.get(chunks.size())));
+        if (!file.wasReadWhole()) {
+          chunks.add(RowChunk.unloaded(batch, batchRows.get(chunks.size())));
+        } else {
+          chunks.add(
+              batch.isInMemory()
+                  ? RowChunk.loaded(batch)
+                  : RowChunk.unloaded(batch, batch.readRowCount()));
+        }
       }
       return chunks;
     } catch (RuntimeException | Error e) {

@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.arrow.memory.BufferAllocator;
-import org.apache.arrow.vector.FieldVector;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -215,8 +214,7 @@ public final class SealedSegment implements Segment {
       requested += index.isRequired() ? index.bytes(index.highest()) - least : 0;
     }
     double live = liveRows / (double) Math.max(1, rows.count());
-    return new Demand(
-        floor, (long) (live * requested), files.directory().mapsFiles() ? 0 : rowBytes());
+    return new Demand(floor, (long) (live * requested));
   }
 
   /** Tells a listener of the damage that reads find from now on, and throws what it returns. */
@@ -247,7 +245,7 @@ public final class SealedSegment implements Segment {
     return rows;
   }
 
-  /** Bytes of the file with the rows: mapped, or in memory where files are encrypted. */
+  /** Bytes of the file with the rows. */
   public long rowBytes() {
     return descriptor.checksum(RowsFile.FILE).length();
   }
@@ -327,7 +325,7 @@ public final class SealedSegment implements Segment {
     int entry = keys.first(Keys.of(recordId));
     while (entry >= 0) {
       int row = keys.row(entry);
-      if (files.schema().idType() == IdType.INT64 || holds(row, recordId)) {
+      if (files.schema().idType() == IdType.INT64 || rows.holds(row, recordId)) {
         return row;
       }
       // Two ids have one hash, or this one is damaged: a write would then miss its record.
@@ -340,18 +338,13 @@ public final class SealedSegment implements Segment {
   private void verifyId(int row) {
     int chunk = rows.chunkOf(row);
     int inChunk = row - rows.start(chunk);
-    new RowVerifier().verify(rows.chunks().get(chunk), List.of(), inChunk, inChunk + 1);
+    try (RowChunk open = rows.chunks().get(chunk).open()) {
+      new RowVerifier().verify(open, List.of(), inChunk, inChunk + 1);
+    }
   }
 
   @Override
   public void release() {
     rows.release();
-  }
-
-  /** Whether a row has that id. */
-  public boolean holds(int row, RecordId recordId) {
-    int chunk = rows.chunkOf(row);
-    FieldVector ids = rows.chunks().get(chunk).ids();
-    return Keys.holds(ids, row - rows.start(chunk), recordId);
   }
 }

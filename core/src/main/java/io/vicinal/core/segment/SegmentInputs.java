@@ -7,6 +7,7 @@ import io.vicinal.core.io.BlockFile;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.memory.BlockCache;
+import io.vicinal.core.memory.DecryptedRows;
 import io.vicinal.core.memory.MemoryBudget;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ final class SegmentInputs implements AutoCloseable {
   private final SegmentDescriptor descriptor;
   private final Set<String> stored;
   private final BlockCache cache;
+  private final DecryptedRows room;
   private final Map<String, BlockFile> files = new ConcurrentHashMap<>();
   private volatile Function<DamagedFileException, VicinalException> report = damage -> damage;
 
@@ -31,23 +33,39 @@ final class SegmentInputs implements AutoCloseable {
       StorageDirectory directory,
       SegmentDescriptor descriptor,
       Set<String> stored,
-      BlockCache cache) {
+      BlockCache cache,
+      DecryptedRows room) {
     this.directory = directory;
     this.descriptor = descriptor;
     this.stored = stored;
     this.cache = cache;
+    this.room = room;
   }
 
   /** Opens files by their stored checksums, where they have some. */
   static SegmentInputs byRange(SegmentFiles segment, BlockCache cache) {
     return new SegmentInputs(
-        segment.directory(), segment.descriptor(), segment.descriptor().files().keySet(), cache);
+        segment.directory(),
+        segment.descriptor(),
+        segment.descriptor().files().keySet(),
+        cache,
+        cache.decryptedRows());
   }
 
-  /** Reads every file whole when it is opened. */
+  /** Reads every file whole when it is opened, for a reader that goes through the rows once. */
   static SegmentInputs whole(SegmentFiles segment) {
     return new SegmentInputs(
-        segment.directory(), segment.descriptor(), Set.of(), MemoryBudget.shared().blockCache());
+        segment.directory(),
+        segment.descriptor(),
+        Set.of(),
+        MemoryBudget.shared().blockCache(),
+        new DecryptedRows(0));
+  }
+
+  /** Reads every file whole when it is opened, for a reader that builds indexes of the rows. */
+  static SegmentInputs whole(SegmentFiles segment, BlockCache cache) {
+    return new SegmentInputs(
+        segment.directory(), segment.descriptor(), Set.of(), cache, cache.decryptedRows());
   }
 
   /**
@@ -76,7 +94,7 @@ final class SegmentInputs implements AutoCloseable {
       List<Integer> batchRows =
           descriptor.layout().map(SegmentDescriptor.Layout::batchRows).orElse(List.of());
       return Rows.stored(
-          RowsFile.open(directory, file(RowsFile.FILE), batchRows, schema, allocator), this);
+          RowsFile.open(directory, file(RowsFile.FILE), batchRows, schema, allocator, room), this);
     } catch (RuntimeException | Error e) {
       close();
       throw e;

@@ -188,7 +188,7 @@ public final class SegmentWriter {
     Rows openRows() {
       SegmentFiles files =
           new SegmentFiles(directory, describe(0, 0, new SequenceRange(0, 0)), version);
-      return SegmentInputs.whole(files).rows(schema, allocator);
+      return SegmentInputs.whole(files, cache).rows(schema, allocator);
     }
 
     SegmentDescriptor describe(int rows, int keyCount, SequenceRange sequences) {

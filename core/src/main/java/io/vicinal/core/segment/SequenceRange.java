@@ -13,10 +13,13 @@ public record SequenceRange(long first, long last) {
     long first = Long.MAX_VALUE;
     long last = 0;
     for (RowChunk chunk : rows.chunks()) {
-      BigIntVector numbers = SegmentSchema.sequenceNumbers(chunk.columns());
-      for (int i = 0; i < chunk.rowCount(); i++) {
-        first = Math.min(first, numbers.get(i));
-        last = Math.max(last, numbers.get(i));
+      try (RowChunk open = chunk.open()) {
+        BigIntVector numbers =
+            (BigIntVector) open.column(SegmentSchema.sequenceNumbers(open.columns()).getName());
+        for (int i = 0; i < chunk.rowCount(); i++) {
+          first = Math.min(first, numbers.get(i));
+          last = Math.max(last, numbers.get(i));
+        }
       }
     }
     return new SequenceRange(first, last);

@@ -16,8 +16,9 @@ public final class SparseColumn {
         rows.count(),
         consumer -> {
           for (int chunk = 0; chunk < rows.chunks().size(); chunk++) {
-            FieldVector column = rows.chunks().get(chunk).column(field.name());
-            of(column, rows.start(chunk)).forEach(consumer);
+            try (RowChunk open = rows.chunks().get(chunk).open()) {
+              of(open.column(field.name()), rows.start(chunk)).forEach(consumer);
+            }
           }
         });
   }

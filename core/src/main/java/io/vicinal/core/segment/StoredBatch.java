@@ -6,6 +6,7 @@ import io.vicinal.arrow.NullColumns;
 import io.vicinal.core.io.BlockFile;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.MappedRegion;
+import io.vicinal.core.memory.DecryptedRows;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -32,7 +33,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Loads one record batch of a {@link RowsFile}, and verifies ranges of its buffers. Its columns lie
  * in a mapping of their own, which ends after the last user of their buffers. Where the file cannot
- * be mapped, they lie in a verified copy. Thread safe.
+ * be mapped, they lie in a verified copy if there is room for it. Otherwise each reader has a
+ * {@link PartialCopy}, which is filled where a mapping would be verified. Thread safe, but for such
+ * a copy.
  */
 final class StoredBatch {
   private static final int CONTINUATION = -1;
@@ -49,20 +52,31 @@ final class StoredBatch {
   private @Nullable MappedRegion mapping;
 
   private final long address;
+  private final @Nullable PartialCopy partial;
+
+  /** Whether its copy is counted among the {@link DecryptedRows}. */
+  private volatile boolean isKept;
 
   /**
    * What the batches of a file have in common.
    *
    * @param stored the columns in the file
    * @param wanted these, and the columns that the collection has got since
+   * @param room for copies, if the file cannot be mapped
    */
-  record Source(BlockFile file, Schema stored, Schema wanted, BufferAllocator allocator) {}
+  record Source(
+      BlockFile file,
+      Schema stored,
+      Schema wanted,
+      BufferAllocator allocator,
+      DecryptedRows room) {}
 
   /** A batch that takes over its mapping, if it has one. */
   StoredBatch(Source source, ArrowBlock block, @Nullable MappedRegion mapping) {
     this.source = source;
     this.block = block;
     this.mapping = mapping;
+    this.partial = mapping instanceof PartialCopy copy ? copy : null;
     this.address = mapping == null ? 0 : MemoryUtil.getByteBufferAddress(mapping.buffer());
   }
 
@@ -70,19 +84,53 @@ final class StoredBatch {
     return Math.toIntExact(block.getMetadataLength() + block.getBodyLength());
   }
 
-  /** Whether its columns show the file as it is now, and need verifying. */
+  BlockFile file() {
+    return source.file();
+  }
+
+  /** The number of rows, by the header of the batch. */
+  int readRowCount() {
+    return Math.toIntExact(((RecordBatch) readHeader().header(new RecordBatch())).length());
+  }
+
+  /** Whether its columns lie in a mapping or a partial copy, and so need verifying. */
   boolean isMapped() {
-    return source.file().isMapped();
+    return partial != null || source.file().isMapped();
+  }
+
+  /** Whether it is one reader's partial copy. */
+  boolean isPartial() {
+    return partial != null;
+  }
+
+  /** Whether readers can use it as it is; it takes the room for a whole copy if it needs one. */
+  boolean isInMemory() {
+    return isMapped() || isKept || (source.room().room() >= length(block) && tryKeep());
+  }
+
+  private synchronized boolean tryKeep() {
+    if (!isKept && source.room().tryKeep(length(block))) {
+      isKept = true;
+    }
+    return isKept;
+  }
+
+  /** The same batch for one reader, who closes it. */
+  StoredBatch partialCopy() {
+    return new StoredBatch(
+        source, block, new PartialCopy(source.file(), block.getOffset(), length(block)));
   }
 
   /** Whether its columns may have bytes that were never verified. */
   boolean isVerifiedOnUse() {
-    return isMapped() && !source.file().wasReadWhole();
+    return partial != null || (isMapped() && !source.file().wasReadWhole());
   }
 
   /** Verifies the bytes {@code from} to {@code to − 1} of a buffer, as {@link BlockFile#verify}. */
   void verify(ArrowBuf buffer, long from, long to, BitSet seen) {
-    if (holds(buffer, from, to)) {
+    if (partial != null) {
+      verifyOnce(buffer, from, to);
+    } else if (holds(buffer, from, to)) {
       source.file().verify(position(buffer) + from, position(buffer) + to, seen);
     }
   }
@@ -90,7 +138,15 @@ final class StoredBatch {
   /** The same, as {@link BlockFile#verifyOnce}. */
   void verifyOnce(ArrowBuf buffer, long from, long to) {
     if (holds(buffer, from, to)) {
-      source.file().verifyOnce(position(buffer) + from, position(buffer) + to);
+      verifyOnce(position(buffer) + from, position(buffer) + to);
+    }
+  }
+
+  private void verifyOnce(long from, long to) {
+    if (partial != null) {
+      partial.fill(from, to);
+    } else {
+      source.file().verifyOnce(from, to);
     }
   }
 
@@ -100,7 +156,8 @@ final class StoredBatch {
     return from < to && start >= 0 && start + to <= length(block);
   }
 
-  private long position(ArrowBuf buffer) {
+  /** Where a buffer of its mapped columns is in the file. */
+  long position(ArrowBuf buffer) {
     return block.getOffset() + buffer.memoryAddress() - address;
   }
 
@@ -109,6 +166,10 @@ final class StoredBatch {
     BlockFile file = source.file();
     Message message = readHeader();
     if (!isMapped()) {
+      if (!isKept) {
+        isKept = true;
+        source.room().add(length(block));
+      }
       return completed(load(message, file.map(block.getOffset(), length(block))));
     }
     RecordBatch header = (RecordBatch) message.header(new RecordBatch());
@@ -116,7 +177,7 @@ final class StoredBatch {
     for (int i = 0; isVerifiedOnUse() && i < header.buffersLength(); i++) {
       long start = body + header.buffers(i).offset();
       long end = start + header.buffers(i).length();
-      file.verifyOnce(Math.max(start, end - BUFFER_TAIL), end);
+      verifyOnce(Math.max(start, end - BUFFER_TAIL), end);
     }
     MappedRegion region = mapping;
     if (region == null) {
@@ -129,7 +190,12 @@ final class StoredBatch {
   private Message readHeader() {
     ByteBuffer bytes =
         ByteBuffer.allocate(block.getMetadataLength()).order(ByteOrder.LITTLE_ENDIAN);
-    source.file().read(block.getOffset(), bytes);
+    if (partial != null) {
+      partial.fill(block.getOffset(), block.getOffset() + bytes.capacity());
+      bytes.put(0, partial.buffer(), 0, bytes.capacity());
+    } else {
+      source.file().read(block.getOffset(), bytes);
+    }
     int prefix = bytes.getInt(0) == CONTINUATION ? 2 * Integer.BYTES : Integer.BYTES;
     Message message = Message.getRootAsMessage(bytes.slice(prefix, bytes.capacity() - prefix));
     if (message.headerType() != MessageHeader.RecordBatch) {
@@ -188,8 +254,11 @@ final class StoredBatch {
     }
   }
 
-  /** Ends the mapping of a batch that was never loaded. */
+  /** Ends the mapping of a batch that was never loaded, and gives its room back. */
   synchronized void close() {
+    if (isKept) {
+      source.room().add(-length(block));
+    }
     if (mapping != null) {
       mapping.close();
     }

@@ -8,6 +8,7 @@ import io.vicinal.core.engine.ChunkLimits;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.view.StoredRow;
 import io.vicinal.core.engine.write.ChangeColumn;
+import io.vicinal.core.segment.OpenChunks;
 import io.vicinal.core.segment.RowVerifier;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -22,7 +23,7 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  * imported after an export. It adds up sizes and copies no value; conditions and versions are taken
  * to be met. For one thread, for one batch.
  */
-final class PatchLimit {
+final class PatchLimit implements AutoCloseable {
 
   /** Leaves room for Arrow's metadata in a message of 64 MiB. */
   private static final long MAX_RECORD_BYTES = 63L << 20;
@@ -30,6 +31,7 @@ final class PatchLimit {
   private final List<String> columns;
   private final List<SegmentView> segments;
   private final RowVerifier verifier = new RowVerifier();
+  private final OpenChunks chunks = new OpenChunks();
 
   /** The bytes in each column after earlier rows of the batch; empty after a delete. */
   private final Map<RecordId, Optional<long[]>> changed = new HashMap<>();
@@ -60,8 +62,10 @@ final class PatchLimit {
   }
 
   private Optional<long[]> present(RecordId id) {
+    chunks.trim();
     return changed.computeIfAbsent(
-        id, each -> StoredRow.find(segments, each).map(row -> sizes(row.verified(verifier))));
+        id,
+        each -> StoredRow.find(segments, each, chunks).map(row -> sizes(row.verified(verifier))));
   }
 
   private long[] patched(long[] before, StoredRow patch) {
@@ -90,5 +94,10 @@ final class PatchLimit {
 
   private static long size(StoredRow row, String column) {
     return ChunkLimits.bytes(row.columns().getVector(column), row.row(), row.row() + 1);
+  }
+
+  @Override
+  public void close() {
+    chunks.close();
   }
 }

@@ -125,9 +125,10 @@ public final class WriteAdmission {
         batch.transaction().filter(view.transactions().writers()::haveCommitted).isPresent();
     if (!isReplay) {
       SchemaVersion newer = schemas.version(Math.max(batch.schemaId(), view.schema().id()));
-      try (MappedBatches mapped = new MappedBatches(schemas, newer, state.allocator())) {
-        new PatchLimit(newer.schema().fieldNames(), view.as(newer).segments())
-            .check(mapped.map(batch).changes());
+      try (MappedBatches mapped = new MappedBatches(schemas, newer, state.allocator());
+          PatchLimit limit =
+              new PatchLimit(newer.schema().fieldNames(), view.as(newer).segments())) {
+        limit.check(mapped.map(batch).changes());
       }
     }
   }

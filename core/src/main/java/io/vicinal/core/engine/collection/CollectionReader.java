@@ -49,9 +49,11 @@ import io.vicinal.core.engine.search.NearestSearch;
 import io.vicinal.core.engine.search.ShardSearcher;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
+import io.vicinal.core.engine.view.StoredRow;
 import io.vicinal.core.filter.FilterPlanner;
 import io.vicinal.core.filter.RowFilter;
 import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.segment.OpenChunks;
 import io.vicinal.core.segment.RowVerifier;
 import io.vicinal.core.transaction.Writers;
 import java.util.ArrayList;
@@ -205,9 +207,12 @@ public final class CollectionReader implements ShardReader {
     RecordReader reader = reader(projection);
     List<VectorRecord> records = new ArrayList<>();
     RowVerifier verifier = new RowVerifier();
-    try (EngineView view = acquire()) {
+    try (EngineView view = acquire();
+        OpenChunks chunks = new OpenChunks()) {
       for (RecordId id : ids) {
-        view.find(id).ifPresent(row -> records.add(reader.read(row, verifier)));
+        chunks.trim();
+        StoredRow.find(view.segments(), id, chunks)
+            .ifPresent(row -> records.add(reader.read(row, verifier)));
       }
     }
     return records;
@@ -246,12 +251,13 @@ public final class CollectionReader implements ShardReader {
       if (filter.isEmpty()) {
         return view.liveRows();
       }
-      RowSelection matches = select(view, ScanRequest.ALL.where(filter.get()), bind(filter));
-      long count = 0;
-      while (matches.next()) {
-        count += matches.rows().cardinality();
+      try (RowSelection matches = select(view, ScanRequest.ALL.where(filter.get()), bind(filter))) {
+        long count = 0;
+        while (matches.next()) {
+          count += matches.rows().cardinality();
+        }
+        return count;
       }
-      return count;
     }
   }
 

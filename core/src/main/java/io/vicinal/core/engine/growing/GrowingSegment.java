@@ -147,7 +147,7 @@ public final class GrowingSegment implements Segment {
   public int find(RecordId recordId, Rows visible) {
     for (int row = keys.newest(Keys.of(recordId)); row >= 0; row = keys.previous(row)) {
       if (row < visible.count()
-          && (schema.idType() == IdType.INT64 || holds(visible, row, recordId))) {
+          && (schema.idType() == IdType.INT64 || visible.holds(row, recordId))) {
         return row;
       }
     }
@@ -263,11 +263,5 @@ public final class GrowingSegment implements Segment {
       tier++;
     }
     return tier;
-  }
-
-  private static boolean holds(Rows rows, int row, RecordId recordId) {
-    int chunk = rows.chunkOf(row);
-    FieldVector ids = rows.chunks().get(chunk).ids();
-    return Keys.holds(ids, row - rows.start(chunk), recordId);
   }
 }

@@ -71,7 +71,7 @@ public final class MemoryAccount {
         total = total.plus(sealed.demand(view.liveRows()));
       } else if (view.rows().count() > 0) {
         bytes += ((GrowingSegment) view.segment()).bytes();
-        total = total.plus(new Demand(0, requested(view.liveRows()), 0));
+        total = total.plus(new Demand(0, requested(view.liveRows())));
       }
     }
     growing.set(bytes);
@@ -98,12 +98,6 @@ public final class MemoryAccount {
           "vector field '%s' has storage 'memory', and such fields take %s"
               .formatted(fields.get(0).name(), share(all.heap(), limit)),
           "change its storage to 'auto', delete records, or " + budget.moreMemory());
-    }
-    if (all.decrypted() > budget.decryptedLimit()) {
-      return refusal(
-          "encrypted files cannot be mapped, and their rows take "
-              + share(all.decrypted(), budget.decryptedLimit()),
-          "delete records, or give the process more direct memory (-XX:MaxDirectMemorySize)");
     }
     long unsealed = budget.used(MemoryPart.GROWING);
     if (unsealed / 2 > budget.limit(MemoryPart.GROWING) && !budget.growing().makeRoom()) {

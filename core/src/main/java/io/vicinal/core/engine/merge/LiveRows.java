@@ -34,7 +34,12 @@ final class LiveRows implements Iterator<RowChunk>, AutoCloseable {
     this.limits = limits;
     this.allocator = allocator;
     this.selection = RowSelection.of(sources, Optional.empty(), OptionalLong.empty());
-    this.row = selection.nextVerified(columns.getFields()) ? selection.rows().nextSetBit(0) : -1;
+    try {
+      this.row = selection.nextVerified(columns.getFields()) ? selection.rows().nextSetBit(0) : -1;
+    } catch (RuntimeException | Error e) {
+      selection.close();
+      throw e;
+    }
   }
 
   @Override
@@ -47,7 +52,7 @@ final class LiveRows implements Iterator<RowChunk>, AutoCloseable {
     if (!hasNext()) {
       throw new NoSuchElementException("no more rows");
     }
-    close();
+    releaseLast();
     try (ChunkBuilder builder = ChunkBuilder.create(columns, limits.rows(), allocator)) {
       long bytes = 0;
       while (row >= 0) {
@@ -69,9 +74,13 @@ final class LiveRows implements Iterator<RowChunk>, AutoCloseable {
     }
   }
 
-  /** Frees the chunk that was handed out last. */
   @Override
   public void close() {
+    releaseLast();
+    selection.close();
+  }
+
+  private void releaseLast() {
     if (handedOut != null) {
       handedOut.release();
       handedOut = null;

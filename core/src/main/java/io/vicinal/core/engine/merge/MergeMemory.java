@@ -170,7 +170,7 @@ final class MergeMemory {
       double live = source.liveRows() / (double) source.rows().count();
       rowBytes += (long) (live * segment.rowBytes());
       long postings = SealedPostings.bytesToBuild(segment.postingBytes());
-      bytes += (long) (live * (postings + segment.demand(0).decrypted()));
+      bytes += (long) (live * postings);
     }
     for (VectorField field : schema.vectorFields()) {
       bytes += mergeBytes(field, rows, quantized ? BuildMemory.MAPPED : BuildMemory.FRUGAL);

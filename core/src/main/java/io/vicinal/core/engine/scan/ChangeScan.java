@@ -64,6 +64,7 @@ public final class ChangeScan implements BatchScan {
   @Override
   public boolean loadNext() {
     root.clear();
+    difference.forgetTaken();
     List<Change> changes = closed ? List.of() : takeBatch();
     if (changes.isEmpty()) {
       return !closed && !difference.isExhausted();
@@ -81,6 +82,7 @@ public final class ChangeScan implements BatchScan {
     if (!closed) {
       closed = true;
       root.close();
+      difference.close();
       views.forEach(EngineView::close);
     }
   }

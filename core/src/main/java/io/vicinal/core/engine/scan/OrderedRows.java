@@ -15,6 +15,7 @@ import io.vicinal.core.filter.FilterPlanner;
 import io.vicinal.core.filter.RowFilter;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.segment.KeyIndex;
+import io.vicinal.core.segment.OpenChunks;
 import io.vicinal.core.segment.RowChunk;
 import io.vicinal.core.segment.RowVerifier;
 import io.vicinal.core.segment.Rows;
@@ -26,6 +27,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.PrimitiveIterator;
 import java.util.PriorityQueue;
@@ -38,7 +40,8 @@ import java.util.stream.IntStream;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Returns the rows of a view in the order of an ordered scan. For one thread at a time.
+ * Returns the rows of a view in the order of an ordered scan. A row can be read until the next
+ * call. For one thread at a time.
  *
  * <p>It merges the sorted runs of the segments from the scan's position on, and only as far as it
  * is read. A page therefore costs as much as the rows between its first record and its last. The
@@ -60,12 +63,14 @@ public final class OrderedRows implements Iterator<StoredRow> {
 
   private final OrderedScan scan;
   private final Optional<FilterPlanner> filter;
-  private final TopN<StoredRow> found;
+  private final TopN<Place> found;
+  private final OpenChunks chunks = new OpenChunks();
   private final Queue<Run> runs =
       new PriorityQueue<>((a, b) -> Arrays.compareUnsigned(a.bound, b.bound));
   private final Map<RowChunk, IntPredicate> tests = new HashMap<>();
   private final Map<RowChunk, IntConsumer> keyChecks = new HashMap<>();
   private final RequestMeter meter = RequestMeter.current();
+  private final RequestMeter ofTests = meter.part();
   private int visited;
 
   private OrderedRows(OrderedScan scan, Optional<FilterPlanner> filter) {
@@ -87,14 +92,19 @@ public final class OrderedRows implements Iterator<StoredRow> {
       MemoryBudget budget) {
     OrderedRows ordered = new OrderedRows(scan, filter);
     double share = (double) scan.limit() / Math.max(1, view.liveRows());
-    for (SegmentView segment : view.segments()) {
-      ids.map(segment::live)
-          .or(() -> ordered.fewMatches(segment, share))
-          .ifPresentOrElse(
-              rows -> ordered.visit(segment, rows.stream()),
-              () -> ordered.add(segment, ordered.seek(segment, budget)));
+    try {
+      for (SegmentView segment : view.segments()) {
+        ids.map(segment::live)
+            .or(() -> ordered.fewMatches(segment, share))
+            .ifPresentOrElse(
+                rows -> ordered.visit(segment, rows.stream()),
+                () -> ordered.add(segment, ordered.seek(segment, budget)));
+      }
+      return ordered;
+    } catch (RuntimeException | Error e) {
+      ordered.end();
+      throw e;
     }
-    return ordered;
   }
 
   /**
@@ -157,13 +167,31 @@ public final class OrderedRows implements Iterator<StoredRow> {
     if (++visited % ROWS_BETWEEN_CHECKS == 0) {
       meter.requireWanted();
     }
-    if (view.isLive(row) && (filter.isEmpty() || passes(view.rows(), row))) {
-      StoredRow stored = StoredRow.of(view.rows(), row);
+    if (!view.isLive(row)) {
+      return;
+    }
+    StoredRow stored = open(view.rows(), row);
+    if (filter.isEmpty() || passes(stored)) {
       byte[] key = sortKey(stored);
       if (scan.includes(key) && found.admits(key)) {
-        found.add(key, stored, 0);
+        found.add(key, new Place(view.rows(), row), 0);
       }
     }
+  }
+
+  /** A row that can be read until the next one is opened. */
+  private StoredRow open(Rows rows, int row) {
+    if (chunks.isFull()) {
+      closeChunks();
+    }
+    return StoredRow.of(rows, row, chunks);
+  }
+
+  private void closeChunks() {
+    tests.clear();
+    keyChecks.clear();
+    ofTests.clear();
+    chunks.close();
   }
 
   /** Verifies the values that it reads: a damaged key would take its row out of the order. */
@@ -179,16 +207,15 @@ public final class OrderedRows implements Iterator<StoredRow> {
     return new RowVerifier().ofColumns(chunk, names);
   }
 
-  private boolean passes(Rows rows, int row) {
-    int chunk = rows.chunkOf(row);
+  private boolean passes(StoredRow row) {
     return tests
-        .computeIfAbsent(rows.chunks().get(chunk), this::compile)
-        .test(row - rows.start(chunk));
+        .computeIfAbsent(Objects.requireNonNull(row.chunk()), this::compile)
+        .test(row.row());
   }
 
   private IntPredicate compile(RowChunk chunk) {
     RowFilter condition = filter.orElseThrow().filter();
-    meter.take(Math.min(MOST_TEST_BYTES, condition.memoryBytes()));
+    ofTests.take(Math.min(MOST_TEST_BYTES, condition.memoryBytes()));
     IntPredicate test = meter.call(() -> condition.on(chunk));
     if (condition.memoryBytes() <= MOST_TEST_BYTES) {
       return test;
@@ -213,13 +240,18 @@ public final class OrderedRows implements Iterator<StoredRow> {
     if (!hasNext()) {
       throw new NoSuchElementException("the scan has ended");
     }
-    return found.take();
+    Place next = found.take();
+    return open(next.rows(), next.row());
   }
 
   /** Ends the rows, after which the view is not read. */
   void end() {
     found.clear();
+    closeChunks();
+    ofTests.close();
   }
+
+  private record Place(Rows rows, int row) {}
 
   /** The sorted runs of a segment, and the row from which on none is in them. */
   private record Runs(List<PrimitiveIterator.OfInt> runs, int endRow) {}
@@ -236,7 +268,7 @@ public final class OrderedRows implements Iterator<StoredRow> {
     }
 
     byte[] of(int row) {
-      return sortKey(StoredRow.of(view.rows(), row));
+      return sortKey(open(view.rows(), row));
     }
 
     @Override

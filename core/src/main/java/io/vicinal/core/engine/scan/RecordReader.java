@@ -14,11 +14,14 @@ import org.apache.arrow.vector.types.pojo.Field;
 public record RecordReader(RecordBatches batches) {
   /** Reads the hit of a search, and verifies it unless only its id is wanted. */
   public VectorRecord read(Rows rows, int row) {
-    if (columns().size() > 1) {
-      return read(StoredRow.of(rows, row), new RowVerifier());
+    int index = rows.chunkOf(row);
+    int inChunk = row - rows.start(index);
+    try (RowChunk chunk = rows.chunks().get(index).open()) {
+      if (columns().size() > 1) {
+        new RowVerifier().verify(chunk, columns(), inChunk, inChunk + 1);
+      }
+      return read(chunk, inChunk);
     }
-    int chunk = rows.chunkOf(row);
-    return read(rows.chunks().get(chunk), row - rows.start(chunk));
   }
 
   /** The columns that it reads. */

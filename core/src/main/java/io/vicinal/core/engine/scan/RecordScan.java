@@ -19,7 +19,12 @@ public final class RecordScan implements RecordCursor {
     this.view = view;
     this.selection = selection;
     this.reader = reader;
-    advance();
+    try {
+      advance();
+    } catch (RuntimeException | Error e) {
+      selection.close();
+      throw e;
+    }
   }
 
   @Override
@@ -41,6 +46,7 @@ public final class RecordScan implements RecordCursor {
   public void close() {
     if (!closed) {
       closed = true;
+      selection.close();
       view.close();
     }
   }

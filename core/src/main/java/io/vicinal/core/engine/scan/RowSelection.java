@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /** Selects the rows of a view that a scan returns, chunk by chunk. For one thread. */
-public final class RowSelection {
+public final class RowSelection implements AutoCloseable {
   /** A segment is planned when the scan gets to it, for as many rows as are still wanted. */
   private final Iterator<LongFunction<Part>> segments;
 
   private IdPartition ids = IdPartition.ALL;
   private long left;
   private @Nullable Part current;
-  private int chunk;
+  private @Nullable RowChunk chunk;
   private int nextRow;
   private BitSet rows = new BitSet();
 
@@ -108,9 +108,9 @@ public final class RowSelection {
     return found;
   }
 
-  /** The present chunk. */
+  /** The present chunk, which is open until the next one is. */
   public RowChunk chunk() {
-    return Objects.requireNonNull(current, "before the first chunk").rows().chunks().get(chunk);
+    return Objects.requireNonNull(chunk, "no present chunk");
   }
 
   /** The rows of the present chunk that are returned. */
@@ -120,8 +120,10 @@ public final class RowSelection {
 
   /** Makes the chunk of a candidate the present one. */
   private void select(Part part, int first) {
-    chunk = part.rows().chunkOf(first);
-    int start = part.rows().start(chunk);
+    close();
+    int index = part.rows().chunkOf(first);
+    chunk = part.rows().chunks().get(index).open();
+    int start = part.rows().start(index);
     nextRow = start + chunk().rowCount();
     IntPredicate passes = part.test().isEmpty() ? any -> true : part.test().get().on(chunk());
     rows = new BitSet();
@@ -133,6 +135,14 @@ public final class RowSelection {
         left--;
       }
       row = part.candidates().nextValue((int) row + 1);
+    }
+  }
+
+  @Override
+  public void close() {
+    if (chunk != null) {
+      chunk.close();
+      chunk = null;
     }
   }
 }

@@ -5,6 +5,7 @@ import io.vicinal.api.ChangeType;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.view.StoredRow;
+import io.vicinal.core.segment.OpenChunks;
 import io.vicinal.core.segment.RowVerifier;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.Segment;
@@ -33,6 +34,7 @@ public final class ViewDifference {
   private final ChangeSelection selection;
   private final IdPartition part;
   private final RowVerifier verifier = new RowVerifier();
+  private final OpenChunks chunks = new OpenChunks();
   private final UnsharedRows arrived;
   private final UnsharedRows left;
   private final Queue<Change> found = new ArrayDeque<>();
@@ -58,11 +60,22 @@ public final class ViewDifference {
    * before so many rows have been {@linkplain #examined examined} in all.
    */
   Optional<Change> peek(long mostExamined) {
-    while (found.isEmpty() && hasMore && examined < mostExamined) {
+    while (found.isEmpty() && hasMore && examined < mostExamined && !chunks.isFull()) {
       hasMore = examineArrived() || examineLeft();
       examined++;
     }
     return Optional.ofNullable(found.peek());
+  }
+
+  /** Says that the rows of the changes taken so far are not needed any more. */
+  void forgetTaken() {
+    if (found.isEmpty()) {
+      chunks.trim();
+    }
+  }
+
+  void close() {
+    chunks.close();
   }
 
   /** How many rows have been looked at so far, changed or not. */
@@ -82,10 +95,11 @@ public final class ViewDifference {
 
   /** Looks for an insert or an update in one more row; says whether there was such a row. */
   private boolean examineArrived() {
-    StoredRow row = arrived.next();
+    StoredRow row = arrived.next(chunks);
     if (row != null && isInPart(row)) {
       Optional<StoredRow> former =
-          StoredRow.find(before, row.verified(verifier).id()).map(old -> old.verified(verifier));
+          StoredRow.find(before, row.verified(verifier).id(), chunks)
+              .map(old -> old.verified(verifier));
       if (former.isEmpty()) {
         add(ChangeType.INSERT, row);
       } else if (!former.get().isSameRecord(row)) {
@@ -98,8 +112,8 @@ public final class ViewDifference {
 
   /** As {@link #examineArrived}, for a delete. */
   private boolean examineLeft() {
-    StoredRow row = left.next();
-    if (row != null && isInPart(row) && StoredRow.find(after, row.id()).isEmpty()) {
+    StoredRow row = left.next(chunks);
+    if (row != null && isInPart(row) && !StoredRow.exists(after, row.id())) {
       add(ChangeType.DELETE, row.verified(verifier));
     }
     return row != null;
@@ -129,12 +143,14 @@ public final class ViewDifference {
     }
 
     /** The next one; null after the last. */
-    @Nullable StoredRow next() {
+    @Nullable StoredRow next(OpenChunks chunks) {
       while (!rows.hasNext() && segments.hasNext()) {
         segment = segments.next();
         rows = unshared(segment).getIntIterator();
       }
-      return segment != null && rows.hasNext() ? StoredRow.of(segment.rows(), rows.next()) : null;
+      return segment != null && rows.hasNext()
+          ? StoredRow.of(segment.rows(), rows.next(), chunks)
+          : null;
     }
 
     private RoaringBitmap unshared(SegmentView own) {

@@ -67,6 +67,7 @@ public final class ViewScan implements BatchScan {
     if (!closed) {
       closed = true;
       root.close();
+      selection.close();
       release.run();
     }
   }

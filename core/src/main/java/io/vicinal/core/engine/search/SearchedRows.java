@@ -7,7 +7,7 @@ import io.vicinal.api.internal.ValuePath;
 import io.vicinal.arrow.ColumnValues;
 import io.vicinal.core.engine.scan.RecordReader;
 import io.vicinal.core.engine.view.SegmentView;
-import io.vicinal.core.segment.Keys;
+import io.vicinal.core.segment.RowChunk;
 import io.vicinal.core.segment.Rows;
 import java.util.Objects;
 import java.util.Optional;
@@ -24,9 +24,7 @@ import org.jspecify.annotations.Nullable;
 record SearchedRows(
     SegmentView segment, String field, @Nullable ValuePath groupBy, RecordReader reader) {
   RecordId id(int row) {
-    Rows rows = segment.rows();
-    int chunk = rows.chunkOf(row);
-    return Keys.id(rows.chunks().get(chunk).ids(), row - rows.start(chunk));
+    return segment.rows().id(row);
   }
 
   VectorRecord read(int row) {
@@ -43,10 +41,12 @@ record SearchedRows(
     int chunk = rows.chunkOf(row);
     ValuePath path = Objects.requireNonNull(groupBy, "a request that does not group");
     Attribute attribute = path.attribute();
-    FieldVector column = rows.chunks().get(chunk).column(attribute.name());
-    int place = row - rows.start(chunk);
-    return column.isNull(place)
-        ? Optional.empty()
-        : path.group(ColumnValues.read(attribute.type(), column, place));
+    try (RowChunk open = rows.chunks().get(chunk).open()) {
+      FieldVector column = open.column(attribute.name());
+      int place = row - rows.start(chunk);
+      return column.isNull(place)
+          ? Optional.empty()
+          : path.group(ColumnValues.read(attribute.type(), column, place));
+    }
   }
 }

@@ -10,9 +10,7 @@ import io.vicinal.api.SparseVector;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.index.VectorIndex;
-import io.vicinal.core.segment.Keys;
 import io.vicinal.core.segment.RowSet;
-import io.vicinal.core.segment.Rows;
 import io.vicinal.core.segment.VectorOrdinals;
 import io.vicinal.core.sparse.SparseIndex;
 import io.vicinal.core.sparse.SparseResult;
@@ -302,15 +300,6 @@ final class SegmentSearch {
       // Rows that were added since the view was taken come last.
       return Integer.compare(ordinal, otherOrdinal);
     }
-    Rows rows = segment.rows();
-    int row = ordinals.row(ordinal);
-    int other = ordinals.row(otherOrdinal);
-    int chunk = rows.chunkOf(row);
-    int otherChunk = rows.chunkOf(other);
-    return Keys.compare(
-        rows.chunks().get(chunk).ids(),
-        row - rows.start(chunk),
-        rows.chunks().get(otherChunk).ids(),
-        other - rows.start(otherChunk));
+    return segment.rows().compareIds(ordinals.row(ordinal), ordinals.row(otherOrdinal));
   }
 }

@@ -18,9 +18,9 @@ import java.util.function.Predicate;
  * in bytes. The least recently read is evicted first.
  *
  * <p>Only segments that their collection has not any more count, each once, with the files that are
- * mapped for them: of an encrypted collection these are in memory, too. The snapshot that was read
- * last stays open however large it is, on every shard: its readers take that memory anyway, and
- * each would read its indexes again.
+ * mapped for them: of an encrypted collection these may be in memory, too. The snapshot that was
+ * read last stays open however large it is, on every shard: its readers take that memory anyway,
+ * and each would read its indexes again.
  *
  * <p>Thread safe.
  */

@@ -1,6 +1,5 @@
 package io.vicinal.core.engine.view;
 
-import io.vicinal.api.RecordId;
 import io.vicinal.api.internal.schema.SchemaMapping;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.Lifetime;
@@ -9,7 +8,6 @@ import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.segment.ReferenceCount;
 import io.vicinal.core.transaction.TransactionState;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,11 +114,6 @@ public final class EngineView implements AutoCloseable {
   @Override
   public void close() {
     users.release();
-  }
-
-  /** The row that an id addresses, if there is one. */
-  public Optional<StoredRow> find(RecordId id) {
-    return StoredRow.find(segments, id);
   }
 
   public long liveRows() {

@@ -5,12 +5,14 @@ import io.vicinal.api.internal.RecordOrder;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.segment.Keys;
+import io.vicinal.core.segment.OpenChunks;
 import io.vicinal.core.segment.RowChunk;
 import io.vicinal.core.segment.RowEquality;
 import io.vicinal.core.segment.RowVerifier;
 import io.vicinal.core.segment.Rows;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Field;
 import org.jspecify.annotations.Nullable;
@@ -28,23 +30,29 @@ public record StoredRow(VectorSchemaRoot columns, int row, @Nullable RowChunk ch
     this(columns, row, null);
   }
 
-  /** A row of a segment. */
-  public static StoredRow of(Rows rows, int row) {
+  /** A row of a segment, which can be read for as long as its chunk stays among the open ones. */
+  public static StoredRow of(Rows rows, int row, OpenChunks chunks) {
     int index = rows.chunkOf(row);
-    RowChunk chunk = rows.chunks().get(index);
+    RowChunk chunk = chunks.open(rows.chunks().get(index));
     return new StoredRow(chunk.columns(), row - rows.start(index), chunk);
   }
 
   /** The row that an id addresses, if there is one. */
-  public static Optional<StoredRow> find(List<SegmentView> segments, RecordId id) {
+  public static Optional<StoredRow> find(
+      List<SegmentView> segments, RecordId id, OpenChunks chunks) {
     for (int s = segments.size() - 1; s >= 0; s--) {
       SegmentView segment = segments.get(s);
       int row = segment.segment().find(id, segment.rows());
       if (row >= 0 && segment.isLive(row)) {
-        return Optional.of(of(segment.rows(), row));
+        return Optional.of(of(segment.rows(), row, chunks));
       }
     }
     return Optional.empty();
+  }
+
+  /** Whether an id addresses a row. */
+  public static boolean exists(List<SegmentView> segments, RecordId id) {
+    return segments.stream().anyMatch(segment -> !segment.live(Set.of(id)).isEmpty());
   }
 
   /** This row, after all its values were verified. */

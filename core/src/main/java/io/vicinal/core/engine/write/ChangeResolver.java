@@ -11,6 +11,7 @@ import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.view.StoredRow;
 import io.vicinal.core.segment.ChunkBuilder;
 import io.vicinal.core.segment.Keys;
+import io.vicinal.core.segment.OpenChunks;
 import io.vicinal.core.segment.RowVerifier;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,16 +42,24 @@ final class ChangeResolver {
   private final Schema columns;
   private final List<SegmentView> before;
   private final BufferAllocator allocator;
+  private final OpenChunks chunks;
   private final RowVerifier verifier = new RowVerifier();
 
   /** What batches of the entry made of records; empty where they deleted one. */
   private final Map<RecordId, Optional<StoredRow>> changed = new HashMap<>();
 
-  /** A resolution against the records of some segments, which stay the caller's. */
-  ChangeResolver(CollectionSchema schema, List<SegmentView> before, BufferAllocator allocator) {
+  /**
+   * A resolution against the records of some segments. These and the open chunks stay the caller's.
+   */
+  ChangeResolver(
+      CollectionSchema schema,
+      List<SegmentView> before,
+      OpenChunks chunks,
+      BufferAllocator allocator) {
     this.schema = schema;
     this.columns = ArrowSchemas.writes(schema);
     this.before = before;
+    this.chunks = chunks;
     this.allocator = allocator;
   }
 
@@ -152,7 +161,8 @@ final class ChangeResolver {
       return here;
     }
     Optional<StoredRow> earlier = changed.get(id);
-    return earlier != null ? earlier : StoredRow.find(before, id);
+    chunks.trim();
+    return earlier != null ? earlier : StoredRow.find(before, id, chunks);
   }
 
   private Optional<String> conflict(RecordId id, Condition condition, Optional<StoredRow> present) {

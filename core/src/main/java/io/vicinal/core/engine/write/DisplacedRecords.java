@@ -18,6 +18,7 @@ import io.vicinal.core.engine.view.StoredRow;
 import io.vicinal.core.segment.ChunkBuilder;
 import io.vicinal.core.segment.KeyShards;
 import io.vicinal.core.segment.Keys;
+import io.vicinal.core.segment.OpenChunks;
 import io.vicinal.core.segment.RowChunk;
 import io.vicinal.core.segment.Rows;
 import io.vicinal.core.segment.ShardKeys;
@@ -112,7 +113,7 @@ public final class DisplacedRecords {
             RecordId id = change.id();
             if (!changes.isPartial(row)) {
               upserted.add(id);
-            } else if ((upserted.contains(id) || StoredRow.find(before, id).isPresent())
+            } else if ((upserted.contains(id) || StoredRow.exists(before, id))
                 && isForeign(change)) {
               candidates.add(id);
             }
@@ -136,9 +137,11 @@ public final class DisplacedRecords {
   }
 
   private List<RowChunk> displaced(Set<RecordId> candidates) {
-    ChangeResolver resolution = new ChangeResolver(schema, before, allocator);
+
     List<ResolvedBatch> resolved = new ArrayList<>();
-    try (RowGatherer displaced = new RowGatherer(schema, allocator)) {
+    try (RowGatherer displaced = new RowGatherer(schema, allocator);
+        OpenChunks chunks = new OpenChunks()) {
+      ChangeResolver resolution = new ChangeResolver(schema, before, chunks, allocator);
       forEachBatch(
           staged -> {
             RowChunk changes = takeChanges(candidates, staged.changes());

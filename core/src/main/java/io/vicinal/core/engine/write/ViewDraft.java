@@ -9,6 +9,7 @@ import io.vicinal.core.engine.growing.GrowingSegment;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.view.StoredRow;
+import io.vicinal.core.segment.OpenChunks;
 import io.vicinal.core.segment.Rows;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.transaction.Conflict;
@@ -31,6 +32,7 @@ public final class ViewDraft implements AutoCloseable {
   private final Schema columns;
   private final BufferAllocator allocator;
   private final List<SealedSegment> added = new ArrayList<>();
+  private final OpenChunks chunks = new OpenChunks();
   private List<SegmentView> segments;
   private Writers writers;
   private long upserted;
@@ -112,7 +114,7 @@ public final class ViewDraft implements AutoCloseable {
   }
 
   private ChangeResolver resolver() {
-    return new ChangeResolver(schema, SegmentView.as(segments, version), allocator);
+    return new ChangeResolver(schema, SegmentView.as(segments, version), chunks, allocator);
   }
 
   /** What becomes of a transaction whose changes are not even looked at. */
@@ -133,13 +135,16 @@ public final class ViewDraft implements AutoCloseable {
     Deletions replaced = new Deletions(segments);
     RoaringBitmap outdated = new RoaringBitmap();
     Rows rows = new SegmentView(segment, segment.rows(), outdated).as(version).rows();
-    for (int row = 0; row < rows.count(); row++) {
-      StoredRow stored = StoredRow.of(rows, row);
-      if (resolution.isOutdated(stored)) {
-        outdated.add(row);
-      } else {
-        replaced.delete(stored.id());
-        upserted++;
+    try (OpenChunks own = new OpenChunks()) {
+      for (int row = 0; row < rows.count(); row++) {
+        own.trim();
+        StoredRow stored = StoredRow.of(rows, row, own);
+        if (resolution.isOutdated(stored)) {
+          outdated.add(row);
+        } else {
+          replaced.delete(stored.id());
+          upserted++;
+        }
       }
     }
     segments = new ArrayList<>(replaced.applied());
@@ -170,6 +175,7 @@ public final class ViewDraft implements AutoCloseable {
 
   @Override
   public void close() {
+    chunks.close();
     added.forEach(SealedSegment::release);
   }
 }
