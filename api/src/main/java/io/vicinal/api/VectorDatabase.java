@@ -52,7 +52,7 @@ public interface VectorDatabase extends AutoCloseable {
    * @return the collection with all its attributes
    * @throws VicinalException {@link ErrorCode#UNKNOWN_COLLECTION}; {@link
    *     ErrorCode#INVALID_ARGUMENT} if another field has one's name; {@link ErrorCode#UNAVAILABLE}
-   *     while shards are split
+   *     while shards are split in a cluster with nodes of 0.2.0
    */
   VectorCollection addAttributes(String name, List<Attribute> attributes);
 

@@ -34,6 +34,7 @@ import io.vicinal.api.internal.CursorFormat;
 import io.vicinal.api.internal.FilteredWrite;
 import io.vicinal.api.internal.MergedPage;
 import io.vicinal.api.internal.QueryEmbedder;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.collection.CollectionLayout;
 import io.vicinal.cluster.search.ShardedReader;
@@ -315,9 +316,12 @@ public final class ShardedCollection implements VectorCollection {
       return reading(asked.shardTimeout().map(latest::withShardTimeout).orElse(latest))
           .page(request);
     }
+    CollectionLayout layout = first.newest();
+    SchemaVersion version = layout.version(snapshot, schemaId);
     return MergedPage.open(
-        spec(),
-        CursorFormat.incarnation(first.firstUuid(), snapshot),
+        layout.spec(version),
+        CursorFormat.incarnation(first.firstUuid(), snapshot)
+            ^ CursorFormat.columnsOf(request, version, layout.schemas().version(0)),
         request,
         scan -> read(reader -> reader.scanOrdered(scan)));
   }

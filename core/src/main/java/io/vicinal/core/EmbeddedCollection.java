@@ -229,7 +229,8 @@ public final class EmbeddedCollection implements VectorCollection {
   public RecordPage page(PageRequest request) {
     return MergedPage.open(
         spec,
-        CursorFormat.incarnation(entry.firstUuid(), snapshot),
+        CursorFormat.incarnation(entry.firstUuid(), snapshot)
+            ^ CursorFormat.columnsOf(request, reader.version(), engine.schemas().version(0)),
         request,
         scan -> List.of(reader.scanOrdered(scan)));
   }

@@ -5,11 +5,14 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.PageRequest;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SortField;
+import io.vicinal.api.TypeText;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.FilterText;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.zip.CRC32C;
@@ -53,6 +56,28 @@ public final class CursorFormat {
         ^ snapshot.map(each -> checksum(each.name() + "@" + each.createdAt())).orElse(0);
   }
 
+  /**
+   * What the incarnation differs by where a column of the order is not the one that the collection
+   * was created with under that name: a position has its meaning only in one column and type.
+   */
+  public static long columnsOf(PageRequest request, SchemaVersion version, SchemaVersion first) {
+    List<String> changed =
+        request.orderBy().stream()
+            .map(SortField::field)
+            .filter(name -> !identity(name, version).equals(identity(name, first)))
+            .map(name -> identity(name, version))
+            .toList();
+    return changed.isEmpty() ? 0 : (long) checksum(String.join("\n", changed)) << Integer.SIZE;
+  }
+
+  private static String identity(String name, SchemaVersion version) {
+    return version
+        .schema()
+        .findAttribute(name)
+        .map(column -> version.ids().of(List.of(name)) + " " + TypeText.format(column.type()))
+        .orElse("");
+  }
+
   /** The cursor of a position; see {@link OrderedScan#from}. */
   public String encode(byte[] position) {
     // The bytes, their Base64, and the string.
@@ -84,8 +109,8 @@ public final class CursorFormat {
     long found = bytes.getLong();
     if (found != incarnation && found != ANY_INCARNATION && incarnation != ANY_INCARNATION) {
       throw refused(
-          ("has expired: collection '%s' was replaced since, or another snapshot is read;"
-                  + " start again without a cursor")
+          ("has expired: collection '%s' was replaced since, a column of orderBy was changed, or another"
+                  + " snapshot is read; start again without a cursor")
               .formatted(collection));
     }
     byte[] position = new byte[bytes.remaining()];

@@ -76,10 +76,12 @@ public final class BackupRestore {
     CollectionLayout source = lifecycle.find(address.collection());
     Snapshot chosen = source.snapshots().choose(address);
     Optional<CatalogEntry> replaced = replaced(name, existing);
-    CollectionSpec spec = source.spec().named(name);
-    SchemaHistory schemas = source.schemas().restoredTo(chosen);
+    // The open collection may lag behind the catalog.
+    CatalogEntry present = entry(source);
+    CollectionSpec spec = present.spec().named(name);
+    SchemaHistory schemas = present.schemas().restoredTo(chosen);
     // Where the records are, so that no file has to be sent.
-    List<List<String>> replicas = entry(source).replicas();
+    List<List<String>> replicas = present.replicas();
     if (!name.equals(source.spec().name())) {
       return createWith(
           spec,

@@ -226,7 +226,8 @@ public final class OpenCollection {
 
   /** Takes a shard that was missing, unless the collection has ended; says whether it did. */
   synchronized boolean add(int number, LocalShard shard) {
-    if (!closed) { // The collection may have been altered while the shard was opened.
+    if (!closed) {
+      // The collection may have been altered while the shard was opened.
       shard.follow(entry.schemas());
       put(number, shard);
       update(home(number));

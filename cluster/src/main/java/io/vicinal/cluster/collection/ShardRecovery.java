@@ -115,7 +115,11 @@ final class ShardRecovery implements AutoCloseable {
       lacking.remove(home.group());
     }
     home.incoming().settle();
-    LocalShard shard = home.context().mode().open(home, logs, leader -> lacksEntries(home, leader));
+    // The copy may name schemas that have come meanwhile.
+    LocalShard shard =
+        home.context()
+            .mode()
+            .open(collection.home(home.shard()), logs, leader -> lacksEntries(home, leader));
     if (!collection.add(home.shard(), shard)) {
       // What it leaves goes with the next start.
       shard.close();

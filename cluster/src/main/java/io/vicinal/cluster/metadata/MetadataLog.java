@@ -119,7 +119,7 @@ public abstract sealed class MetadataLog permits StandaloneMetadataLog, Replicat
   }
 
   public MetadataResult drop(CatalogEntry entry) {
-    return submit(MetadataEntries.drop(entry.id()));
+    return submit(MetadataEntries.drop(entry.id(), entry.spec().name()));
   }
 
   public MetadataResult move(ShardMove move) {

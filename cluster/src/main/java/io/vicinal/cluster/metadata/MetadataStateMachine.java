@@ -136,7 +136,11 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     MetadataResult result =
         switch (entry.type()) {
           case CREATE_COLLECTION -> create(position, MetadataEntries.creation(entry, location));
-          case DROP_COLLECTION -> drop(position, MetadataEntries.droppedId(entry, location));
+          case DROP_COLLECTION ->
+              drop(
+                  position,
+                  MetadataEntries.droppedId(entry, location),
+                  MetadataEntries.droppedName(entry, location));
           case CREATE_FEDERATION -> federate(position, FederationEntries.created(entry, location));
           case DROP_FEDERATION ->
               dropFederation(position, FederationEntries.dropped(entry, location));
@@ -212,8 +216,9 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     return MetadataResult.DONE;
   }
 
-  private MetadataResult drop(LogPosition position, long id) {
-    Optional<CatalogEntry> dropped = entries.stream().filter(entry -> entry.id() == id).findFirst();
+  private MetadataResult drop(LogPosition position, long id, Optional<String> name) {
+    Optional<CatalogEntry> dropped =
+        catalog.find(id).filter(entry -> name.map(entry.spec().name()::equals).orElse(true));
     if (dropped.isEmpty()) {
       return MetadataResult.NO_COLLECTION;
     }

@@ -141,7 +141,7 @@ public final class SplitParticipant implements AutoCloseable {
     if (!entry.splits().isPending(target.uuid())) {
       throw notPending(target.uuid());
     }
-    SchemaHistory next = entry.splits().change().applyTo(entry.schemas());
+
     UUID draft = UUID.randomUUID();
     try {
       for (ShardLocation home :
@@ -154,7 +154,7 @@ public final class SplitParticipant implements AutoCloseable {
                         new VicinalException(
                             ErrorCode.UNAVAILABLE, home.name() + " is not here yet"));
         shard.awaitApplied(frozenAt.getLong(home.shard() * Long.BYTES));
-        writeChildren(home, shard, target, next, files.directory(draft));
+        writeChildren(home, shard, target, entry, files.directory(draft));
       }
       lifecycle.betweenChanges(() -> publish(draft, target.uuid()));
     } catch (RuntimeException | Error e) {
@@ -170,7 +170,7 @@ public final class SplitParticipant implements AutoCloseable {
       ShardLocation home,
       LocalShard shard,
       ShardLayout target,
-      SchemaHistory next,
+      CatalogEntry entry,
       StorageDirectory draft) {
     if (!shard.frozen().isSettledFor(target.uuid())) {
       throw notPending(target.uuid());
@@ -181,8 +181,8 @@ public final class SplitParticipant implements AutoCloseable {
             .map(child -> draft.subdirectory(ShardLocation.PREFIX + child))
             .toList();
     shard.engine().divideState(children, key -> Placement.child(key, before, target.shards()));
-    SchemaHistory present = home.entry().schemas();
-    CollectionSchema schema = next.current().schema();
+    SchemaHistory present = entry.schemas();
+    CollectionSchema schema = entry.splits().change().applyTo(present).current().schema();
     if (!schema.continues(present.current().schema())) {
       SchemaVersion reverted = present.current().revertedTo(schema);
       children.forEach(child -> requireNoOtherColumns(child, present, reverted));

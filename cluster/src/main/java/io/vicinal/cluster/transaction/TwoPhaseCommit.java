@@ -286,7 +286,9 @@ public final class TwoPhaseCommit {
       WriteResult written = outcome.written();
       if (written == null) {
         throw new VicinalException(
-            ErrorCode.UNAVAILABLE, "a shard was restarted since, and has not kept the counts");
+            ErrorCode.UNAVAILABLE,
+            "a shard was restarted since and has not kept the counts, or a column of the write's"
+                + " filter was dropped or changed");
       }
       upserted += written.upserted();
       deleted += written.deleted();

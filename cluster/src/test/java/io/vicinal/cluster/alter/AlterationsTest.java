@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.ChangeRange;
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.PageRequest;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.RecordPage;
 import io.vicinal.api.RecordPatch;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.SchemaChange;
@@ -20,9 +23,11 @@ import io.vicinal.api.SchemaChange.Drop;
 import io.vicinal.api.SchemaChange.MakeNullable;
 import io.vicinal.api.SchemaChange.Rename;
 import io.vicinal.api.ShardContents;
+import io.vicinal.api.SortField;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
 import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.WriterClaim;
 import io.vicinal.api.filter.Filter;
@@ -186,6 +191,79 @@ class AlterationsTest {
                 .write(List.of(new Mutation.Delete(RecordId.of(1))), WriteGuard.of(dropped)),
         "filter of schema 0");
     assertThat(database.collection("points").count(Optional.empty())).isEqualTo(5);
+  }
+
+  @Test
+  void acknowledgesNoStagedWriteWhoseFilterHasLostItsColumn() {
+    database.createCollection(Points.partitioned(4));
+    ShardedCollection before = alter(List.of(new Add(new Attribute("tag", ScalarType.STRING))));
+    before.write(Points.upserts(0, 20, 1));
+    Filter untagged = FilterParser.parse("tag IS NULL");
+    ShardedCollection points = alter(List.of(new Drop("tag")));
+
+    // No shard has heard of the drop, so the scan finds the records.
+    assertRefused(
+        ErrorCode.UNAVAILABLE,
+        () -> before.patchWhere(untagged, patch("n", 2L)),
+        "filter of schema 1");
+    points.write(Points.upserts(0, 20, 1));
+    assertRefused(
+        ErrorCode.UNKNOWN_OUTCOME,
+        () ->
+            Layouts.of(before)
+                .writer(1)
+                .write(List.of(new Mutation.Delete(RecordId.of(1))), WriteGuard.of(untagged)),
+        "filter was dropped or changed");
+
+    assertThat(points.count(Optional.of(FilterParser.parse("n = 1")))).isEqualTo(20);
+  }
+
+  @Test
+  void refusesACursorOnceAColumnOfItsOrderIsAnother() {
+    database.createCollection(Points.spec(2)).upsert(Points.points(0, 10));
+    PageRequest first = PageRequest.first(3).orderedBy(SortField.ascending("n"));
+    PageRequest second;
+    try (RecordPage page = database.collection("points").page(first)) {
+      page.forEachRemaining(record -> {});
+      second = first.after(page.nextCursor().orElseThrow());
+    }
+
+    try (RecordPage page = alter(List.of(new Rename("v", "w"))).page(second)) {
+      assertThat(page.next())
+          .isEqualTo(
+              new VectorRecord(
+                  RecordId.of(3), Map.of("w", DenseVector.of(3, 0)), Map.of("n", 30L)));
+    }
+    ShardedCollection other =
+        alter(List.of(new Drop("n"), new Add(new Attribute("n", ScalarType.FLOAT64))));
+    assertRefused(ErrorCode.INVALID_ARGUMENT, () -> other.page(second), "a column of orderBy");
+  }
+
+  @Test
+  void refusesValuesForAColumnThatARevertOfTwoAlterationsTookBack() {
+    database.createCollection(Points.spec(2));
+    VectorCollection tagged = database.addAttributes("points", Points.TAGS);
+    CollectionSchema wider = alter(List.of(new Add(new Attribute("y", ScalarType.INT32)))).schema();
+
+    database.revertAlteration("points", wider, Points.SCHEMA);
+
+    assertRefused(ErrorCode.UNKNOWN_FIELD, () -> tagged.upsert(List.of(Points.tagged(1))), "tags");
+  }
+
+  @Test
+  void aWideVectorThatWasAddedTakesNoRoomInTheWritesOfAFormerSchema() {
+    ShardedCollection before =
+        database.createCollection(Points.spec(1).withSchema(Points.SCHEMA.withVersionField("n")));
+    ShardedCollection points =
+        alter(List.of(new Add(VectorField.of("wide", 4096, Metric.EUCLIDEAN).asNullable())));
+    points.upsert(List.of(Points.point(0, 1)));
+    long peak = database.allocator().getPeakMemoryAllocation();
+
+    before.write(Points.upserts(0, 4096, 2));
+    before.delete(LongStream.range(1, 4096).mapToObj(RecordId::of).toList());
+
+    assertHas(points, List.of(Points.point(0, 2)));
+    assertThat(database.allocator().getPeakMemoryAllocation()).isLessThan(peak + (16 << 20));
   }
 
   @Test

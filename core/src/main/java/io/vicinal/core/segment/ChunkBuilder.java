@@ -1,6 +1,7 @@
 package io.vicinal.core.segment;
 
 import io.vicinal.arrow.AbsentVectors;
+import io.vicinal.arrow.ArrowSchemas;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Function;
@@ -9,6 +10,8 @@ import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.BigIntVector;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.arrow.vector.complex.ListVector;
+import org.apache.arrow.vector.types.pojo.ArrowType;
 import org.apache.arrow.vector.types.pojo.Field;
 import org.apache.arrow.vector.types.pojo.Schema;
 
@@ -27,11 +30,22 @@ public final class ChunkBuilder implements AutoCloseable {
     return allocate(VectorSchemaRoot.create(schema, allocator), expectedRows);
   }
 
-  /** As above, for rows of one write batch: its {@link AbsentVectors} stay such. */
+  /**
+   * As above, for rows of one write batch. Vectors whose nulls take no room there take none here.
+   */
   public static ChunkBuilder forRowsOf(
       VectorSchemaRoot batch, Schema schema, int expectedRows, BufferAllocator allocator) {
     Predicate<Field> isAbsent = field -> batch.getVector(field.getName()) instanceof AbsentVectors;
-    return allocate(AbsentVectors.batch(schema, isAbsent, allocator), expectedRows);
+    List<Field> fields = schema.getFields().stream().map(field -> layoutIn(batch, field)).toList();
+    Schema layout = new Schema(fields, schema.getCustomMetadata());
+    return allocate(AbsentVectors.batch(layout, isAbsent, allocator), expectedRows);
+  }
+
+  private static Field layoutIn(VectorSchemaRoot batch, Field field) {
+    return field.getType() instanceof ArrowType.FixedSizeList
+            && batch.getVector(field.getName()) instanceof ListVector
+        ? ArrowSchemas.variableSize(field)
+        : field;
   }
 
   /** Some rows of a write batch, in a chunk whose first user is the caller. */

@@ -15,10 +15,13 @@ import io.vicinal.api.LogicalType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Quantization;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SparseField;
 import io.vicinal.api.Storage;
 import io.vicinal.api.TypeText;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.KeyLimits;
 import io.vicinal.core.access.Role;
@@ -106,7 +109,11 @@ class CatalogFormatTest {
     CollectionSpec spec =
         NEWEST.withSchema(
             schema.withLayout(schema.layout().withProperties(Map.of("team", "search"))));
-    catalog.add(catalog.prepare(POSITION, OWNER, spec, Optional.of("a"), MOVING).with(SPLITS));
+    catalog.add(
+        catalog
+            .prepare(POSITION, OWNER, spec, Optional.of("a"), MOVING)
+            .with(SPLITS)
+            .with(evolved(spec)));
     catalog.setAliases(Map.of("movies", "films"), POSITION);
     catalog.setApiKeys(List.of(KEY), POSITION);
     catalog.setNodes(NODES, catalog.entries(), POSITION);
@@ -119,6 +126,30 @@ class CatalogFormatTest {
     assertThat(PAGE.rowsUnder("element"))
         .extracting(row -> row.get(0).replace("`", ""))
         .containsExactlyElementsOf(collection::fieldNames);
+  }
+
+  private static SchemaHistory evolved(CollectionSpec spec) {
+    SchemaHistory first = SchemaHistory.of(spec.schema());
+    SchemaVersion renamed =
+        first
+            .current()
+            .after(
+                List.of(
+                    new SchemaChange.Rename("year", "made"),
+                    new SchemaChange.Add(new Attribute("year", ScalarType.STRING))));
+    return first.with(renamed);
+  }
+
+  /** A reader of version 13 would read every segment by the names of the last schema. */
+  @Test
+  void writesAndReadsVersion14AsItWasReleased() {
+    Catalog catalog = Catalog.open(directory);
+    CatalogEntry altered = catalog.prepare(OWNER, SPEC).with(evolved(SPEC));
+    catalog.add(altered, POSITION);
+
+    assertThat(directory.bytes("catalog.json"))
+        .isEqualTo(GoldenFile.read("catalog/v14/catalog.json"));
+    assertThat(Catalog.open(directory).entries()).containsExactly(altered);
   }
 
   @Test

@@ -31,7 +31,8 @@ class SnapshotFormatTest {
 
   @Test
   void pageHasTheFieldsOfASnapshot() {
-    Snapshot renumbered = new Snapshot("monday", Instant.EPOCH, Optional.of(Instant.EPOCH), 0, 7);
+    Snapshot renumbered =
+        new Snapshot("monday", Instant.EPOCH, Optional.of(Instant.EPOCH), 0, 7, 3);
     new SavedSnapshot(renumbered, SNAPSHOT.manifest()).write(directory);
     assertThat(FormatPage.read("snapshot.md").rowsUnder("field"))
         .extracting(row -> row.get(0).replace("`", ""))
@@ -43,5 +44,18 @@ class SnapshotFormatTest {
     SNAPSHOT.write(directory);
     assertThat(directory.bytes(FILE)).isEqualTo(GoldenFile.read("snapshot/v1/" + FILE));
     assertThat(SavedSnapshot.read(directory, FILE)).isEqualTo(SNAPSHOT);
+  }
+
+  /** A reader of version 1 would show the snapshot with the columns of the first schema. */
+  @Test
+  void writesAndReadsTheSchemasOfASnapshotAndOfItsManifest() {
+    SavedSnapshot altered =
+        new SavedSnapshot(
+            new Snapshot("monday", Instant.EPOCH, Optional.empty(), 0, 1234, 3),
+            new Manifest(2, new LogPosition(5, 1234), TransactionState.NONE, 2, 4, List.of()));
+    altered.write(directory);
+
+    assertThat(directory.bytes(FILE)).isEqualTo(GoldenFile.read("snapshot/v2/" + FILE));
+    assertThat(SavedSnapshot.read(directory, FILE)).isEqualTo(altered);
   }
 }

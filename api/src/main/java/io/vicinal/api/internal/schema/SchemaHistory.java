@@ -102,9 +102,19 @@ public record SchemaHistory(List<SchemaVersion> versions) {
           "Cannot write in schema %d: the collection was restored since; write in schema %d"
               .formatted(id, current().id()));
     }
-    return has(id + 1) && versions.get(id + 1).origin() == Origin.REVERTED
-        ? versions.get(id + 1)
-        : own;
+    return versions.stream()
+        .skip(id + 1L)
+        .filter(later -> takesBack(later, own))
+        .findFirst()
+        .orElse(own);
+  }
+
+  /** Whether a version is the revert of additions, some of which an earlier version has. */
+  private boolean takesBack(SchemaVersion later, SchemaVersion own) {
+    return later.origin() == Origin.REVERTED
+        && versions.get(later.id() - 1).continues(own)
+        && own.schema().continues(later.schema())
+        && (later.id() == own.id() + 1 || !later.schema().continues(own.schema()));
   }
 
   /** The history whose current version is a successor of this one's, or takes its place. */

@@ -104,19 +104,20 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
     if (later.continues(this)) {
       return later;
     }
-    List<SchemaChange> additions = new ArrayList<>();
+    List<TableColumn> added = new ArrayList<>();
+    List<SchemaChange> models = new ArrayList<>();
     Map<List<String>, Integer> allIds = new HashMap<>(later.ids.byPath());
     allIds.putAll(ids.byPath());
     for (TableColumn column : later.schema.columns()) {
       if (later.ids.of(List.of(column.name())) > ids.last() && isFree(column.name())) {
-        additions.add(new SchemaChange.Add(column));
-        additions.add(
+        added.add(column);
+        models.add(
             new SchemaChange.SetProperty(
                 EmbeddingModel.property(column.name()),
                 EmbeddingModel.nameIn(later.schema, column.name())));
       }
     }
-    CollectionSchema extended = SchemaChange.applyAll(schema, additions);
+    CollectionSchema extended = SchemaChange.applyAll(schema.withColumns(added), models);
     return new SchemaVersion(
         new SchemaRef(id(), later.id()),
         extended,

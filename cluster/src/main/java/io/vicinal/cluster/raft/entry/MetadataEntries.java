@@ -89,10 +89,10 @@ public final class MetadataEntries {
         creation.version(), EntryType.CREATE_COLLECTION, List.of(JsonPart.encode(json)));
   }
 
-  /** An entry that drops the collection of a number. */
-  public static LogEntry drop(long collectionId) {
+  /** An entry that drops the collection of a number, unless that has another name by then. */
+  public static LogEntry drop(long collectionId, String name) {
     ObjectNode json = JsonPart.create();
-    json.put("id", collectionId);
+    json.put("id", collectionId).put("name", name);
     return LogEntry.of(EntryType.DROP_COLLECTION, JsonPart.encode(json));
   }
 
@@ -161,6 +161,11 @@ public final class MetadataEntries {
   /** The number of the collection that an entry of type {@link EntryType#DROP_COLLECTION} drops. */
   public static long droppedId(LogEntry entry, String location) {
     return id(JsonPart.decode(entry, location).node(), "id", location);
+  }
+
+  /** The name that the collection must have to be dropped; entries of 0.2.0 have none. */
+  public static Optional<String> droppedName(LogEntry entry, String location) {
+    return Optional.ofNullable(JsonPart.decode(entry, location).node().path("name").textValue());
   }
 
   private static long id(JsonNode json, String key, String location) {

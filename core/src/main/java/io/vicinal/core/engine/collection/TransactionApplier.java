@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.types.pojo.Schema;
 
@@ -43,7 +44,10 @@ final class TransactionApplier {
   private final SegmentUpgrade upgrade;
   private final BufferAllocator allocator;
 
-  /** What the latest commits did, for a committer whose decision somebody else brought here. */
+  /**
+   * What the latest commits did, for a committer whose decision somebody else brought here. One
+   * whose guard could not be tested is missing, so that it is not acknowledged.
+   */
   private final Map<Long, WriteResult> counts = new HashMap<>();
 
   TransactionApplier(
@@ -94,7 +98,7 @@ final class TransactionApplier {
     WriteResult last = null;
     for (CommitDecision decision : decisions) {
       if (decision.number() > state.transactions().applied()) {
-        counts.put(decision.number(), commit(position, decision));
+        commit(position, decision).ifPresent(done -> counts.put(decision.number(), done));
         counts.remove(decision.number() - REMEMBERED);
       }
       last = counts.get(decision.number());
@@ -117,7 +121,7 @@ final class TransactionApplier {
   }
 
   /** Segments are put together first, so that no checkpoint waits for that. */
-  private WriteResult commit(LogPosition position, CommitDecision decision) {
+  private Optional<WriteResult> commit(LogPosition position, CommitDecision decision) {
     List<HeldBatch> parts = decision.changesRecords() ? held(decision) : List.of();
     if (parts.stream().anyMatch(HeldBatch::isSegment)) {
       // The copies from before a crash, beside which there may be no room for the new ones.
@@ -127,8 +131,17 @@ final class TransactionApplier {
     try {
       parts.stream().filter(HeldBatch::isSegment).forEach(part -> segments.add(assemble(part)));
       int schemaId = parts.stream().mapToInt(part -> part.header().schemaId()).max().orElse(0);
-      return state.commit(
-          position, decision, schemaId, draft -> change(draft, decision.action(), parts, segments));
+      AtomicBoolean isWhole = new AtomicBoolean(true);
+      WriteResult done =
+          state.commit(
+              position,
+              decision,
+              schemaId,
+              draft -> {
+                change(draft, decision.action(), parts, segments);
+                isWhole.set(!draft.hasRefused());
+              });
+      return isWhole.get() ? Optional.of(done) : Optional.empty();
     } finally {
       segments.forEach(SealedSegment::release);
     }

@@ -22,6 +22,7 @@ import io.vicinal.core.segment.OpenChunks;
 import io.vicinal.core.segment.RowChunk;
 import io.vicinal.core.segment.Rows;
 import io.vicinal.core.segment.ShardKeys;
+import io.vicinal.core.transaction.Conflict;
 import io.vicinal.core.transaction.HeldBatch;
 import io.vicinal.core.transaction.PendingCommit;
 import io.vicinal.core.transaction.StagedChunk;
@@ -128,11 +129,20 @@ public final class DisplacedRecords {
       for (StagedChunk piece : part.pieces()) {
         EntryBatch staged = reader.apply(part, piece);
         try (MappedBatches mapped = new MappedBatches(schemas, version, allocator)) {
+          requireTestable(mapped, staged);
           action.accept(mapped.map(staged));
         } finally {
           staged.changes().close();
         }
       }
+    }
+  }
+
+  /** The commit may come in an earlier schema, in which records still pass the guard. */
+  private static void requireTestable(MappedBatches mapped, EntryBatch staged) {
+    Optional<Conflict> conflict = mapped.conflict(staged);
+    if (conflict.isPresent()) {
+      throw new VicinalException(ErrorCode.UNAVAILABLE, conflict.get().message());
     }
   }
 

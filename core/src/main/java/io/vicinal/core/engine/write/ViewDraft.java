@@ -37,6 +37,7 @@ public final class ViewDraft implements AutoCloseable {
   private Writers writers;
   private long upserted;
   private long deleted;
+  private boolean hasRefused;
 
   /**
    * A draft that begins as a view.
@@ -79,6 +80,7 @@ public final class ViewDraft implements AutoCloseable {
         BatchOutcome outcome = entry.applyChanges(batch);
         upserted += outcome.counts().upserted();
         deleted += outcome.counts().deleted();
+        hasRefused |= batch.conflict().isPresent();
         outcomes.add(outcome);
       }
       segments = entry.outcome();
@@ -160,6 +162,11 @@ public final class ViewDraft implements AutoCloseable {
   /** The writers after the batches. */
   Writers writers() {
     return writers;
+  }
+
+  /** Whether some batch was refused, and so has had no effect. */
+  public boolean hasRefused() {
+    return hasRefused;
   }
 
   /** What all changes have done. */
