@@ -3,28 +3,31 @@
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal, TypeAlias, TypeVar
 
 import numpy as np
 import pyarrow as pa
 from pyarrow import flight
 
-from vicinal import _changes, _columns, _frames, _json, _search
+from vicinal import _changes, _columns, _frames, _json, _schema_changes, _search
 from vicinal._changes import Ids
 from vicinal._compat import Unpack, add_note, iso_text
 from vicinal._connection import Connection, Effect
 from vicinal._definition import SPARSE, VECTOR, Definition, spelled
 from vicinal._embedding import FieldModel
 from vicinal._frames import Data
-from vicinal._inference import names, type_names
+from vicinal._inference import Vector, names
 from vicinal._result import Result
+from vicinal._schema_changes import Change, Column
 from vicinal._search import Query, Search, SearchOptions, projection
 from vicinal._sql import checked_filter
 from vicinal._transaction import Transaction
 from vicinal._upload import Upload, WriteResult, fenced
-from vicinal.errors import InvalidInputError, VicinalError
+from vicinal.errors import InvalidInputError, UnavailableError, VicinalError
 
 Order: TypeAlias = str | Sequence[str | tuple[str, Literal["ascending", "descending"]]]
+
+Rows = TypeVar("Rows", pa.Table, pa.RecordBatch)
 
 _MAX_IDS = 4096
 _MAX_PAGE_ROWS = 10_000
@@ -101,7 +104,7 @@ class Collection:
         for name, value in zip(columns, values.values(), strict=True):
             kind = "vectors" if definition.types[name] in (VECTOR, SPARSE) else "attributes"
             patch.setdefault(kind, {})[name] = _columns.to_json(name, value, definition.types[name])
-        return self._write_where("patch-where", filter, patch=patch)
+        return self._write_where("patch-where", filter, definition.schema_key, patch=patch)
 
     def delete(self, ids: Ids = None, *, filter: str | None = None) -> WriteResult:
         """Deletes the records with these keys, or those that match. Not atomic."""
@@ -224,12 +227,11 @@ class Collection:
         keys = _changes.keys(self._definition(), ids)
         values = (keys.column(0) if keys.num_columns == 1 else keys).to_pylist()
         ticket = {"collection": self.name, "fields": projection(columns, "all")}
-        return Result(
-            pa.concat_tables(
-                self._connection.table("records", **ticket, ids=values[start : start + _MAX_IDS])
-                for start in range(0, max(1, len(values)), _MAX_IDS)
-            )
+        tables = (
+            self._connection.table("records", **ticket, ids=values[start : start + _MAX_IDS])
+            for start in range(0, max(1, len(values)), _MAX_IDS)
         )
+        return Result(pa.concat_tables(_alike(tables)))
 
     def scan(
         self,
@@ -254,7 +256,7 @@ class Collection:
             tables.append(page.to_arrow().replace_schema_metadata())
             if limit and sum(map(len, tables)) >= limit:
                 break
-        return Result(pa.concat_tables(tables)[:limit])
+        return Result(pa.concat_tables(_alike(tables))[:limit])
 
     def pages(
         self,
@@ -322,9 +324,37 @@ class Collection:
         """The definition (``collection``) and the ``statistics``, as in the REST API."""
         return dict(self._action("describe-collection"))
 
-    def add_columns(self, types: Mapping[str, str | pa.DataType]) -> None:
-        """Adds attributes, such as ``{"pages": "int32"}``. They are null in existing records."""
-        self._action("add-attributes", Effect.IDEMPOTENT, attributes=type_names(types))
+    def add_columns(self, types: Mapping[Any, str | pa.DataType | Vector]) -> None:
+        """Adds columns, such as ``{"pages": "int32"}``. They are null in existing records.
+
+        A tuple such as ``("author", "born")`` names a field of a struct, here and in the other
+        changes of columns. ``Vector(384)`` or ``"sparse"`` as the type adds a vector column.
+        """
+        added = _schema_changes.additions(types)
+        if _schema_changes.are_attributes(added):
+            attributes = {each["path"][0]: each["type"] for each in added}
+            self._action("add-attributes", Effect.IDEMPOTENT, attributes=attributes)
+        else:
+            self._change(added)
+
+    def drop_columns(self, columns: str | Iterable[Column]) -> None:
+        """Drops columns. Their values stay in snapshots, and no new column revives them."""
+        self._change(_schema_changes.of_each("drop", columns))
+
+    def rename_columns(self, names: Mapping[Any, str]) -> None:
+        """Renames columns at once, such as ``{"title": "heading"}``. Two can swap names."""
+        self._change(_schema_changes.renames(names))
+
+    def widen_columns(self, types: Mapping[Any, str | pa.DataType]) -> None:
+        """Gives columns types that hold all their values, such as ``{"year": "int64"}``.
+
+        Of a vector column, give the type of the components.
+        """
+        self._change(_schema_changes.widenings(self._definition(), types))
+
+    def make_nullable(self, columns: str | Iterable[Column]) -> None:
+        """Lets records lack a value in these columns."""
+        self._change(_schema_changes.of_each("make-nullable", columns))
 
     def flush(self) -> None:
         """Seals the growing segments. Neither durability nor searches need this."""
@@ -375,23 +405,37 @@ class Collection:
                 add_note(error, f"The first {upload.rows:,} rows were written to {self.name!r}.")
             raise
 
-    def _write_where(self, action: str, filter: str | None, **body: object) -> WriteResult:
+    def _change(self, changes: list[Change]) -> None:
+        self._action("update-schema", Effect.UNREPEATABLE, changes=changes)
+
+    def _write_where(
+        self, action: str, filter: str | None, schema: str | None = None, **body: object
+    ) -> WriteResult:
         if not (checked_filter(filter) or "").strip():
             raise InvalidInputError(
                 f"the filter is {filter!r}; expected a SQL condition, or 'TRUE' for all records",
                 "INVALID_FILTER",
             )
         # Nothing fences a first attempt that still runs, and it could reach the next write's rows.
-        return WriteResult._of(self._action(action, Effect.UNREPEATABLE, filter=filter, **body))
+        body |= {"collection": self.name, "filter": filter}
+        return WriteResult._of(self._connection.action(action, Effect.UNREPEATABLE, schema, **body))
+
+
+def _alike(parts: Iterable[Rows]) -> list[Rows]:
+    """The responses to several requests, between which the schema may have changed."""
+    listed = list(parts)
+    if any(each.schema != listed[0].schema for each in listed):
+        raise UnavailableError("Cannot read on: the columns changed meanwhile; repeat the call")
+    return listed
 
 
 def _joined(batches: Iterable[pa.RecordBatch]) -> Result:
-    return Result(pa.Table.from_batches(batches))
+    return Result(pa.Table.from_batches(_alike(batches)))
 
 
 def _single(neighbors: Iterable[pa.RecordBatch]) -> Result:
     """Without the numbers of the query and the rank."""
-    return Result(pa.Table.from_batches(neighbors).remove_column(0).remove_column(0))
+    return Result(pa.Table.from_batches(_alike(neighbors)).remove_column(0).remove_column(0))
 
 
 def _order(order: Order) -> list[dict[str, object]]:

@@ -90,7 +90,6 @@ class Connection:
         self.settings = settings
         self.read = {"consistency": settings.consistency} if settings.consistency else None
         self._headers = [(b"authorization", address.authorization(api_key))] if api_key else []
-        self._untraced = flight.FlightCallOptions(headers=self._headers)
         self._trailers = _TrailersFactory()
         # Pings tell a dead node from a long call, which a deadline cannot.
         half_timeout = int(settings.timeout * 500)
@@ -115,10 +114,19 @@ class Connection:
     @property
     def options(self) -> flight.FlightCallOptions:
         """For a call that begins now."""
-        if trace := current_traceparent():
-            headers = [*self._headers, (b"traceparent", trace.encode())]
-            return flight.FlightCallOptions(headers=headers)
-        return self._untraced
+        return flight.FlightCallOptions(headers=self._traced_headers())
+
+    def options_in(self, schema: str | None) -> flight.FlightCallOptions:
+        """As `options`, for a call that names a schema: `Definition.schema_key`, or ``current``."""
+        if schema is None:
+            return self.options
+        return flight.FlightCallOptions(
+            headers=[*self._traced_headers(), (b"x-vicinal-schema", schema.encode())]
+        )
+
+    def _traced_headers(self) -> list[tuple[bytes, bytes]]:
+        trace = current_traceparent()
+        return [*self._headers, (b"traceparent", trace.encode())] if trace else self._headers
 
     def close(self) -> None:
         """The channel goes with its last call: pyarrow's close() would free it under them."""
@@ -155,13 +163,17 @@ class Connection:
             translated.retry_after = trailers.retry_after
             raise translated from None
 
-    def action(self, name: str, effect: Effect = Effect.NONE, /, **body: object) -> Any:
-        return self.retrying(lambda: self.action_once(name, effect, **body), effect)
+    def action(
+        self, name: str, effect: Effect = Effect.NONE, schema: str | None = None, /, **body: object
+    ) -> Any:
+        return self.retrying(lambda: self.action_once(name, effect, schema, **body), effect)
 
-    def action_once(self, name: str, effect: Effect = Effect.NONE, /, **body: object) -> Any:
+    def action_once(
+        self, name: str, effect: Effect = Effect.NONE, schema: str | None = None, /, **body: object
+    ) -> Any:
         action = flight.Action(name, _json.dumps(_json.request(body)).encode())
         with self.call(effect) as client:
-            [result] = client.do_action(action, self.options)
+            [result] = client.do_action(action, self.options_in(schema))
         # Only facets return the values of records, whose decimals a float would round.
         number = Decimal if name == "facets" else float
         return json.loads(result.body.to_pybytes(), parse_float=number)

@@ -142,6 +142,12 @@ class Database:
             if not missing_ok:
                 raise
 
+    def rename_collection(self, name: str, new_name: str) -> Collection:
+        """Renames a collection with its snapshots. Aliases follow; API keys and handles do not."""
+        body = {"collection": name, "name": new_name}
+        self._connection.action("rename-collection", Effect.UNREPEATABLE, **body)
+        return Collection(self._connection, new_name)
+
     def restore(self, snapshot: str, name: str, *, replace: bool = False) -> Collection:
         """Makes a collection of a snapshot such as ``films@monday``, or rolls one back to it."""
         body = {"snapshot": snapshot, "collection": name, "replace": replace}

@@ -4,7 +4,7 @@ from collections.abc import Collection, Mapping
 from typing import Any
 
 from vicinal._compat import Self
-from vicinal._connection import Connection
+from vicinal._connection import Connection, Effect
 from vicinal.errors import InvalidInputError
 
 # These stand beside the names of attribute types.
@@ -14,7 +14,9 @@ _CONTROL_COLUMNS = ("_op", "_fields", "_if_absent", "_if_version")
 
 
 class Definition:
-    def __init__(self, document: Mapping[str, Any]) -> None:
+    def __init__(self, document: Mapping[str, Any], schema_key: str | None = None) -> None:
+        # Writes name it, so that they reach the same columns after a rename or a drop.
+        self.schema_key = schema_key
         self.key: list[str] = document.get("primaryKey", ["id"])
         self.vectors: dict[str, dict[str, Any]] = document["vectors"]
         self.partition_key: str | None = document.get("partitionKey")
@@ -35,7 +37,10 @@ class Definition:
     @classmethod
     def fetch(cls, connection: Connection, name: str) -> Self:
         """Not cached: by the types of a replaced collection, values would be converted wrongly."""
-        return cls(connection.action("collection-definition", collection=name)["collection"])
+        found = connection.action("collection-definition", Effect.NONE, "current", collection=name)
+        # Federations and nodes before 0.3.0 have no schema ids.
+        key = f"{found['uuid']}:{found['schemaId']}" if "uuid" in found else None
+        return cls(found["collection"], key)
 
     def control_column(self, name: str) -> str:
         """The name of a column such as ``_op``, which gives way to those of the table."""

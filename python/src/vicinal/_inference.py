@@ -1,8 +1,8 @@
 """The definition of a collection that holds a table."""
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
-from typing import Any, Literal, TypeAlias
+from dataclasses import dataclass, replace
+from typing import Any, Literal, TypeAlias, cast
 
 import pyarrow as pa
 import pyarrow.compute as pc
@@ -152,22 +152,33 @@ class Declaration:
             )
         marked = _metadata(table.field(name), "metric").lower() if present else None
         has_nulls = present and table[name].null_count > 0
-        hnsw = {
-            "m": declared.m,
-            "efConstruction": declared.ef_construction,
-            "efSearch": declared.ef_search,
-        }
-        return _json.request(
-            {
-                "dimension": dimension,
-                "metric": declared.metric or self.metric or marked or "cosine",
-                "nullable": has_nulls if declared.nullable is None else declared.nullable,
-                "hnsw": _json.request(hnsw),
-                "recallTarget": declared.recall_target,
-                "quantization": declared.quantization,
-                "storage": declared.storage,
-            }
+        return vector_document(
+            replace(
+                declared,
+                dimension=dimension,
+                metric=declared.metric or self.metric or cast("Metric | None", marked),
+                nullable=has_nulls if declared.nullable is None else declared.nullable,
+            )
         )
+
+
+def vector_document(declared: Vector) -> dict[str, Any]:
+    hnsw = {
+        "m": declared.m,
+        "efConstruction": declared.ef_construction,
+        "efSearch": declared.ef_search,
+    }
+    return _json.request(
+        {
+            "dimension": declared.dimension,
+            "metric": declared.metric or "cosine",
+            "nullable": declared.nullable,
+            "hnsw": _json.request(hnsw),
+            "recallTarget": declared.recall_target,
+            "quantization": declared.quantization,
+            "storage": declared.storage,
+        }
+    )
 
 
 def names(one_or_more: str | Iterable[str]) -> list[str]:

@@ -134,7 +134,7 @@ class Transaction:
         return self._action("claim-writer", writer=writer)
 
     def _discard(self) -> None:
-        """Also the batches of failed attempts, which would block splits and schema changes."""
+        """Also the batches of failed attempts, which would block splits."""
         with cleaning_up("the staged batches"):
             if parts := self._action("list-parts", owner=self._owner)["parts"]:
                 self._action("discard-parts", parts=parts)

@@ -60,6 +60,7 @@ class Upload:
     ) -> None:
         self._connection = connection
         self._key = definition.key
+        self._schema_key = definition.schema_key
         self._descriptor = descriptor
         self._effect = effect
         self._retry = connection.retry(effect)
@@ -99,7 +100,8 @@ class Upload:
     def _stream(self, table: pa.Table, progress: Progress) -> None:
         bounds = self._bounds = [self.rows]
         with self._connection.call(self._effect) as client:
-            writer, reader = client.do_put(self._descriptor, table.schema, self._connection.options)
+            options = self._connection.options_in(self._schema_key)
+            writer, reader = client.do_put(self._descriptor, table.schema, options)
             # Closing raises the node's error, in place of any that it has caused here.
             with writer:
                 for batch in _layouts.batches(table, self._batch_rows, MAX_BATCH_BYTES):

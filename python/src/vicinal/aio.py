@@ -133,6 +133,10 @@ class AsyncCollection(_Facade[Collection]):
     delete = _awaited(write, Collection.delete)
     transaction = _wrapped(write, Collection.transaction, AsyncTransaction)
     add_columns = _awaited(write, Collection.add_columns)
+    drop_columns = _awaited(write, Collection.drop_columns)
+    rename_columns = _awaited(write, Collection.rename_columns)
+    widen_columns = _awaited(write, Collection.widen_columns)
+    make_nullable = _awaited(write, Collection.make_nullable)
     flush = _awaited(write, Collection.flush)
     create_snapshot = _awaited(write, Collection.create_snapshot)
     delete_snapshot = _awaited(write, Collection.delete_snapshot)
@@ -169,6 +173,7 @@ class AsyncDatabase(_Facade[Database]):
     collection = _wrapped(read, Database.collection, _collection)
     create_collection = _wrapped(write, Database.create_collection, _collection)
     drop_collection = _awaited(write, Database.drop_collection)
+    rename_collection = _wrapped(write, Database.rename_collection, _collection)
     restore = _wrapped(write, Database.restore, _collection)
 
     async def close(self) -> None:

@@ -1,0 +1,143 @@
+"""Changes of columns give what pyarrow makes of the same table."""
+
+import asyncio
+
+import pyarrow as pa
+import pytest
+import vicinal
+from vicinal import aio
+
+AUTHOR = pa.struct({"name": pa.string(), "born": pa.int16()})
+BOOKS = pa.table(
+    {
+        "id": [1, 2],
+        "embedding": pa.array([[1, 0], [0, 1]], pa.list_(pa.float32(), 2)),
+        "title": ["Emma", "Ulysses"],
+        "note": ["a", None],
+        "year": pa.array([1815, 1922], pa.int32()),
+        "author": pa.array([("Austen", 1775), ("Joyce", 1882)], AUTHOR),
+    }
+)
+
+
+@pytest.fixture
+def books(db, name):
+    return db.create_collection(name, BOOKS)
+
+
+def assert_holds(collection, expected):
+    found = collection.scan(order_by=expected.column_names[0]).to_arrow()
+    assert found.column_names == expected.column_names
+    assert found.to_pylist() == expected.to_pylist()
+    for column in set(expected.column_names) - {"embedding"}:
+        assert found[column].type == expected[column].type
+
+
+def cast(table, column, kind):
+    return table.set_column(table.column_names.index(column), column, table[column].cast(kind))
+
+
+def test_each_change_gives_what_pyarrow_gives(books):
+    books.create_snapshot("before")
+    names = {"title": "note", "note": "title", "id": "isbn"}
+    books.rename_columns(names)
+    expected = BOOKS.rename_columns(names)
+    assert_holds(books, expected)
+
+    books.widen_columns({"year": pa.int64(), ("author", "born"): "int32"})
+    author = pa.struct({"name": pa.string(), "born": pa.int32()})
+    expected = cast(cast(expected, "year", pa.int64()), "author", author)
+    assert_holds(books, expected)
+
+    books.drop_columns(["note", ("author", "name")])
+    books.add_columns({"note": "string", ("author", "died"): pa.int32()})
+    author = pa.struct({"born": pa.int32(), "died": pa.int32()})
+    expected = cast(expected.drop_columns("note"), "author", author)
+    assert_holds(books, expected.append_column("note", pa.nulls(2, pa.string())))
+
+    books.rename_columns({"author": "writer", ("author", "born"): "birth"})
+    assert books.get(1)[0]["writer"] == {"birth": 1775, "died": None}
+    assert_holds(books.at("before"), BOOKS)
+
+
+def test_vector_columns_change_too(books):
+    books.add_columns({"cover": vicinal.Vector(3, "dot"), "words": "sparse"})
+    books.make_nullable("embedding")
+    books.widen_columns({"embedding": "float64"})
+    books.upsert([{"id": 3, "cover": [1, 2, 3]}])
+
+    assert books.schema.field("embedding").type.value_type == pa.float64()
+    assert books.search([1, 1, 1], field="cover")["id"].to_pylist() == [3]
+    assert books.get(3)[0]["embedding"] is None
+
+
+def test_running_writers_keep_their_schema(books):
+    def pieces():
+        yield BOOKS.slice(0, 1)
+        books.rename_columns({"title": "note", "note": "title"})
+        books.drop_columns("year")
+        books.add_columns({"year": "string"})
+        yield BOOKS.slice(1)
+
+    staged = BOOKS.set_column(0, "id", pa.array([3, 4]))
+    with books.transaction() as transaction:
+        transaction.upsert(staged.slice(0, 1))
+        books.upsert(pieces())
+        transaction.upsert(staged.slice(1))
+
+    expected = pa.concat_tables([BOOKS, staged]).rename_columns({"title": "note", "note": "title"})
+    assert_holds(
+        books, expected.drop_columns("year").append_column("year", pa.nulls(4, pa.string()))
+    )
+
+
+def test_a_read_in_several_requests_is_not_joined_across_a_change(books, monkeypatch):
+    table = books._connection.table
+
+    def changing(*arguments, **ticket):
+        found = table(*arguments, **ticket)
+        books.widen_columns({"year": "int64"})
+        return found
+
+    monkeypatch.setattr("vicinal._collection._MAX_IDS", 1)
+    monkeypatch.setattr(books._connection, "table", changing)
+    with pytest.raises(vicinal.UnavailableError, match="columns changed"):
+        books.get([1, 2])
+
+
+def test_a_refusal_changes_nothing(books):
+    for change, message in [
+        (lambda: books.drop_columns(["note", "id"]), "'id'"),
+        (lambda: books.drop_columns("embedding"), "'embedding'"),
+        (lambda: books.drop_columns(("author", "name")), "a path or several columns"),
+        (lambda: books.drop_columns([7]), "column 7"),
+        (lambda: books.widen_columns({"year": "int16"}), "'year'"),
+        (lambda: books.rename_columns({"title": "year"}), "'year'"),
+        (lambda: books.add_columns({"cover": vicinal.Vector()}), "dimension"),
+    ]:
+        with pytest.raises(vicinal.InvalidInputError, match=message):
+            change()
+    assert_holds(books, BOOKS)
+
+
+def test_a_change_is_not_repeated_after_its_response_is_lost(books, name, proxy):
+    with vicinal.connect(proxy.uri) as far:
+        collection = far[name]
+        proxy.cut_at(b'"statistics"')
+        with pytest.raises(vicinal.UnknownOutcomeError):
+            collection.rename_columns({"title": "note", "note": "title"})
+    assert_holds(books, BOOKS.rename_columns({"title": "note", "note": "title"}))
+
+
+def test_a_collection_is_renamed_with_its_snapshots(db, books, name):
+    books.create_snapshot("before")
+
+    async def there_and_back(database):
+        renamed = await database.rename_collection(name, f"{name}-new")
+        await renamed.drop_columns("note")
+        assert name not in db
+        await database.rename_collection(renamed.name, name)
+
+    asyncio.run(there_and_back(aio.AsyncDatabase(db)))
+    assert_holds(books, BOOKS.drop_columns("note"))
+    assert_holds(books.at("before"), BOOKS)
