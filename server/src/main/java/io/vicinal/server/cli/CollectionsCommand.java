@@ -13,6 +13,7 @@ import io.vicinal.protocol.collection.CollectionDescription;
 import io.vicinal.protocol.collection.CollectionDocument;
 import io.vicinal.protocol.collection.CollectionList;
 import io.vicinal.protocol.collection.CollectionReference;
+import io.vicinal.protocol.collection.NewName;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.json.TypeNames;
 import java.util.LinkedHashMap;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Parameters;
 /** Looks at the collections of a running node, makes and removes them. */
 @Command(
     name = "collections",
-    description = "Lists, describes, creates and drops collections of a running node.",
+    description = "Lists, describes, creates, alters and drops collections of a running node.",
     mixinStandardHelpOptions = true,
     versionProvider = Vicinal.Version.class,
     synopsisSubcommandLabel = "COMMAND",
@@ -43,6 +44,8 @@ import picocli.CommandLine.Parameters;
       CollectionsCommand.Describe.class,
       CollectionsCommand.Create.class,
       FederateCommand.class,
+      AlterCommand.class,
+      CollectionsCommand.Rename.class,
       CollectionsCommand.Drop.class
     })
 final class CollectionsCommand extends CommandGroup {
@@ -246,6 +249,34 @@ final class CollectionsCommand extends CommandGroup {
             ErrorCode.INVALID_ARGUMENT,
             "flag " + flag + " has field '" + field + "' twice; expected each field once");
       }
+    }
+  }
+
+  /** Renames one. */
+  @Command(
+      name = "rename",
+      description = "Renames a collection. Its aliases follow it; API keys do not.",
+      mixinStandardHelpOptions = true,
+      versionProvider = Vicinal.Version.class,
+      footerHeading = "%nExample:%n",
+      footer = "  vicinal collections rename books novels")
+  static final class Rename implements Runnable {
+    @Mixin private final NodeTarget target = new NodeTarget();
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "The collection.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    private String name;
+
+    @Parameters(index = "1", paramLabel = "NEW_NAME", description = "The name that it gets.")
+    @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
+    private String newName;
+
+    @Override
+    public void run() {
+      target
+          .client()
+          .post(target.path(name) + "/rename", new NewName(newName), CollectionDescription.class);
+      target.print(List.of("renamed " + name + " to " + newName));
     }
   }
 

@@ -7,6 +7,7 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.json.TypeNames;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -18,7 +19,44 @@ public final class ColumnFlags {
       Pattern.compile("(?:\"((?:[^\"]|\"\")++)\"|([^:]+)):(.*)", Pattern.DOTALL);
   private static final Pattern VECTOR = Pattern.compile("(\\d{1,9}):([^:]*)(?::([^:]*))?");
 
+  private static final String SEGMENT = "\"(?:[^\"]|\"\")++\"|[^.:\"]++";
+  private static final Pattern PATH =
+      Pattern.compile("(?:%1$s)(?:\\.(?:%1$s))*+".formatted(SEGMENT));
+  private static final Pattern PATH_AND_VALUE =
+      Pattern.compile("(" + PATH + "):(.+)", Pattern.DOTALL);
+
+  /** A column or a field of a struct, and what a flag says of it. */
+  record Assignment(List<String> path, String value) {}
+
   private ColumnFlags() {}
+
+  /** The path of {@code COLUMN.FIELD}; a name with a dot in it is written in double quotes. */
+  static List<String> path(String flag, String text) {
+    if (!PATH.matcher(text).matches()) {
+      throw invalid(flag, text, "a column or a path, as in author.name");
+    }
+    return Pattern.compile(SEGMENT)
+        .matcher(text)
+        .results()
+        .map(each -> unquoted(each.group()))
+        .toList();
+  }
+
+  /** The parts of {@code PATH:VALUE}. */
+  static Assignment assignment(String flag, String text, String expected) {
+    Matcher parts = PATH_AND_VALUE.matcher(text);
+    if (!parts.matches()) {
+      throw invalid(flag, text, expected);
+    }
+    return new Assignment(path(flag, parts.group(1)), parts.group(2));
+  }
+
+  /** A name without the double quotes that it may be written in. */
+  static String unquoted(String name) {
+    return name.length() > 1 && name.startsWith("\"") && name.endsWith("\"")
+        ? name.substring(1, name.length() - 1).replace("\"\"", "\"")
+        : name;
+  }
 
   /** The attribute of {@code FIELD:TYPE}. */
   public static Attribute attribute(String flag, String text) {

@@ -69,6 +69,40 @@ class AliasCommandTest {
     }
   }
 
+  @Test
+  void columnsChangeThroughAnAliasAndARenameNeedsBothNames(@TempDir Path data) {
+    try (TestNode node = TestNode.start(data)) {
+      at = " --node=" + node.node().restUri();
+      run(
+          "collections create books --vector=v:1:dot --attribute=a.b:int32 --attribute=note:string --attribute=by:struct<name:string>");
+      run("alias set live books");
+
+      assertThat(outcome("collections alter live --drop=note").err()).contains("--yes");
+      assertThat(outcome("collections alter live").err()).contains("no change");
+      assertThat(outcome("collections alter live --rename=note").err()).contains("PATH:NAME");
+      assertThat(
+              run(
+                  "collections alter live --yes --drop=note --rename=\"a.b\":year --rename=v:w --widen=year:int64 --widen=w:float64 --nullable=w --add=by.born:date --add-vector=cover:2:dot"))
+          .containsPattern("year +int64")
+          .contains("born", "float64", "cover")
+          .doesNotContain("note");
+      assertThat(outcome("collections rename live other").err()).contains("is an alias");
+      assertThat(outcome("collections rename books live").err()).contains("'live' exists");
+
+      String admin = " --api-key=" + run("keys create ops --role=admin");
+      String owner = " --api-key=" + run("keys create owner --role=admin --collection=b*" + admin);
+      String other = " --api-key=" + run("keys create other --role=admin --collection=n*" + admin);
+      assertThat(outcome("collections rename books novels" + owner).err())
+          .contains("admin for collection 'novels'");
+      assertThat(outcome("collections rename books novels" + other).err())
+          .contains("admin for collection 'books'");
+      run("collections rename books novels" + admin);
+      assertThat(run("alias list" + admin)).isEqualTo("live -> novels");
+      assertThat(run("collections list" + owner)).isEmpty();
+      assertThat(run("collections list" + other)).isEqualTo("novels");
+    }
+  }
+
   private String run(String command) {
     Outcome outcome = outcome(command);
     assertThat(outcome.code()).as(outcome.err()).isZero();
