@@ -284,7 +284,9 @@ class AccessMatrixTest {
       case DO_EXCHANGE -> Map.of("", this::exchange);
       case DO_GET ->
           each(
-              Stream.of(TicketDocument.class.getRecordComponents()).map(RecordComponent::getName),
+              Stream.of(TicketDocument.class.getRecordComponents())
+                  .filter(key -> key.getType().isRecord())
+                  .map(RecordComponent::getName),
               kind -> this::get);
       case DO_PUT ->
           each(
