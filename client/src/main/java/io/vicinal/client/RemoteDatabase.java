@@ -178,7 +178,11 @@ public final class RemoteDatabase implements VectorDatabase {
 
   private RemoteCollection update(RemoteCollection present, List<SchemaChange> changes) {
     String name = present.name();
-    SchemaUpdate update = SchemaUpdate.of(changes).onlyFor(present);
+    SchemaUpdate update =
+        SchemaUpdate.of(changes).onlyFor(CollectionDocument.of(name, present.schema()));
+    if (present.knownUuid().isPresent()) {
+      update = update.onlyFor(present.schemaId());
+    }
     try {
       return RemoteCollection.of(connection, name, once(Actions.UPDATE_SCHEMA, name, update));
     } catch (VicinalException e) {

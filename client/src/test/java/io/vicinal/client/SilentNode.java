@@ -45,6 +45,7 @@ final class SilentNode implements AutoCloseable {
   private final AtomicInteger unarySearches = new AtomicInteger();
   private final BufferAllocator allocator = new RootAllocator();
   private final FlightServer server;
+  private final AtomicInteger alterations = new AtomicInteger();
   private volatile boolean startsScans = true;
   private volatile boolean endsWrites;
   private volatile boolean lacksSearch;
@@ -92,6 +93,11 @@ final class SilentNode implements AutoCloseable {
     lacksSearch = true;
   }
 
+  /** How many changes of columns or names came; each ends with an unknown outcome. */
+  int alterations() {
+    return alterations.get();
+  }
+
   int unarySearches() {
     return unarySearches.get();
   }
@@ -133,6 +139,10 @@ final class SilentNode implements AutoCloseable {
               ErrorCode.INVALID_ARGUMENT);
         }
         keepSilent();
+      }
+      if (List.of(Actions.UPDATE_SCHEMA, Actions.RENAME_COLLECTION).contains(action.getType())) {
+        alterations.incrementAndGet();
+        throw error(CallStatus.UNKNOWN, ErrorCode.UNKNOWN_OUTCOME);
       }
       Object document =
           action.getType().equals(Actions.LIST_COLLECTIONS)

@@ -32,10 +32,14 @@ public record SchemaUpdate(
     return new SchemaUpdate(changes.stream().map(SchemaChangeDocument::of).toList(), null, null);
   }
 
-  /** These changes, only for the schema of a handle. */
-  public SchemaUpdate onlyFor(VectorCollection present) {
-    return new SchemaUpdate(
-        changes, present.schemaId(), CollectionDocument.of(present.name(), present.schema()));
+  /** These changes, only for a collection with that definition. */
+  public SchemaUpdate onlyFor(CollectionDocument present) {
+    return new SchemaUpdate(changes, schemaId, present);
+  }
+
+  /** These changes, only for a collection with the schema of that number. */
+  public SchemaUpdate onlyFor(int id) {
+    return new SchemaUpdate(changes, id, from);
   }
 
   /**

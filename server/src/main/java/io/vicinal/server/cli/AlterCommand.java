@@ -13,6 +13,7 @@ import io.vicinal.protocol.json.TypeNames;
 import io.vicinal.server.cli.ColumnFlags.Assignment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -78,7 +79,7 @@ final class AlterCommand implements Runnable {
     List<SchemaChange> changes = new ArrayList<>(before);
     changes.addAll(target.usage(() -> otherChanges(renamed)));
     SchemaUpdate update =
-        new SchemaUpdate(SchemaUpdate.of(changes).changes(), present.schemaId(), null);
+        SchemaUpdate.of(changes).onlyFor(Objects.requireNonNull(present.schemaId()));
     CollectionDescription altered = client.post(path, update, CollectionDescription.class);
     target.print(TableDescription.lines(altered.collection().toSpec().schema()));
   }

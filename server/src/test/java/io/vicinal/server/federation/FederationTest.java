@@ -23,6 +23,7 @@ import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.ScanRequest;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
@@ -182,6 +183,16 @@ class FederationTest {
         ErrorCode.INVALID_ARGUMENT,
         () -> both.deleteWhere(FilterParser.parse("id < 0")),
         "read-only");
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT, () -> client.renameCollection("both", "two"), "federation");
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT,
+        () -> client.updateSchema("both", List.of(new SchemaChange.Drop("n"))),
+        "federation");
+    client.createCollection(spec("own", Metric.DOT));
+    assertRefused(
+        ErrorCode.COLLECTION_EXISTS, () -> client.renameCollection("own", "both"), "'both'");
+    client.dropCollection("own");
     client.dropCollection("both");
   }
 
