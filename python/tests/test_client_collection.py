@@ -162,6 +162,20 @@ def test_merges_fill_a_record_in_either_order(db, name):
     assert found["price"].to_pylist() == [5, 6]
 
 
+def test_a_commit_has_properties_and_its_moment_reads_the_present(db, name):
+    made = db.create_collection(name, [{"id": 0, "v": [1.0, 0.0]}])
+    made.create_snapshot("old")
+    with made.transaction(writer="w", number=3, properties={"day": "monday"}) as transaction:
+        transaction.upsert([{"id": 1, "v": [1.0, 1.0]}])
+    last = made.last_commit("w")
+    assert (last.number, last.properties) == (3, {"day": "monday"})
+    moment = last.committed_at.isoformat()
+    assert made.at(moment).count() == 2
+    made.delete([0, 1])
+    with pytest.warns(UserWarning, match="reads the snapshot 'old'"):
+        assert made.at(moment).count() == 1
+
+
 def test_a_matrix_and_the_options_of_a_new_collection(db, name):
     options = vicinal.Vector(metric="dot", m=8, ef_search=20, nullable=True)
     made = db.create_collection(name, np.eye(3, dtype=np.uint8), vectors={"v": options})

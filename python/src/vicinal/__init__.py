@@ -5,7 +5,7 @@ films = db.create_collection("films", frame)
 films.search([0.1, 0.9], k=3, filter="year > 1950").to_pandas()
 """
 
-from vicinal._collection import Collection, Facet, Snapshot
+from vicinal._collection import Collection, Commit, Facet, Snapshot
 from vicinal._database import Database, connect
 from vicinal._inference import Vector
 from vicinal._local import LocalDatabase, local
@@ -34,6 +34,7 @@ __all__ = [
     "AccessError",
     "AlreadyExistsError",
     "Collection",
+    "Commit",
     "ConflictError",
     "Database",
     "DuplicateKeyWarning",

@@ -23,6 +23,7 @@ from vicinal._search import Query, Search, SearchOptions, projection
 from vicinal._sql import checked_filter
 from vicinal._transaction import Transaction
 from vicinal._upload import Upload, WriteResult, fenced
+from vicinal._warnings import warn
 from vicinal.errors import InvalidInputError, UnavailableError, VicinalError
 
 Order: TypeAlias = str | Sequence[str | tuple[str, Literal["ascending", "descending"]]]
@@ -41,6 +42,15 @@ class Snapshot:
     records: int
     created_at: datetime
     expires_at: datetime | None
+
+
+@dataclass(frozen=True)
+class Commit:
+    """The last transaction of a writer. Its number is 0 if there is none."""
+
+    number: int
+    committed_at: datetime | None
+    properties: dict[str, str]
 
 
 @dataclass(frozen=True)
@@ -120,6 +130,7 @@ class Collection:
         replace: bool = False,
         writer: str | None = None,
         number: int | None = None,
+        properties: Mapping[str, str] | None = None,
         keep_for: timedelta = timedelta(hours=1),
     ) -> Transaction:
         """Begins a write of up to 512 MiB that is atomic across shards.
@@ -128,17 +139,34 @@ class Collection:
             replace: The commit also deletes all other records.
             writer: With ``number``, makes a job safe to rerun: nothing changes if this writer has
                 committed that number or a higher one. Fences the writer's open transactions.
+            properties: Commit with the changes of a ``writer``; see `last_commit`.
             keep_for: How long changes can wait for the commit.
         """
         if (writer is None) != (number is None):
             raise InvalidInputError(f"writer={writer!r}, number={number}; expected both or neither")
-        identity = None if writer is None or number is None else (writer, number)
+        if properties and writer is None:
+            raise InvalidInputError("properties without a writer; pass writer= and number= too")
+        identity = None
+        if writer is not None and number is not None:
+            identity = (writer, number, dict(properties or {}))
         mode = "replace" if replace else "append"
         return Transaction(self._connection, self.name, identity, mode, keep_for)
 
     def last_committed(self, writer: str) -> int:
         """The number of a writer's last transaction, or 0."""
         return int(self._action("last-committed", writer=writer)["number"])
+
+    def last_commit(self, writer: str) -> Commit:
+        """A writer's last transaction, with its time and properties."""
+        last = self._action_if_known("last-commit", writer=writer)
+        if last is None:
+            return Commit(self.last_committed(writer), None, {})
+        time = last.get("committedAt")
+        return Commit(
+            last["number"],
+            datetime.fromisoformat(iso_text(time)) if time else None,
+            last.get("properties", {}),
+        )
 
     def search(self, query: Query, k: int = 10, **options: Unpack[SearchOptions]) -> Result:
         """The k nearest records with their ``_distance``, nearest first.
@@ -375,11 +403,30 @@ class Collection:
         self._action("delete-snapshot", Effect.UNREPEATABLE, snapshot=name)
 
     def at(self, snapshot: str | Snapshot) -> "Collection":
-        """A snapshot as a read-only collection."""
+        """A snapshot as a read-only collection.
+
+        A moment or a sequence number reads the present if no write is later, and otherwise the
+        newest snapshot up to it, with a warning.
+        """
         name = snapshot.name if isinstance(snapshot, Snapshot) else snapshot
         view = Collection(self._connection, f"{self.name}@{name}")
+        resolved = view._action_if_known("resolve-address")
+        if resolved is not None:
+            state = resolved["collection"].partition("@")[2]
+            if state != name and not state.startswith("present:"):
+                warn(f"{view.name!r} reads the snapshot {state!r}, without any write after it")
+            view = Collection(self._connection, f"{self.name}@{state}")
         view._definition()
         return view
+
+    def _action_if_known(self, name: str, /, **body: object) -> Any:
+        """None from a node that is too old for it."""
+        try:
+            return self._action(name, **body)
+        except InvalidInputError as error:
+            if f"action '{name}'; expected one of" not in str(error):
+                raise
+            return None
 
     def _definition(self) -> Definition:
         return Definition.fetch(self._connection, self.name)

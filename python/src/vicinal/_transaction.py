@@ -36,7 +36,7 @@ class Transaction:
         self,
         connection: Connection,
         collection: str,
-        identity: tuple[str, int] | None,
+        identity: tuple[str, int, dict[str, str]] | None,
         mode: str,
         keep_for: timedelta,
     ) -> None:
@@ -45,7 +45,12 @@ class Transaction:
         self._mode = mode
         self._keep_for = _json.duration(keep_for)
         self._definition = Definition.fetch(connection, collection)
-        self._claim = identity and {**self._claim_writer(identity[0]), "number": identity[1]}
+        self._claim: dict[str, Any] | None = None
+        if identity:
+            writer, number, properties = identity
+            self._claim = {**self._claim_writer(writer), "number": number}
+            if properties:  # Older nodes refuse the key.
+                self._claim["properties"] = properties
         self._owner = f"python-{uuid.uuid4().hex}"
         self._parts: list[str] = []
         self._open = True

@@ -152,6 +152,7 @@ class AsyncCollection(_Facade[Collection]):
     count = _awaited(read, Collection.count)
     facets = _awaited(read, Collection.facets)
     describe = _awaited(read, Collection.describe)
+    last_commit = _awaited(read, Collection.last_commit)
     last_committed = _awaited(read, Collection.last_committed)
     list_snapshots = _awaited(read, Collection.list_snapshots)
     at = _wrapped(read, Collection.at, _collection)

@@ -13,6 +13,11 @@ import java.util.function.Predicate;
  * newest one that there was at that moment, positions aside, and {@code books@1234} the newest one
  * without a write after that of this sequence number.
  *
+ * <p>A moment or a number at or after the last write reads the present records. The {@linkplain
+ * VectorCollection#name name} of that collection is {@code books@present:BOUND}, and its reads fail
+ * with {@link ErrorCode#UNKNOWN_SNAPSHOT} once there is a later write. Restores, backups and change
+ * feeds always take a snapshot.
+ *
  * @param collection the collection's name
  * @param snapshot a snapshot's name, a moment as ISO 8601 writes it, or a sequence number
  */

@@ -3,6 +3,7 @@ package io.vicinal.api;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Transactions in two phases, on a collection of a node or of a cluster: any number of processes
@@ -66,6 +67,26 @@ public interface Staging {
    *     ErrorCode#TOO_LARGE} beyond {@link #MAX_CHANGE_BYTES}
    */
   WriteResult commit(WriterClaim claim, long number, List<StagedPart> parts, CommitMode mode);
+
+  /**
+   * As above, with {@linkplain TransactionId#properties properties}.
+   *
+   * @throws VicinalException also if there are some, unless the collection {@linkplain
+   *     VectorCollection#keepsCommitProperties keeps them}
+   */
+  default WriteResult commit(
+      WriterClaim claim,
+      long number,
+      List<StagedPart> parts,
+      CommitMode mode,
+      Map<String, String> properties) {
+    if (!properties.isEmpty()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "Cannot commit the properties " + properties.keySet() + " here; commit without them");
+    }
+    return commit(claim, number, parts, mode);
+  }
 
   /** Frees the space of parts. Those that were committed or discarded before do not matter. */
   void discard(List<StagedPart> parts);

@@ -1,5 +1,9 @@
 package io.vicinal.api;
 
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+
 /**
  * Which transaction of which writer some changes are; see {@link VectorCollection#commit}.
  *
@@ -7,8 +11,16 @@ package io.vicinal.api;
  *     after the writer's restarts, since a collection forgets none
  * @param number 1 or more, and larger than that of the writer's transaction before; with gaps or
  *     without, so that it may be an offset in a source
+ * @param properties become durable with the changes, and stay until the writer's next transaction;
+ *     see {@link VectorCollection#lastCommit}. Those of a replay are not looked at
  */
-public record TransactionId(String writer, long number) {
+public record TransactionId(String writer, long number, Map<String, String> properties) {
+  /** The most characters in the keys and values of a transaction's properties. */
+  public static final int MAX_PROPERTY_CHARACTERS = 16_384;
+
+  /** The same of all writers of a collection. Part of the format. */
+  public static final int MAX_COLLECTION_PROPERTY_CHARACTERS = 1 << 20;
+
   /** The characters of the longest id of a writer. */
   public static final int MAX_WRITER_LENGTH = 128;
 
@@ -22,6 +34,41 @@ public record TransactionId(String writer, long number) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           "transaction " + number + " of writer '" + writer + "'; expected a number of 1 or more");
+    }
+    properties = Collections.unmodifiableMap(new TreeMap<>(properties));
+    checkProperties(writer, properties);
+  }
+
+  /** A transaction without properties. */
+  public TransactionId(String writer, long number) {
+    this(writer, number, Map.of());
+  }
+
+  /** The size of some properties, as the limits count it. */
+  public static long characters(Map<String, String> properties) {
+    return properties.entrySet().stream()
+        .mapToLong(each -> each.getKey().length() + (long) each.getValue().length())
+        .sum();
+  }
+
+  private static void checkProperties(String writer, Map<String, String> properties) {
+    properties.forEach(
+        (key, value) -> {
+          if (key.isEmpty()
+              || !ScalarType.STRING.accepts(key)
+              || value == null
+              || !ScalarType.STRING.accepts(value)) {
+            throw new VicinalException(
+                ErrorCode.INVALID_ARGUMENT,
+                "Cannot commit property '%s' of writer '%s'; expected a key that is not empty, and text as its value"
+                    .formatted(Printable.of(key), writer));
+          }
+        });
+    if (characters(properties) > MAX_PROPERTY_CHARACTERS) {
+      throw new VicinalException(
+          ErrorCode.TOO_LARGE,
+          "Cannot commit properties of %d characters as writer '%s'; expected at most %d"
+              .formatted(characters(properties), writer, MAX_PROPERTY_CHARACTERS));
     }
   }
 

@@ -108,6 +108,19 @@ public interface VectorCollection {
    */
   long lastCommitted(String writer);
 
+  /** As {@link #lastCommitted}, with the time and the properties of that transaction. */
+  default CommitSummary lastCommit(String writer) {
+    return CommitSummary.of(lastCommitted(writer));
+  }
+
+  /**
+   * Whether a transaction may have {@linkplain TransactionId#properties properties}. It may not
+   * until all nodes run 0.3.0 or later, and is refused then.
+   */
+  default boolean keepsCommitProperties() {
+    return false;
+  }
+
   /** Inserts or replaces the records; see {@link #write}. */
   default WriteResult upsert(List<VectorRecord> records) {
     return write(records.stream().<Mutation>map(Mutation.Upsert::new).toList());

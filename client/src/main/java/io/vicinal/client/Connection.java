@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
@@ -190,6 +191,18 @@ final class Connection implements AutoCloseable {
       unknownActions.add(action);
     }
     return unknown;
+  }
+
+  /** Runs an action that changes nothing; empty if the node lacks it. */
+  Optional<byte[]> readIfKnown(String type, byte[] body) {
+    try {
+      return Optional.of(attempt(Effect.NONE, () -> action(type, body)));
+    } catch (VicinalException e) {
+      if (learnsUnknown(type, e)) {
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 
   /** Runs an action, once. */

@@ -4,6 +4,7 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
+import io.vicinal.api.CommitSummary;
 import io.vicinal.api.Condition;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
@@ -81,6 +82,7 @@ import io.vicinal.protocol.snapshot.SnapshotCreation;
 import io.vicinal.protocol.snapshot.SnapshotDocument;
 import io.vicinal.protocol.snapshot.SnapshotList;
 import io.vicinal.protocol.snapshot.SnapshotReference;
+import io.vicinal.protocol.transaction.LastCommitDocument;
 import io.vicinal.protocol.transaction.TransactionDocument;
 import io.vicinal.protocol.transaction.WriterReference;
 import java.nio.charset.StandardCharsets;
@@ -265,6 +267,25 @@ public final class RemoteCollection implements VectorCollection {
     byte[] answer =
         action(Effect.NONE, Actions.LAST_COMMITTED, new WriterReference(name(), writer));
     return Json.read(answer, TransactionDocument.class, "answer").number();
+  }
+
+  @Override
+  public CommitSummary lastCommit(String writer) {
+    return describeCommit(writer)
+        .map(LastCommitDocument::toSummary)
+        .orElseGet(() -> CommitSummary.of(lastCommitted(writer)));
+  }
+
+  @Override
+  public boolean keepsCommitProperties() {
+    return describeCommit("any").map(LastCommitDocument::properties).isPresent();
+  }
+
+  /** Empty from an older node. It is asked each time: once upgraded, it may have properties. */
+  private Optional<LastCommitDocument> describeCommit(String writer) {
+    return connection
+        .readIfKnown(Actions.LAST_COMMIT, Json.write(new WriterReference(name(), writer)))
+        .map(answer -> Json.read(answer, LastCommitDocument.class, "answer"));
   }
 
   @Override

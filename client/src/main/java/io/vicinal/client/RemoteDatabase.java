@@ -8,8 +8,10 @@ import io.vicinal.api.Existing;
 import io.vicinal.api.FederationMember;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.SchemaChange;
+import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.PresentAddress;
 import io.vicinal.arrow.ArrowMemory;
 import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.protocol.Actions;
@@ -35,12 +37,16 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A database on a node, reached over Arrow Flight. Thread safe; one connection carries any number
  * of requests and streams at once.
  */
 public final class RemoteDatabase implements VectorDatabase {
+  private static final Logger logger = LoggerFactory.getLogger(RemoteDatabase.class);
+
   private static final int MOST_ALTERATION_ATTEMPTS = 64;
 
   private final Connection connection;
@@ -117,18 +123,43 @@ public final class RemoteDatabase implements VectorDatabase {
   }
 
   @Override
-  public RemoteCollection collection(String name) {
+  public RemoteCollection collection(String wanted) {
+    String name = pinned(wanted);
     byte[] answer = action(Effect.NONE, Actions.DESCRIBE_COLLECTION, new CollectionReference(name));
     return RemoteCollection.of(connection, name, description(answer));
   }
 
   /** As {@code collection(name).reading(options)}, but also while a shard is unavailable. */
-  public RemoteCollection collection(String name, ReadOptions options) {
+  public RemoteCollection collection(String wanted, ReadOptions options) {
+    String name = pinned(wanted);
     byte[] answer =
         action(Effect.NONE, Actions.COLLECTION_DEFINITION, new CollectionReference(name));
     return RemoteCollection.of(
             connection, name, Json.read(answer, CollectionDefinition.class, "answer"))
         .reading(options);
+  }
+
+  /**
+   * The address of the state that a {@link SnapshotAddress} with a moment or a number means now: a
+   * snapshot's name, or the present. Other names stay as they are, and so do all on an older node.
+   */
+  public String resolve(String name) {
+    if (SnapshotAddress.parse(name).filter(PresentAddress::isBound).isEmpty()) {
+      return name;
+    }
+    return connection
+        .readIfKnown(Actions.RESOLVE_ADDRESS, Json.write(new CollectionReference(name)))
+        .map(answer -> Json.read(answer, CollectionReference.class, "answer").collection())
+        .orElse(name);
+  }
+
+  /** All reads of a handle are of one state. */
+  private String pinned(String wanted) {
+    String name = resolve(wanted);
+    if (!name.equals(wanted) && !PresentAddress.isOne(name)) {
+      logger.warn("'{}' reads the snapshot '{}', without any write after it", wanted, name);
+    }
+    return name;
   }
 
   @Override

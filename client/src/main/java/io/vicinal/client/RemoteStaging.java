@@ -29,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -177,8 +178,25 @@ public final class RemoteStaging implements Staging {
   @Override
   public WriteResult commit(
       WriterClaim claim, long number, List<StagedPart> parts, CommitMode mode) {
+    return commit(claim, number, parts, mode, Map.of());
+  }
+
+  @Override
+  public WriteResult commit(
+      WriterClaim claim,
+      long number,
+      List<StagedPart> parts,
+      CommitMode mode,
+      Map<String, String> properties) {
     CommitDocument commit =
-        new CommitDocument(collection, claim.writer(), claim.epoch(), number, ids(parts), mode);
+        new CommitDocument(
+            collection,
+            claim.writer(),
+            claim.epoch(),
+            number,
+            ids(parts),
+            mode,
+            properties.isEmpty() ? null : properties);
     return action(Actions.COMMIT_PARTS, commit, PutAcknowledgement.class).result();
   }
 

@@ -4,6 +4,7 @@ import io.vicinal.api.ChangeRange;
 import io.vicinal.api.ChangeSelection;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
+import io.vicinal.api.CommitSummary;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.FusedRequest;
@@ -32,7 +33,9 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.CursorFormat;
 import io.vicinal.api.internal.FilteredWrite;
+import io.vicinal.api.internal.LastWrite;
 import io.vicinal.api.internal.MergedPage;
+import io.vicinal.api.internal.PresentAddress;
 import io.vicinal.api.internal.QueryEmbedder;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.WriteBatches;
@@ -77,6 +80,7 @@ public final class ShardedCollection implements VectorCollection {
 
   private final int schemaId;
   private final Optional<Snapshot> snapshot;
+  private final Optional<PresentAddress> present;
   private final Optional<ReadOptions> options;
   private final QueryEmbedder embedder;
 
@@ -87,6 +91,7 @@ public final class ShardedCollection implements VectorCollection {
         first.schemas().current().id(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         QueryEmbedder.NONE);
   }
 
@@ -95,18 +100,37 @@ public final class ShardedCollection implements VectorCollection {
       Runnable catchUp,
       int schemaId,
       Optional<Snapshot> snapshot,
+      Optional<PresentAddress> present,
       Optional<ReadOptions> options,
       QueryEmbedder embedder) {
     this.first = first;
     this.catchUp = catchUp;
     this.schemaId = schemaId;
     this.snapshot = snapshot;
+    this.present = present;
     this.options = options;
     this.embedder = embedder;
   }
 
-  /** The snapshot of that name, or of that moment. */
+  /** The snapshot that an address means, or the present records if no write is later. */
   ShardedCollection at(SnapshotAddress address) {
+    Optional<PresentAddress> meant =
+        first.follow(
+            layout ->
+                PresentAddress.meantBy(
+                    address, layout.snapshots()::latest, schemaId, this::lastWrite));
+    return meant.isPresent()
+        ? new ShardedCollection(
+            first, catchUp, schemaId, Optional.empty(), meant, options, embedder)
+        : atSnapshot(address);
+  }
+
+  private Optional<LastWrite> lastWrite() {
+    return first.follow(
+        layout -> layout.reader(Optional.empty(), schemaId, Optional.empty()).lastWrite());
+  }
+
+  private ShardedCollection atSnapshot(SnapshotAddress address) {
     return first
         .follow(
             layout ->
@@ -115,6 +139,7 @@ public final class ShardedCollection implements VectorCollection {
                     catchUp,
                     schemaId,
                     Optional.of(layout.snapshots().choose(address)),
+                    Optional.empty(),
                     options,
                     embedder))
         .knowingItsSchema();
@@ -143,7 +168,13 @@ public final class ShardedCollection implements VectorCollection {
     }
     // The layout that this handle was made with may have ended before that schema.
     return new ShardedCollection(
-        first.schemas().has(id) ? first : layout, catchUp, id, snapshot, options, embedder);
+        first.schemas().has(id) ? first : layout,
+        catchUp,
+        id,
+        snapshot,
+        present,
+        options,
+        embedder);
   }
 
   /** The UUID that the collection was created or restored with. Splits keep it. */
@@ -157,12 +188,13 @@ public final class ShardedCollection implements VectorCollection {
 
   @Override
   public ShardedCollection reading(ReadOptions others) {
-    return new ShardedCollection(first, catchUp, schemaId, snapshot, Optional.of(others), embedder);
+    return new ShardedCollection(
+        first, catchUp, schemaId, snapshot, present, Optional.of(others), embedder);
   }
 
   /** This collection with models for searches by text. */
   public ShardedCollection embeddingWith(QueryEmbedder models) {
-    return new ShardedCollection(first, catchUp, schemaId, snapshot, options, models);
+    return new ShardedCollection(first, catchUp, schemaId, snapshot, present, options, models);
   }
 
   @Override
@@ -170,6 +202,7 @@ public final class ShardedCollection implements VectorCollection {
     String collection = first.newest().spec().name();
     return snapshot
         .map(each -> new SnapshotAddress(collection, each.name()).toString())
+        .or(() -> present.map(each -> each.address().toString()))
         .orElse(collection);
   }
 
@@ -253,7 +286,17 @@ public final class ShardedCollection implements VectorCollection {
 
   @Override
   public long lastCommitted(String writer) {
-    return read(reader -> reader.lastCommitted(writer));
+    return lastCommit(writer).number();
+  }
+
+  @Override
+  public CommitSummary lastCommit(String writer) {
+    return read(reader -> reader.lastCommit(writer));
+  }
+
+  @Override
+  public boolean keepsCommitProperties() {
+    return first.follow(layout -> layout.shards().get(0).writer().logsTimes());
   }
 
   Writers writers() {
@@ -395,7 +438,9 @@ public final class ShardedCollection implements VectorCollection {
 
   @Override
   public List<Snapshot> snapshots() {
-    return first.follow(layout -> snapshot.isPresent() ? List.of() : layout.snapshots().list());
+    return first.follow(
+        layout ->
+            snapshot.isPresent() || present.isPresent() ? List.of() : layout.snapshots().list());
   }
 
   @Override
@@ -409,7 +454,8 @@ public final class ShardedCollection implements VectorCollection {
   }
 
   private <T> T read(Function<ShardedReader, T> read) {
-    return first.follow(layout -> read.apply(layout.reader(snapshot, schemaId, options)));
+    T result = first.follow(layout -> read.apply(layout.reader(snapshot, schemaId, options)));
+    return present.isEmpty() ? result : present.get().checked(result, this::lastWrite);
   }
 
   /** Refuses a snapshot, which does not change. */

@@ -2,6 +2,7 @@ package io.vicinal.core;
 
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
+import io.vicinal.api.CommitSummary;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.FusedRequest;
@@ -26,7 +27,9 @@ import io.vicinal.api.WriteResult;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.CursorFormat;
 import io.vicinal.api.internal.FilteredWrite;
+import io.vicinal.api.internal.LastWrite;
 import io.vicinal.api.internal.MergedPage;
+import io.vicinal.api.internal.PresentAddress;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.WriteBatches;
@@ -54,6 +57,7 @@ public final class EmbeddedCollection implements VectorCollection {
   private final CatalogEntry entry;
   private final CollectionSpec spec;
   private final Optional<Snapshot> snapshot;
+  private final Optional<PresentAddress> present;
   private final CollectionEngine engine;
   private final CollectionReader reader;
   private final LoggedWrites writes;
@@ -73,6 +77,7 @@ public final class EmbeddedCollection implements VectorCollection {
     this.entry = entry;
     this.spec = entry.spec();
     this.snapshot = Optional.empty();
+    this.present = Optional.empty();
     this.engine = engine;
     this.reader = engine.reader();
     this.writes = writes;
@@ -83,7 +88,12 @@ public final class EmbeddedCollection implements VectorCollection {
 
   /** Another handle of the same collection. */
   private EmbeddedCollection(
-      EmbeddedCollection same, CatalogEntry entry, Optional<Snapshot> snapshot, int schemaId) {
+      EmbeddedCollection same,
+      CatalogEntry entry,
+      Optional<Snapshot> snapshot,
+      Optional<PresentAddress> present,
+      int schemaId) {
+    this.present = present;
     SchemaHistory schemas = same.engine.schemas().history();
     this.entry = entry;
     this.snapshot = snapshot;
@@ -102,7 +112,7 @@ public final class EmbeddedCollection implements VectorCollection {
   /** Has the engine follow the catalog, and returns a handle with the new name and schema. */
   EmbeddedCollection follow(CatalogEntry latest) {
     engine.follow(latest.schemas());
-    return new EmbeddedCollection(this, latest, snapshot, latest.schemas().current().id());
+    return new EmbeddedCollection(this, latest, snapshot, present, latest.schemas().current().id());
   }
 
   @Override
@@ -113,7 +123,7 @@ public final class EmbeddedCollection implements VectorCollection {
   @Override
   public EmbeddedCollection atSchema(int id) {
     engine.schemas().history().check(id, spec.name());
-    return new EmbeddedCollection(this, entry, snapshot, id);
+    return new EmbeddedCollection(this, entry, snapshot, present, id);
   }
 
   @Override
@@ -123,7 +133,10 @@ public final class EmbeddedCollection implements VectorCollection {
 
   @Override
   public String name() {
-    return snapshot.map(each -> address(each.name()).toString()).orElse(spec.name());
+    return snapshot
+        .map(each -> address(each.name()).toString())
+        .or(() -> present.map(each -> each.address().toString()))
+        .orElse(spec.name());
   }
 
   @Override
@@ -154,8 +167,18 @@ public final class EmbeddedCollection implements VectorCollection {
 
   @Override
   public long lastCommitted(String writer) {
+    return lastCommit(writer).number();
+  }
+
+  @Override
+  public CommitSummary lastCommit(String writer) {
     TransactionId.checkWriter(writer);
-    return reader.lastCommitted(writer);
+    return checked(reader.lastCommit(writer));
+  }
+
+  @Override
+  public boolean keepsCommitProperties() {
+    return true;
   }
 
   private WriteResult change(
@@ -197,12 +220,12 @@ public final class EmbeddedCollection implements VectorCollection {
 
   @Override
   public List<VectorRecord> get(List<RecordId> ids, Projection projection) {
-    return reader.get(ids, projection);
+    return checked(reader.get(ids, projection));
   }
 
   @Override
   public SearchResult search(SearchRequest request) {
-    return reader.search(request.resolve(this));
+    return checked(reader.search(request.resolve(this)));
   }
 
   @Override
@@ -212,17 +235,18 @@ public final class EmbeddedCollection implements VectorCollection {
 
   @Override
   public List<SearchResult> searchAll(List<SearchRequest> requests) {
-    return reader.searchAll(requests.stream().map(request -> request.resolve(this)).toList());
+    return checked(
+        reader.searchAll(requests.stream().map(request -> request.resolve(this)).toList()));
   }
 
   @Override
   public FusedResult searchFused(FusedRequest request) {
-    return reader.searchFused(request);
+    return checked(reader.searchFused(request));
   }
 
   @Override
   public RecordCursor scan(ScanRequest request) {
-    return reader.scan(request);
+    return checked(reader.scan(request));
   }
 
   @Override
@@ -232,22 +256,22 @@ public final class EmbeddedCollection implements VectorCollection {
         CursorFormat.incarnation(entry.firstUuid(), snapshot)
             ^ CursorFormat.columnsOf(request, reader.version(), engine.schemas().version(0)),
         request,
-        scan -> List.of(reader.scanOrdered(scan)));
+        scan -> checked(List.of(reader.scanOrdered(scan))));
   }
 
   @Override
   public long count(Optional<Filter> filter) {
-    return reader.count(filter);
+    return checked(reader.count(filter));
   }
 
   /** As {@link #scan}, in Arrow batches, without a copy where whole chunks are returned. */
   public BatchScan scanBatches(ScanRequest request) {
-    return reader.scanBatches(request, memory.allocator());
+    return checked(reader.scanBatches(request, memory.allocator()));
   }
 
   @Override
   public CollectionStatistics statistics() {
-    return reader.statistics();
+    return checked(reader.statistics());
   }
 
   /** There are no other nodes. */
@@ -264,14 +288,14 @@ public final class EmbeddedCollection implements VectorCollection {
   public Snapshot createSnapshot(String name, Optional<Duration> keepFor) {
     requireChangeable();
     return whileSnapshotsStay(
-        present -> {
+        others -> {
           Instant now = engine.snapshots().now();
           return engine
               .snapshots()
               .create(
                   new Snapshot(
                       name,
-                      Snapshot.momentAfter(present, now),
+                      Snapshot.momentAfter(others, now),
                       Snapshot.expiry(now, keepFor),
                       0,
                       0,
@@ -281,7 +305,7 @@ public final class EmbeddedCollection implements VectorCollection {
 
   @Override
   public List<Snapshot> snapshots() {
-    if (snapshot.isPresent()) {
+    if (snapshot.isPresent() || present.isPresent()) {
       return List.of();
     }
     engine.snapshots().requireAll();
@@ -297,7 +321,7 @@ public final class EmbeddedCollection implements VectorCollection {
   @Override
   public void deleteSnapshot(String name) {
     requireChangeable();
-    if (!whileSnapshotsStay(present -> engine.snapshots().delete(name))) {
+    if (!whileSnapshotsStay(others -> engine.snapshots().delete(name))) {
       throw address(name).unknown(snapshots());
     }
   }
@@ -312,9 +336,20 @@ public final class EmbeddedCollection implements VectorCollection {
     }
   }
 
-  /** The snapshot of that name, or of that moment. */
+  /** The snapshot that an address means, or the present records if no write is later. */
   EmbeddedCollection at(SnapshotAddress address) {
-    return new EmbeddedCollection(this, entry, Optional.of(choose(address)), schemaId());
+    Optional<PresentAddress> meant =
+        PresentAddress.meantBy(address, engine.snapshots()::list, schemaId(), this::lastWrite);
+    Optional<Snapshot> chosen = meant.isPresent() ? Optional.empty() : Optional.of(choose(address));
+    return new EmbeddedCollection(this, entry, chosen, meant, schemaId());
+  }
+
+  private Optional<LastWrite> lastWrite() {
+    return Optional.of(engine.lastWrite());
+  }
+
+  private <T> T checked(T result) {
+    return present.isEmpty() ? result : present.get().checked(result, this::lastWrite);
   }
 
   /** The snapshot that an address means. Others that cannot be read matter to a moment only. */

@@ -3,7 +3,6 @@ package io.vicinal.core;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
-import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.CloseReason;
 import io.vicinal.core.engine.collection.CollectionEngine;
 import io.vicinal.core.engine.write.BatchOutcome;
@@ -15,6 +14,7 @@ import io.vicinal.core.log.WriteAheadLog;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.arrow.memory.BufferAllocator;
@@ -79,7 +79,7 @@ final class LoggedWrites {
     log.replay(
         engine.durableSequence() + 1,
         (sequence, type, payload) -> {
-          // All hold write batches; the second kind, which nobody writes, none but deletes.
+          // All hold write batches; this release writes only the last kind.
           switch (type) {
             case WRITE_BATCH,
                 DELETE_BATCH,
@@ -102,9 +102,10 @@ final class LoggedWrites {
   }
 
   /** Writes a batch; when this returns it is durable and visible. */
-  WriteResult write(EntryBatch batch) {
+  WriteResult write(EntryBatch untimed) {
     engine.damage().requireNone();
-    engine.admission().check(batch);
+    engine.admission().check(untimed);
+    EntryBatch batch = untimed.at(OptionalLong.of(engine.now()));
     ByteBuffer payload = EntryBatchFormat.encode(batch);
     engine.admission().turn().join();
     PendingWrite write = append(batch, payload);
@@ -182,7 +183,8 @@ final class LoggedWrites {
 
   private PendingWrite appendAndQueue(EntryBatch batch, ByteBuffer payload) {
     try {
-      PendingWrite write = new PendingWrite(batch, log.append(type(batch, payload), payload));
+      PendingWrite write =
+          new PendingWrite(batch, log.append(LogRecordType.EXTENDED_BATCH, payload));
       queue.add(write);
       return write;
     } catch (VicinalException e) {
@@ -193,21 +195,6 @@ final class LoggedWrites {
       failure = e;
       throw e;
     }
-  }
-
-  private static LogRecordType type(EntryBatch batch, ByteBuffer payload) {
-    if (EntryBatchFormat.isExtended(payload)) {
-      return LogRecordType.EXTENDED_BATCH;
-    }
-    if (batch.transaction().isPresent()) {
-      return LogRecordType.TRANSACTION;
-    }
-    if (batch.guard().isPresent()) {
-      return LogRecordType.GUARDED_BATCH;
-    }
-    return WriteBatches.isConditional(batch.changes())
-        ? LogRecordType.CONDITIONAL_BATCH
-        : LogRecordType.WRITE_BATCH;
   }
 
   private WriteResult apply(PendingWrite own) {

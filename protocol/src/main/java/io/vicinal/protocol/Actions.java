@@ -26,6 +26,7 @@ import io.vicinal.protocol.snapshot.SnapshotDocument;
 import io.vicinal.protocol.snapshot.SnapshotList;
 import io.vicinal.protocol.snapshot.SnapshotReference;
 import io.vicinal.protocol.transaction.CommitDocument;
+import io.vicinal.protocol.transaction.LastCommitDocument;
 import io.vicinal.protocol.transaction.OwnerReference;
 import io.vicinal.protocol.transaction.PartsReference;
 import io.vicinal.protocol.transaction.TransactionDocument;
@@ -86,6 +87,12 @@ public final class Actions {
 
   /** {@link WriterReference} to {@link TransactionDocument}. */
   public static final String LAST_COMMITTED = "last-committed";
+
+  /** {@link WriterReference} to {@link LastCommitDocument}. */
+  public static final String LAST_COMMIT = "last-commit";
+
+  /** {@link CollectionReference} with a moment or a number to one that names what it means now. */
+  public static final String RESOLVE_ADDRESS = "resolve-address";
 
   /** {@link WriterReference} to {@link WriterClaim}. */
   public static final String CLAIM_WRITER = "claim-writer";

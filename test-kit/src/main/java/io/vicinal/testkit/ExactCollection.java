@@ -3,6 +3,7 @@ package io.vicinal.testkit;
 import io.vicinal.api.BranchRank;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
+import io.vicinal.api.CommitSummary;
 import io.vicinal.api.Condition;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
@@ -31,6 +32,7 @@ import io.vicinal.api.Selection;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.SparseVector;
+import io.vicinal.api.Timestamps;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
@@ -38,6 +40,8 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.filter.Filter;
+import io.vicinal.api.internal.LastWrite;
+import io.vicinal.api.internal.PresentAddress;
 import io.vicinal.api.internal.ValuePath;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaVersion;
@@ -68,10 +72,11 @@ public final class ExactCollection implements VectorCollection {
   private final AtomicInteger openScans;
   private final Map<RecordId, VectorRecord> records = new TreeMap<>();
   private final Map<String, ExactSnapshot> snapshots = new TreeMap<>();
-  private final Map<String, Long> writers = new TreeMap<>();
+  private final Map<String, CommitSummary> writers = new TreeMap<>();
   private Optional<SnapshotAddress> address = Optional.empty();
   private Optional<Successor> successor = Optional.empty();
   private long sequence;
+  private Instant lastWrite = Instant.now();
   private boolean closed;
   private boolean dropped;
 
@@ -119,6 +124,7 @@ public final class ExactCollection implements VectorCollection {
     requireChangeable();
     mutations.forEach(mutation -> mutation.check(schema()));
     sequence += mutations.isEmpty() ? 0 : 1;
+    lastWrite = Instant.now().truncatedTo(ChronoUnit.MICROS);
     if (mutations.stream().allMatch(each -> each.condition().equals(Condition.NONE))) {
       return new ExactWrite(schema(), records).apply(mutations, sequence);
     }
@@ -151,15 +157,27 @@ public final class ExactCollection implements VectorCollection {
     }
     sequence += mutations.isEmpty() ? 1 : 0;
     WriteResult result = write(mutations);
-    writers.put(writer, transaction.number());
+    writers.put(
+        writer,
+        new CommitSummary(transaction.number(), Optional.of(lastWrite), transaction.properties()));
     return result;
   }
 
   @Override
-  public synchronized long lastCommitted(String writer) {
+  public long lastCommitted(String writer) {
+    return lastCommit(writer).number();
+  }
+
+  @Override
+  public boolean keepsCommitProperties() {
+    return true;
+  }
+
+  @Override
+  public synchronized CommitSummary lastCommit(String writer) {
     requireOpen();
     TransactionId.checkWriter(writer);
-    return writers.getOrDefault(writer, 0L);
+    return writers.getOrDefault(writer, CommitSummary.NONE);
   }
 
   @Override
@@ -403,6 +421,17 @@ public final class ExactCollection implements VectorCollection {
 
   /** A snapshot, which stays what it is. */
   synchronized ExactCollection at(SnapshotAddress wanted) {
+    LastWrite last = new LastWrite(Timestamps.micros(lastWrite), sequence, false);
+    Optional<PresentAddress> present =
+        PresentAddress.meantBy(wanted, this::snapshots, schemaId(), () -> Optional.of(last));
+    if (present.isPresent()) {
+      ExactCollection copy = new ExactCollection(spec, schemas, openScans);
+      copy.records.putAll(records);
+      copy.writers.putAll(writers);
+      copy.sequence = sequence;
+      copy.address = Optional.of(present.get().address());
+      return copy;
+    }
     String chosen = wanted.choose(snapshots()).name();
     ExactCollection frozen = restored(wanted, spec.name());
     frozen.snapshots.clear();
@@ -442,7 +471,9 @@ public final class ExactCollection implements VectorCollection {
   }
 
   private record ExactSnapshot(
-      Snapshot description, Map<RecordId, VectorRecord> records, Map<String, Long> writers) {}
+      Snapshot description,
+      Map<RecordId, VectorRecord> records,
+      Map<String, CommitSummary> writers) {}
 
   private void requireChangeable() {
     SnapshotAddress.requireCollection(name());

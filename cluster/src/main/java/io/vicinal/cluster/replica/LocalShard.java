@@ -1,6 +1,7 @@
 package io.vicinal.cluster.replica;
 
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.internal.LastWrite;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaRef;
 import io.vicinal.api.internal.schema.SchemaVersion;
@@ -253,6 +254,12 @@ public abstract sealed class LocalShard implements ServedShard
     awaitObserved();
     return Futures.inTime(engine.commits().reached(atLeast), "commit " + atLeast + " of " + name)
         .thenApply(nothing -> engine.commits().range());
+  }
+
+  @Override
+  public LastWrite lastWrite() {
+    awaitObserved();
+    return engine.lastWrite();
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.LastWrite;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.leader.Freshness;
 import io.vicinal.cluster.leader.LeaderClient;
@@ -71,7 +72,12 @@ public final class RemoteShard implements ShardAccess {
             });
     this.writer =
         new ShardWriter(
-            home.name(), home.group(), leader, home.context().forwarded(), this::requireOpen);
+            home.name(),
+            home.group(),
+            leader,
+            home.context().forwarded(),
+            this::requireOpen,
+            home.context().engineOptions().storage().clock());
     this.barrier = new ReadBarrier(() -> leader.latest(home.group()));
     this.freshness = leader.freshness(home.group(), barrier);
     RemoteShardReads.Place place = new RemoteShardReads.Place(home.name(), home.group(), nodes);
@@ -197,6 +203,11 @@ public final class RemoteShard implements ShardAccess {
   public BatchScan scanDisplaced(
       PendingCommit commit, SchemaVersion schema, BufferAllocator allocator) {
     return reads.scanDisplaced(commit, schema, allocator);
+  }
+
+  @Override
+  public LastWrite lastWrite() {
+    return reads.lastWrite();
   }
 
   @Override

@@ -42,7 +42,12 @@ final class ReplicatedShard extends LocalShard {
     LeaderClient leader = new LeaderClient(locator, replica.peers(), self, this::answer);
     this.writer =
         new ShardWriter(
-            name(), group(), leader, replica.home().context().forwarded(), this::requireOpen);
+            name(),
+            group(),
+            leader,
+            replica.home().context().forwarded(),
+            this::requireOpen,
+            replica.home().context().engineOptions().storage().clock());
     this.snapshots = new Snapshots(replica, new SnapshotRequests(group(), leader));
     this.barrier = new ReadBarrier(() -> leader.latest(group()));
     this.freshness = leader.freshness(group(), barrier);

@@ -112,7 +112,7 @@ record ShardLeader(
 
   /** Every batch passes here before it is logged, however it came. */
   private void admit(Kind kind, ByteBuffer batch) {
-    int schemaId = EntryBatchFormat.schemaId(batch);
+    int schemaId = EntryBatchFormat.schemaId(batch, name);
     awaitSchema(schemaId);
     engine.admission().checkMemory(batch, schemaId);
     if (kind != Kind.WRITE) {

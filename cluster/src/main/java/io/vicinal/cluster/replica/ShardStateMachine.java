@@ -205,7 +205,7 @@ final class ShardStateMachine implements ReplicatedStateMachine {
     List<EntryBatch> batches = new ArrayList<>(entry.parts().size());
     try {
       for (ByteBuffer part : entry.parts()) {
-        mode.awaitSchema(engine.schemas(), EntryBatchFormat.schemaId(part), name);
+        mode.awaitSchema(engine.schemas(), EntryBatchFormat.schemaId(part, location), name);
         batches.add(EntryBatchFormat.decode(part, engine.schemas(), allocator, location));
       }
       return WriteOutcomes.encode(engine.apply(position, batches));

@@ -1,6 +1,8 @@
 package io.vicinal.cluster.replica;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.Timestamps;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.WriteResult;
 import io.vicinal.arrow.AbsentVectors;
 import io.vicinal.arrow.WriteBatches;
@@ -25,6 +27,7 @@ import io.vicinal.core.engine.write.WriteGuard;
 import io.vicinal.core.transaction.Step;
 import io.vicinal.core.transaction.StepOutcome;
 import java.nio.ByteBuffer;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -39,9 +42,15 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  * @param group of its log
  * @param budget of writes that wait for that node
  * @param requireOpen throws once the shard takes no more writes
+ * @param clock gives writes and commits their time
  */
 public record ShardWriter(
-    String name, UUID group, LeaderChannel leader, WriteBudget budget, Runnable requireOpen)
+    String name,
+    UUID group,
+    LeaderChannel leader,
+    WriteBudget budget,
+    Runnable requireOpen,
+    InstantSource clock)
     implements WriteAccess {
   /** From this format version on, nodes apply deletes without making room for vectors. */
   private static final int WITH_ABSENT_VECTORS = 15;
@@ -53,12 +62,28 @@ public record ShardWriter(
       // An older leader would log what it cannot apply.
       leader.requireKnown(EntryHeader.WITH_GUARDS, "a write by filter");
     }
+    batch.transaction().ifPresent(this::requireKept);
     Kind kind = kind(batch);
     CompletableFuture<List<WriteResult>> written =
         kind == Kind.WRITE
             ? writeAll(List.of(batch.changes()), batch.schemaId())
-            : write(kind, EntryBatchFormat.encode(batch));
+            : write(kind, EntryBatchFormat.encode(batch.at(now())));
     return written.thenApply(results -> results.get(0));
+  }
+
+  @Override
+  public boolean logsTimes() {
+    return leader.knows(EntryHeader.WITH_TIMES);
+  }
+
+  private OptionalLong now() {
+    return logsTimes() ? OptionalLong.of(Timestamps.micros(clock.instant())) : OptionalLong.empty();
+  }
+
+  private void requireKept(TransactionId transaction) {
+    if (!transaction.properties().isEmpty()) {
+      leader.requireKnown(EntryHeader.WITH_TIMES, "a commit with properties");
+    }
   }
 
   @Override
@@ -91,7 +116,7 @@ public record ShardWriter(
   private CompletableFuture<List<WriteResult>> writeAll(
       List<VectorSchemaRoot> batches, int schemaId) {
     return leader.knows(PeerRequest.WITH_WRITE_ALL)
-        ? write(Kind.WRITE_ALL, LogEntry.encodeWrites(batches, schemaId))
+        ? write(Kind.WRITE_ALL, LogEntry.encodeWrites(batches, schemaId, now()))
         : write(
             Kind.WRITE, EntryBatchFormat.encode(EntryBatch.of(batches.get(0)).inSchema(schemaId)));
   }
@@ -105,7 +130,11 @@ public record ShardWriter(
   @Override
   public CompletableFuture<StepOutcome> step(Step step) {
     requireOpen.run();
-    PeerRequest request = new PeerRequest(Kind.STEP, group, StepEntries.encode(step).encode());
+    if (step instanceof Step.Commit commit) {
+      requireKept(commit.transaction());
+    }
+    PeerRequest request =
+        new PeerRequest(Kind.STEP, group, StepEntries.encode(step.at(now())).encode());
     int bytes = step instanceof Step.Stage ? request.body().remaining() : 0;
     return budget
         .during(name, bytes, () -> leader.call(request))

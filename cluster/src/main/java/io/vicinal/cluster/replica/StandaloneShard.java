@@ -29,7 +29,12 @@ final class StandaloneShard extends LocalShard {
     LeaderChannel leader = new StandaloneLeader(this::answer, replica.peers());
     this.writer =
         new ShardWriter(
-            name(), group(), leader, replica.home().context().forwarded(), this::requireOpen);
+            name(),
+            group(),
+            leader,
+            replica.home().context().forwarded(),
+            this::requireOpen,
+            replica.home().context().engineOptions().storage().clock());
     this.snapshots = new Snapshots(replica, new SnapshotRequests(group(), leader));
   }
 

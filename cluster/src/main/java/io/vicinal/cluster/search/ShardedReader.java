@@ -2,6 +2,7 @@ package io.vicinal.cluster.search;
 
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
+import io.vicinal.api.CommitSummary;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Projection;
 import io.vicinal.api.ReadOptions;
@@ -15,6 +16,7 @@ import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.Filter;
+import io.vicinal.api.internal.LastWrite;
 import io.vicinal.api.internal.OrderedScan;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.placement.Placement;
@@ -58,15 +60,27 @@ public record ShardedReader(
     Optional<ReadOptions> options,
     Executor searchers) {
 
-  /** The number of the last transaction of a writer. */
-  public long lastCommitted(String writer) {
+  /** The last transaction of a writer. */
+  public CommitSummary lastCommit(String writer) {
     TransactionId.checkWriter(writer);
     awaitLatest(shards);
-    long number = reader(0).lastCommitted(writer);
-    if (number > 0 && snapshot.isEmpty()) {
+    CommitSummary last = reader(0).lastCommit(writer);
+    if (last.number() > 0 && snapshot.isEmpty()) {
       AtomicRead.awaitDecided(shards);
     }
-    return number;
+    return last;
+  }
+
+  /** The last of all acknowledged writes; empty while some node logs no times. */
+  public Optional<LastWrite> lastWrite() {
+    if (!shards.get(0).writer().logsTimes()) {
+      return Optional.empty();
+    }
+    ShardAccess.awaitLatest(shards);
+    return shards.stream()
+        .map(ShardAccess::lastWrite)
+        .reduce(LastWrite::and)
+        .map(last -> last.countedFrom(sequenceBase));
   }
 
   /** The writers of transactions, with every acknowledged commit. */

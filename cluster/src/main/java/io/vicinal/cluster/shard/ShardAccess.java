@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.LastWrite;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.collection.ShardReader;
@@ -79,6 +80,11 @@ public interface ShardAccess {
 
   /** Where it can be read, as soon as it has applied a commit; fails if that takes too long. */
   CompletableFuture<CommitRange> askCommits(long atLeast);
+
+  /**
+   * When its records last changed. Older releases cannot tell: see {@link WriteAccess#logsTimes}.
+   */
+  LastWrite lastWrite();
 
   /** The last entry of its log that reads see, as far as this node knows. */
   long appliedSequence();

@@ -33,6 +33,9 @@ public interface WriteAccess {
    */
   <T> T inAgreedFormat(VectorSchemaRoot batch, Function<VectorSchemaRoot, T> call);
 
+  /** Whether every node logs the times and properties of commits. */
+  boolean logsTimes();
+
   /** Refuses a guard whose filter some node of the cluster cannot read. */
   void requireReadable(WriteGuard guard, CollectionSchema schema);
 

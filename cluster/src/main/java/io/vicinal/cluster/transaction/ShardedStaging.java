@@ -209,7 +209,17 @@ public final class ShardedStaging implements Staging {
   @Override
   public WriteResult commit(
       WriterClaim claim, long number, List<StagedPart> parts, CommitMode mode) {
-    TransactionId transaction = new TransactionId(claim.writer(), number);
+    return commit(claim, number, parts, mode, Map.of());
+  }
+
+  @Override
+  public WriteResult commit(
+      WriterClaim claim,
+      long number,
+      List<StagedPart> parts,
+      CommitMode mode,
+      Map<String, String> properties) {
+    TransactionId transaction = new TransactionId(claim.writer(), number, properties);
     ExclusiveCommits.Request request =
         new ExclusiveCommits.Request(
             mode,

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.CommitSummary;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.IdType;
@@ -15,6 +16,7 @@ import io.vicinal.api.PageRequest;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.filter.FilterParser;
@@ -54,6 +56,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -64,6 +67,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of which one node knows no request that came after format version 8. */
 class RollingUpgradeIT {
+  private static final TransactionId DESCRIBED =
+      new TransactionId("described", 1, Map.of("k", "v"));
+
   private final AtomicInteger largestEntry = new AtomicInteger();
   private volatile String old = "c";
 
@@ -111,6 +117,7 @@ class RollingUpgradeIT {
           () -> points.merge(Points.points(0, 10)),
           "a merge",
           "needs format version 16");
+      assertCommitsHaveOnlyNumbers(points);
       assertAttributesWait(database);
       assertKeyLimitsWait(database.apiKeys());
       assertDeletesHaveRoomForVectors(database);
@@ -124,6 +131,9 @@ class RollingUpgradeIT {
       cluster.awaitCaughtUp("c");
       cluster.stop("b");
 
+      points.commit(DESCRIBED, List.of());
+      assertThat(cluster.node("c").collection("points").lastCommit("described").properties())
+          .isEqualTo(DESCRIBED.properties());
       aliases.set("current", "points");
       assertThat(cluster.node("c").admin().aliases().resolve("current")).isEqualTo("points");
       assertThat(cut(points).records()).isEqualTo(10);
@@ -309,5 +319,14 @@ class RollingUpgradeIT {
       return new VersionMessage(said.node(), 15, said.promised(), said.agreed(), said.members())
           .encode();
     }
+  }
+
+  private static void assertCommitsHaveOnlyNumbers(ShardedCollection points) {
+    assertThat(points.keepsCommitProperties()).isFalse();
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT,
+        () -> points.commit(DESCRIBED, List.of()),
+        "needs format version");
+    assertThat(points.lastCommit("described")).isEqualTo(CommitSummary.NONE);
   }
 }

@@ -41,7 +41,7 @@ class ExtendedBatchesTest {
   }
 
   @Test
-  void onlyEntriesWithMergesHaveTheNewVersion() {
+  void writesAndStagedMergesHaveTheNewVersion() {
     ShardedCollection points = database.createCollection(Points.spec(1));
     Staging staging = points.staging();
 
@@ -52,7 +52,7 @@ class ExtendedBatchesTest {
         staging.stage(List.of(new Mutation.Merge(Points.point(2, 1))), Duration.ofHours(1));
     staging.commit(staging.claim("loader"), 1, List.of(part), CommitMode.APPEND);
 
-    assertThat(versions(EntryType.WRITE)).containsExactly(3, 16);
+    assertThat(versions(EntryType.WRITE)).containsExactly(16, 16);
     assertThat(versions(EntryType.STAGE)).startsWith(9).endsWith(16);
     assertThat(Points.all(points)).hasSize(2);
   }

@@ -38,7 +38,7 @@ public record Manifest(
   /** The same of claims, staged parts and commit numbers. */
   private static final int WITH_STAGING = 3;
 
-  /** The same of the ids of schemas. */
+  /** The same of the ids of schemas, and the times and properties of commits. */
   private static final int WITH_SCHEMAS = 4;
 
   private static final FormatVersions VERSIONS = new FormatVersions(1, WITH_SCHEMAS);
@@ -124,6 +124,7 @@ public record Manifest(
 
   private int format() {
     if (schemaId > 0
+        || TransactionJson.hasTimes(transactions)
         || transactions.parts().values().stream().anyMatch(part -> part.header().schemaId() > 0)) {
       return WITH_SCHEMAS;
     }

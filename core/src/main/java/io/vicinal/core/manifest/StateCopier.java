@@ -45,7 +45,7 @@ public final class StateCopier {
         target,
         chosen.manifest(),
         LogPosition.START,
-        chosen.manifest().transactions().inherited(),
+        chosen.manifest().transactions().restored(),
         inherited,
         name -> isNeeded(name, chosen, inherited));
   }

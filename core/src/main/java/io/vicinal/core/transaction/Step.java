@@ -5,10 +5,21 @@ import io.vicinal.api.TransactionId;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 
 /** Represents one step of a two-phase commit, which is one entry in a shard's log. */
 public sealed interface Step {
+  /** When it commits, in microseconds since 1970; empty if it is no commit, or has no time. */
+  default OptionalLong time() {
+    return OptionalLong.empty();
+  }
+
+  /** The same with a {@link #time}, if it is a commit. */
+  default Step at(OptionalLong micros) {
+    return this;
+  }
+
   /**
    * Holds bytes until a decision names their part.
    *
@@ -37,8 +48,19 @@ public sealed interface Step {
   }
 
   /** Decides that parts are applied: the moment at which a transaction is committed. */
-  record Commit(TransactionId transaction, long epoch, CommitMode mode, List<UUID> parts)
+  record Commit(
+      TransactionId transaction, long epoch, CommitMode mode, List<UUID> parts, OptionalLong time)
       implements Request {
+    /** A commit that has no time yet. */
+    public Commit(TransactionId transaction, long epoch, CommitMode mode, List<UUID> parts) {
+      this(transaction, epoch, mode, parts, OptionalLong.empty());
+    }
+
+    @Override
+    public Commit at(OptionalLong micros) {
+      return new Commit(transaction, epoch, mode, parts, micros);
+    }
+
     @Override
     public Transition against(TransactionState transactions) {
       return Transition.of(this, transactions);
@@ -46,7 +68,17 @@ public sealed interface Step {
   }
 
   /** As {@link Commit}, of a write that has no writer, and so is never a replay. */
-  record Append(List<UUID> parts) implements Request {
+  record Append(List<UUID> parts, OptionalLong time) implements Request {
+    /** A write that has no time yet. */
+    public Append(List<UUID> parts) {
+      this(parts, OptionalLong.empty());
+    }
+
+    @Override
+    public Append at(OptionalLong micros) {
+      return new Append(parts, micros);
+    }
+
     @Override
     public Transition against(TransactionState transactions) {
       return Transition.of(this, transactions);

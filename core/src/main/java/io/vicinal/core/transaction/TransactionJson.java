@@ -6,6 +6,8 @@ import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.StoredJson;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -20,7 +22,66 @@ public final class TransactionJson {
   private static final String ROLE = "role";
   private static final String SCHEMA_ID = "schemaId";
 
+  private static final String MICROS = "micros";
+  private static final String PROPERTIES = "properties";
+  private static final String SUMMARIES = "summaries";
+
   private TransactionJson() {}
+
+  /** Whether a transaction state has a time, which older releases would lose. */
+  public static boolean hasTimes(TransactionState transactions) {
+    return !transactions.time().equals(LogTime.NONE)
+        || !transactions.writers().summaries().isEmpty()
+        || transactions.unfinished().stream().anyMatch(each -> each.time().isPresent());
+  }
+
+  /** Writes the time of a commit, if it has one. */
+  public static void writeTime(OptionalLong time, ObjectNode json) {
+    time.ifPresent(micros -> json.put(MICROS, micros));
+  }
+
+  /** The inverse of {@link #writeTime}. */
+  public static OptionalLong readTime(StoredJson json) {
+    return json.node().has(MICROS) ? OptionalLong.of(json.number(MICROS)) : OptionalLong.empty();
+  }
+
+  /** Writes the properties of a commit, if it has any. */
+  public static void writeProperties(Map<String, String> properties, ObjectNode json) {
+    if (!properties.isEmpty()) {
+      properties.forEach(json.putObject(PROPERTIES)::put);
+    }
+  }
+
+  /** The inverse of {@link #writeProperties}. */
+  public static Map<String, String> readProperties(StoredJson json) {
+    return json.findObject(PROPERTIES).map(StoredJson::texts).orElseGet(Map::of);
+  }
+
+  private static void writeTimes(TransactionState transactions, ObjectNode json) {
+    LogTime time = transactions.time();
+    json.putObject("time").put(MICROS, time.micros()).put("exact", time.isExact());
+    ObjectNode summaries = json.putObject(SUMMARIES);
+    transactions
+        .writers()
+        .summaries()
+        .forEach(
+            (writer, summary) ->
+                writeProperties(
+                    summary.properties(),
+                    summaries.putObject(writer).put(MICROS, summary.micros())));
+  }
+
+  private static SortedMap<String, Writers.Summary> readSummaries(StoredJson json) {
+    SortedMap<String, Writers.Summary> summaries = new TreeMap<>();
+    if (json.node().has(SUMMARIES)) {
+      json.objects(SUMMARIES)
+          .forEach(
+              (writer, each) ->
+                  summaries.put(
+                      writer, new Writers.Summary(each.number(MICROS), readProperties(each))));
+    }
+    return summaries;
+  }
 
   /** Whether the numbers of the writers are all that a transaction state has. */
   public static boolean hasNumbersOnly(TransactionState transactions) {
@@ -45,6 +106,9 @@ public final class TransactionJson {
     writeNumbers(transactions, json);
     transactions.writers().epochs().forEach(json.putObject("epochs")::put);
     json.put("commit", transactions.applied()).put("visible", transactions.visible());
+    if (hasTimes(transactions)) {
+      writeTimes(transactions, json);
+    }
     writeDecisions(transactions.unfinished(), json);
     ArrayNode parts = json.putArray("staged");
     for (HeldBatch part : transactions.parts().values()) {
@@ -65,18 +129,25 @@ public final class TransactionJson {
           new HeldBatch(
               header, held.list("pieces").stream().map(TransactionJson::readPiece).toList()));
     }
-    Writers writers = new Writers(numbers(json.object("writers")), numbers(json.object("epochs")));
+    Writers writers =
+        new Writers(
+            numbers(json.object("writers")), numbers(json.object("epochs")), readSummaries(json));
+    LogTime time =
+        json.findObject("time")
+            .map(each -> new LogTime(each.number(MICROS), each.flag("exact")))
+            .orElse(LogTime.NONE);
     return new TransactionState(
-        writers, json.number("commit"), json.number("visible"), readDecisions(json), parts);
+        writers, json.number("commit"), json.number("visible"), readDecisions(json), parts, time);
   }
 
   /** Writes decisions. */
   public static void writeDecisions(List<CommitDecision> decisions, ObjectNode json) {
     ArrayNode list = json.putArray("decisions");
     for (CommitDecision each : decisions) {
-      writeParts(
-          each.parts(),
-          list.addObject().put("commit", each.number()).put("action", each.action().name()));
+      ObjectNode decision =
+          list.addObject().put("commit", each.number()).put("action", each.action().name());
+      writeParts(each.parts(), decision);
+      writeTime(each.time(), decision);
     }
   }
 
@@ -89,7 +160,8 @@ public final class TransactionJson {
     return new CommitDecision(
         json.number("commit"),
         json.constant("action", CommitDecision.Action.class),
-        readParts(json));
+        readParts(json),
+        json.node().has(MICROS) ? json.number(MICROS) : null);
   }
 
   /** Writes the ids of parts. */

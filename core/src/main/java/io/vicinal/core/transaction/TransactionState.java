@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -35,16 +36,18 @@ import java.util.stream.Stream;
  *     discard holds up none
  * @param unfinished of the first shard: decisions that some shard may lack, without gaps
  * @param parts that this shard holds, by their ids
+ * @param time of this shard's last change
  */
 public record TransactionState(
     Writers writers,
     long applied,
     long visible,
     List<CommitDecision> unfinished,
-    SortedMap<UUID, HeldBatch> parts) {
+    SortedMap<UUID, HeldBatch> parts,
+    LogTime time) {
   /** Before the first transaction. */
   public static final TransactionState NONE =
-      new TransactionState(Writers.NONE, 0, 0, List.of(), new TreeMap<>());
+      new TransactionState(Writers.NONE, 0, 0, List.of(), new TreeMap<>(), LogTime.NONE);
 
   /** Copies decisions and parts. */
   public TransactionState {
@@ -84,7 +87,17 @@ public record TransactionState(
    * The transaction state that a new log begins with: the writers, and nothing that was under way.
    */
   public TransactionState inherited() {
-    return NONE.with(writers);
+    return NONE.with(writers).at(time);
+  }
+
+  /** As {@link #inherited}, after a restore, which is a change that no log has the time of. */
+  public TransactionState restored() {
+    return inherited().at(time.after(OptionalLong.empty()));
+  }
+
+  /** With another time. */
+  public TransactionState at(LogTime other) {
+    return new TransactionState(writers, applied, visible, unfinished, parts, other);
   }
 
   /** Those of some parts that this shard holds, in the order given. */
@@ -106,7 +119,7 @@ public record TransactionState(
   public TransactionState with(Writers others) {
     return others.equals(writers)
         ? this
-        : new TransactionState(others, applied, visible, unfinished, parts);
+        : new TransactionState(others, applied, visible, unfinished, parts, time);
   }
 
   /** Why a part cannot be held, if it cannot. */
@@ -131,7 +144,7 @@ public record TransactionState(
   public TransactionState holding(HeldBatch part) {
     SortedMap<UUID, HeldBatch> more = new TreeMap<>(parts);
     more.merge(part.header().id(), part, HeldBatch::followedBy);
-    return new TransactionState(writers, applied, visible, unfinished, more);
+    return new TransactionState(writers, applied, visible, unfinished, more, time);
   }
 
   /**
@@ -150,13 +163,19 @@ public record TransactionState(
         decision.number(),
         decision.changesRecords() ? decision.number() : visible,
         unfinished,
-        fewer);
+        fewer,
+        decision.changesRecords() ? time.after(decision.time()) : time);
   }
 
-  TransactionState deciding(CommitDecision.Action action, List<UUID> named) {
+  TransactionState discarding(List<UUID> named) {
+    return deciding(CommitDecision.Action.DISCARD, named, OptionalLong.empty());
+  }
+
+  TransactionState deciding(CommitDecision.Action action, List<UUID> named, OptionalLong at) {
     List<CommitDecision> more = new ArrayList<>(unfinished);
-    more.add(new CommitDecision(decided() + 1, action, named));
-    return new TransactionState(writers, applied, visible, more, parts);
+    more.add(
+        new CommitDecision(decided() + 1, action, named, at.isPresent() ? at.getAsLong() : null));
+    return new TransactionState(writers, applied, visible, more, parts, time);
   }
 
   TransactionState finishing(long commit) {
@@ -165,7 +184,8 @@ public record TransactionState(
         applied,
         visible,
         unfinished.stream().filter(each -> each.number() > commit).toList(),
-        parts);
+        parts,
+        time);
   }
 
   /** The parts that no decision names, in a map that is the caller's. */

@@ -51,8 +51,7 @@ public record Transition(TransactionState transactions, StepOutcome outcome) {
     }
     return backlog(transactions)
         .map(conflict -> new Transition(transactions, StepOutcome.refused(conflict)))
-        .orElseGet(
-            () -> done(transactions.deciding(CommitDecision.Action.DISCARD, List.copyOf(named))));
+        .orElseGet(() -> done(transactions.discarding(List.copyOf(named))));
   }
 
   private static Optional<Conflict> backlog(TransactionState transactions) {
@@ -70,7 +69,7 @@ public record Transition(TransactionState transactions, StepOutcome outcome) {
     Optional<Conflict> conflict =
         transactions
             .writers()
-            .conflict(transaction.writer(), request.epoch())
+            .conflict(transaction, request.epoch())
             .or(() -> isReplay ? Optional.empty() : conflict(request.parts(), transactions));
     if (conflict.isPresent()) {
       return new Transition(transactions, StepOutcome.refused(conflict.get()));
@@ -85,21 +84,23 @@ public record Transition(TransactionState transactions, StepOutcome outcome) {
         };
     return done(
         transactions
-            .with(transactions.writers().after(transaction))
-            .deciding(action, request.parts()));
+            .with(transactions.writers().after(transaction, request.time()))
+            .deciding(action, request.parts(), request.time()));
   }
 
   static Transition of(Step.Append request, TransactionState transactions) {
     return conflict(request.parts(), transactions)
         .map(conflict -> new Transition(transactions, StepOutcome.refused(conflict)))
         .orElseGet(
-            () -> done(transactions.deciding(CommitDecision.Action.APPEND, request.parts())));
+            () ->
+                done(
+                    transactions.deciding(
+                        CommitDecision.Action.APPEND, request.parts(), request.time())));
   }
 
   private static Transition replay(List<UUID> parts, TransactionState transactions) {
     List<UUID> left = parts.stream().filter(transactions.undecidedParts()::containsKey).toList();
-    TransactionState after =
-        left.isEmpty() ? transactions : transactions.deciding(CommitDecision.Action.DISCARD, left);
+    TransactionState after = left.isEmpty() ? transactions : transactions.discarding(left);
     return new Transition(
         after, new StepOutcome(null, after.unfinished(), null, WriteResult.ofReplay(0)));
   }

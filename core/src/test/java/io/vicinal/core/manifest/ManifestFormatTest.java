@@ -29,6 +29,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.roaringbitmap.RoaringBitmap;
@@ -144,7 +145,8 @@ class ManifestFormatTest {
 
   private static Manifest manifest() {
     return manifest(
-        TransactionState.NONE.with(Writers.NONE.after(new TransactionId("loader", 17))));
+        TransactionState.NONE.with(
+            Writers.NONE.after(new TransactionId("loader", 17), OptionalLong.empty())));
   }
 
   private static Manifest manifest(TransactionState transactions) {

@@ -5,6 +5,7 @@ import io.vicinal.api.Staging;
 import io.vicinal.api.WriterClaim;
 import io.vicinal.protocol.json.Required;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The arguments of {@link Staging#commit}.
  *
  * @param mode append, if absent
+ * @param properties none, if absent; older nodes refuse the key
  */
 public record CommitDocument(
     String collection,
@@ -19,8 +21,9 @@ public record CommitDocument(
     Long epoch,
     Long number,
     List<UUID> parts,
-    @Nullable CommitMode mode) {
-  /** Refuses a document that lacks any but the mode. */
+    @Nullable CommitMode mode,
+    @Nullable Map<String, String> properties) {
+  /** Refuses a document that lacks any but mode and properties. */
   public CommitDocument {
     collection = Required.present(collection, "collection");
     writer = Required.present(writer, "writer");
@@ -37,5 +40,10 @@ public record CommitDocument(
   /** The mode that is meant. */
   public CommitMode toMode() {
     return mode == null ? CommitMode.APPEND : mode;
+  }
+
+  /** The properties that are meant. */
+  public Map<String, String> toProperties() {
+    return properties == null ? Map.of() : properties;
   }
 }

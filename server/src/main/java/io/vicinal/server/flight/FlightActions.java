@@ -44,6 +44,7 @@ import io.vicinal.protocol.snapshot.SnapshotDocument;
 import io.vicinal.protocol.snapshot.SnapshotList;
 import io.vicinal.protocol.snapshot.SnapshotReference;
 import io.vicinal.protocol.transaction.CommitDocument;
+import io.vicinal.protocol.transaction.LastCommitDocument;
 import io.vicinal.protocol.transaction.OwnerReference;
 import io.vicinal.protocol.transaction.PartsReference;
 import io.vicinal.protocol.transaction.TransactionDocument;
@@ -79,6 +80,8 @@ final class FlightActions {
           new ActionType(Actions.COLLECTION_UUID, "Tells a collection from others of its name."),
           new ActionType(Actions.AWAIT_LATEST, "Waits for what any node has acknowledged."),
           new ActionType(Actions.LAST_COMMITTED, "Shows the last transaction of a writer."),
+          new ActionType(Actions.LAST_COMMIT, "Shows that with its time and properties."),
+          new ActionType(Actions.RESOLVE_ADDRESS, "Names the state that a moment reads."),
           new ActionType(Actions.CLAIM_WRITER, "Takes the id of a writer over."),
           new ActionType(Actions.COMMIT_PARTS, "Commits staged batches atomically."),
           new ActionType(Actions.LIST_PARTS, "Shows the staged batches of an owner."),
@@ -176,6 +179,9 @@ final class FlightActions {
       case Actions.LAST_COMMITTED ->
           lastCommitted(Json.readRequest(body, WriterReference.class, "body"));
       case Actions.CLAIM_WRITER -> claim(Json.readRequest(body, WriterReference.class, "body"));
+      case Actions.LAST_COMMIT -> lastCommit(Json.readRequest(body, WriterReference.class, "body"));
+      case Actions.RESOLVE_ADDRESS ->
+          resolve(Json.readRequest(body, CollectionReference.class, "body"));
       case Actions.COMMIT_PARTS -> commit(Json.readRequest(body, CommitDocument.class, "body"));
       case Actions.LIST_PARTS -> parts(Json.readRequest(body, OwnerReference.class, "body"));
       case Actions.DISCARD_PARTS -> discard(Json.readRequest(body, PartsReference.class, "body"));
@@ -278,6 +284,14 @@ final class FlightActions {
   private TransactionDocument lastCommitted(WriterReference asked) {
     long number = database.collection(asked.collection()).lastCommitted(asked.writer());
     return new TransactionDocument(asked.writer(), number);
+  }
+
+  private LastCommitDocument lastCommit(WriterReference asked) {
+    return LastCommitDocument.of(database.collection(asked.collection()), asked.writer());
+  }
+
+  private CollectionReference resolve(CollectionReference asked) {
+    return new CollectionReference(database.collection(asked.collection()).name());
   }
 
   private WriterClaim claim(WriterReference wanted) {

@@ -2,6 +2,7 @@ package io.vicinal.server.metrics;
 
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
+import io.vicinal.api.CommitSummary;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.FederationMember;
 import io.vicinal.api.FusedRequest;
@@ -100,6 +101,16 @@ final class MeasuredCollection implements VectorCollection {
   @Override
   public long lastCommitted(String writer) {
     return inner.lastCommitted(writer);
+  }
+
+  @Override
+  public CommitSummary lastCommit(String writer) {
+    return inner.lastCommit(writer);
+  }
+
+  @Override
+  public boolean keepsCommitProperties() {
+    return inner.keepsCommitProperties();
   }
 
   @Override

@@ -68,8 +68,7 @@ final class CollectionRoutes {
 
   private void describe(Exchange exchange) {
     exchange.allowParameters();
-    exchange.answer(
-        200, describe(database.apply(exchange.caller()).collection(exchange.collectionName())));
+    exchange.answer(200, describe(exchange.collectionIn(database.apply(exchange.caller()))));
   }
 
   private void drop(Exchange exchange) {
@@ -110,8 +109,7 @@ final class CollectionRoutes {
   /** A route of its own: the command line of 0.2.0 refuses a description with more keys. */
   private void schema(Exchange exchange) {
     exchange.allowParameters();
-    VectorCollection found =
-        database.apply(exchange.caller()).collection(exchange.collectionName());
+    VectorCollection found = exchange.collectionIn(database.apply(exchange.caller()));
     exchange.answer(200, CollectionDefinition.of(found).withSchemaId(found.schemaId()));
   }
 
@@ -124,8 +122,7 @@ final class CollectionRoutes {
 
   private void flush(Exchange exchange) {
     exchange.allowParameters();
-    VectorCollection collection =
-        database.apply(exchange.caller()).collection(exchange.collectionName());
+    VectorCollection collection = exchange.collectionIn(database.apply(exchange.caller()));
     collection.flush();
     exchange.answer(200, new CollectionReference(collection.name()));
   }

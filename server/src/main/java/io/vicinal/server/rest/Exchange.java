@@ -4,6 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.SnapshotAddress;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.cluster.admission.Admission;
@@ -105,6 +108,14 @@ final class Exchange {
   /** The collection's name in the path. */
   String collectionName() {
     return pathParameter("name");
+  }
+
+  /** The collection of the path. The answer says which state a snapshot's address stood for. */
+  VectorCollection collectionIn(VectorDatabase database) {
+    VectorCollection collection = database.collection(collectionName());
+    SnapshotAddress.parse(collection.name())
+        .ifPresent(read -> answerHeader("Vicinal-Snapshot", read.snapshot()));
+    return collection;
   }
 
   /** What the path has in the place of a parameter. */

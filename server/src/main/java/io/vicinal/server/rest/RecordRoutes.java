@@ -23,6 +23,7 @@ import io.vicinal.protocol.records.RecordCodec;
 import io.vicinal.protocol.records.RecordList;
 import io.vicinal.protocol.records.UpsertDocument;
 import io.vicinal.protocol.records.WriteDocument;
+import io.vicinal.protocol.transaction.LastCommitDocument;
 import io.vicinal.protocol.transaction.TransactionDocument;
 import io.vicinal.server.access.Caller;
 import java.util.List;
@@ -51,6 +52,7 @@ final class RecordRoutes {
         Route.delete(RECORDS, this::deleteByParameters),
         Route.post(RECORDS + "/write", this::write),
         Route.get(COLLECTION + "/last-committed", this::lastCommitted),
+        Route.get(COLLECTION + "/last-commit", this::lastCommit),
         Route.post(RECORDS + "/get", this::get),
         Route.post(RECORDS + "/delete", this::delete),
         Route.post(RECORDS + "/patch", this::patch),
@@ -84,14 +86,23 @@ final class RecordRoutes {
   private void lastCommitted(Exchange exchange) {
     exchange.allowParameters(WRITER);
     VectorCollection collection = collection(exchange);
+    String writer = writer(exchange);
+    exchange.answer(200, new TransactionDocument(writer, collection.lastCommitted(writer)));
+  }
+
+  private void lastCommit(Exchange exchange) {
+    exchange.allowParameters(WRITER);
+    exchange.answer(200, LastCommitDocument.of(collection(exchange), writer(exchange)));
+  }
+
+  private static String writer(Exchange exchange) {
     List<String> writers = exchange.parameters(WRITER);
     if (writers.size() != 1) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           writers.size() + " query parameters 'writer'; expected one, as in ?writer=loader");
     }
-    String writer = writers.get(0);
-    exchange.answer(200, new TransactionDocument(writer, collection.lastCommitted(writer)));
+    return writers.get(0);
   }
 
   private void get(Exchange exchange) {
@@ -175,7 +186,7 @@ final class RecordRoutes {
   }
 
   private VectorCollection collection(Exchange exchange) {
-    return database.apply(exchange.caller()).collection(exchange.collectionName());
+    return exchange.collectionIn(database.apply(exchange.caller()));
   }
 
   private static List<RecordId> ids(Exchange exchange, VectorCollection collection) {

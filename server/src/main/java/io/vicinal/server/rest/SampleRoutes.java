@@ -105,6 +105,6 @@ final class SampleRoutes {
   }
 
   private VectorCollection collection(Exchange exchange) {
-    return database.apply(exchange.caller()).collection(exchange.collectionName());
+    return exchange.collectionIn(database.apply(exchange.caller()));
   }
 }

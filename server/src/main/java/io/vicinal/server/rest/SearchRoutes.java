@@ -50,7 +50,7 @@ final class SearchRoutes {
     UnaryOperator<VectorCollection> reading = Consistency.ofSearch(exchange);
     SearchDocument document = exchange.body(SearchDocument.class);
     VectorCollection collection =
-        reading.apply(database.apply(exchange.caller()).collection(exchange.collectionName()));
+        reading.apply(exchange.collectionIn(database.apply(exchange.caller())));
     CollectionSchema schema = collection.schema();
     SearchOptions options = document.options();
     List<? extends SearchQuery> queries = document.queries(schema);
@@ -85,7 +85,7 @@ final class SearchRoutes {
     UnaryOperator<VectorCollection> reading = Consistency.ofSearch(exchange);
     FusedDocument document = exchange.body(FusedDocument.class);
     VectorCollection collection =
-        reading.apply(database.apply(exchange.caller()).collection(exchange.collectionName()));
+        reading.apply(exchange.collectionIn(database.apply(exchange.caller())));
     CollectionSchema schema = collection.schema();
     FusedRequest request = document.toRequest(schema);
     FusedResult result = collection.searchFused(request);
@@ -94,8 +94,7 @@ final class SearchRoutes {
 
   private void embed(Exchange exchange) {
     exchange.allowParameters();
-    VectorCollection collection =
-        database.apply(exchange.caller()).collection(exchange.collectionName());
+    VectorCollection collection = exchange.collectionIn(database.apply(exchange.caller()));
     exchange.stream(exchange.body(EmbedDocument.class).applyTo(collection));
   }
 }

@@ -68,6 +68,7 @@ import io.vicinal.protocol.snapshot.NewSnapshot;
 import io.vicinal.protocol.snapshot.RestoreDocument;
 import io.vicinal.protocol.snapshot.SnapshotDocument;
 import io.vicinal.protocol.snapshot.SnapshotList;
+import io.vicinal.protocol.transaction.LastCommitDocument;
 import io.vicinal.protocol.transaction.TransactionDocument;
 import io.vicinal.protocol.transaction.WritersDocument;
 import io.vicinal.protocol.transport.Problem;
@@ -103,6 +104,7 @@ class OpenApiTest {
           Map.entry("Delete", DeleteDocument.class),
           Map.entry("Write", WriteDocument.class),
           Map.entry("Transaction", TransactionDocument.class),
+          Map.entry("LastCommit", LastCommitDocument.class),
           Map.entry("Change", ChangeDocument.class),
           Map.entry("Versions", VersionsDocument.class),
           Map.entry("Node", NodeDocument.class),

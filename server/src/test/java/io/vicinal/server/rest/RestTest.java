@@ -150,6 +150,23 @@ class RestTest {
   }
 
   @Test
+  void showsTheLastCommitAndWhichStateAMomentReads() {
+    String write = books("timed") + "/write";
+    node.post(
+        write,
+        "{'transaction': {'writer': 'w', 'number': 7, 'properties': {'k': 'v'}}, 'changes': []}");
+
+    JsonNode last = node.get("/v1/collections/timed/last-commit?writer=w").json();
+    String moment = last.get("committedAt").asText();
+
+    assertThat(last.get("properties").toString()).isEqualTo("{\"k\":\"v\"}");
+    assertThat(
+            node.post("/v1/collections/timed@" + moment + "/count", "{}")
+                .header("Vicinal-Snapshot"))
+        .contains("present:" + moment);
+  }
+
+  @Test
   void commitsATransactionOnce() {
     String write = books("once") + "/write";
     String last = "/v1/collections/once/last-committed";

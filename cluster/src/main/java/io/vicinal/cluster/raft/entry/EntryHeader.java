@@ -35,6 +35,9 @@ public record EntryHeader(int version, EntryType type) {
   /** Of writes and staged chunks among which is a batch with an extension header. */
   public static final int WITH_EXTENDED_BATCHES = 16;
 
+  /** The version from which writes and commits have a time, and transactions properties. */
+  public static final int WITH_TIMES = WITH_EXTENDED_BATCHES;
+
   /** Of entries that alter or rename a collection, or name a later schema than its first. */
   public static final int WITH_SCHEMA_IDS = 16;
 

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
@@ -64,10 +65,16 @@ public record LogEntry(int version, EntryType type, List<ByteBuffer> parts) {
    * The bytes of an entry of batches without patches and conditions, which are copied once.
    *
    * @param schemaId the version of the schema that they are in
+   * @param time as in {@link EntryBatch}
    */
-  public static ByteBuffer encodeWrites(List<VectorSchemaRoot> batches, int schemaId) {
-    byte[] extension = EntryBatchFormat.extension(EntryBatch.of(batches.get(0)).inSchema(schemaId));
-    int version = schemaId > 0 ? EntryHeader.WITH_SCHEMA_IDS : EntryDescriptor.VERSIONS.oldest();
+  public static ByteBuffer encodeWrites(
+      List<VectorSchemaRoot> batches, int schemaId, OptionalLong time) {
+    byte[] extension =
+        EntryBatchFormat.extension(EntryBatch.of(batches.get(0)).inSchema(schemaId).at(time));
+    int version =
+        extension.length > 0
+            ? EntryHeader.WITH_EXTENDED_BATCHES
+            : EntryDescriptor.VERSIONS.oldest();
     List<BatchMessage> messages = new ArrayList<>(batches.size());
     try {
       batches.forEach(batch -> messages.add(BatchMessage.of(batch)));

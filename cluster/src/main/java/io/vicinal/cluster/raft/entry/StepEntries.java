@@ -39,10 +39,16 @@ public final class StepEntries {
           version(stage), EntryType.STAGE, List.of(JsonPart.encode(json), stage.content()));
     }
     EntryType type = write(step, json);
+    TransactionJson.writeTime(step.time(), json);
+    int oldest = step instanceof Step.Append ? EntryHeader.WITH_TABLES : VERSION;
     return new LogEntry(
-        step instanceof Step.Append ? EntryHeader.WITH_TABLES : VERSION,
-        type,
-        List.of(JsonPart.encode(json)));
+        hasTime(step) ? EntryHeader.WITH_TIMES : oldest, type, List.of(JsonPart.encode(json)));
+  }
+
+  private static boolean hasTime(Step step) {
+    return step instanceof Step.Apply apply
+        ? apply.decisions().stream().anyMatch(each -> each.time().isPresent())
+        : step.time().isPresent();
   }
 
   private static int version(Step.Stage stage) {
@@ -62,6 +68,7 @@ public final class StepEntries {
       json.put(WRITER, commit.transaction().writer()).put("number", commit.transaction().number());
       json.put("epoch", commit.epoch()).put(MODE, commit.mode().name());
       TransactionJson.writeParts(commit.parts(), json);
+      TransactionJson.writeProperties(commit.transaction().properties(), json);
       return EntryType.DECIDE;
     } else if (step instanceof Step.Append append) {
       TransactionJson.writeParts(append.parts(), json.put(MODE, CommitMode.APPEND.name()));
@@ -98,7 +105,7 @@ public final class StepEntries {
               TransactionJson.readHeader(json), json.findText(SEGMENT_FILE), entry.parts().get(1));
       case DECIDE ->
           json.findText(MODE).isPresent()
-              ? commit(json)
+              ? commit(json).at(TransactionJson.readTime(json))
               : new Step.Discard(TransactionJson.readParts(json));
       case CLAIM -> new Step.Claim(json.text(WRITER));
       case APPLY -> new Step.Apply(TransactionJson.readDecisions(json));
@@ -112,7 +119,8 @@ public final class StepEntries {
       return new Step.Append(TransactionJson.readParts(json));
     }
     return new Step.Commit(
-        new TransactionId(json.text(WRITER), json.number("number")),
+        new TransactionId(
+            json.text(WRITER), json.number("number"), TransactionJson.readProperties(json)),
         json.number("epoch"),
         json.constant(MODE, CommitMode.class),
         TransactionJson.readParts(json));

@@ -3,6 +3,7 @@ package io.vicinal.cluster.search.remote;
 import io.vicinal.api.ChangeSelection;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionStatistics;
+import io.vicinal.api.CommitSummary;
 import io.vicinal.api.PartOwner;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordCursor;
@@ -227,9 +228,9 @@ final class RemoteReader implements ShardReader {
   }
 
   @Override
-  public long lastCommitted(String writer) {
+  public CommitSummary lastCommit(String writer) {
     Answer answer = askNow(Operation.LAST_COMMITTED, new ShardRequest.Committer(writer));
-    return answer.message().as(ShardResponse.LastCommitted.class).number();
+    return answer.message().as(ShardResponse.LastCommitted.class).toSummary();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.vicinal.cluster.search.remote;
 
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.internal.LastWrite;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.cluster.peer.Peers;
 import io.vicinal.cluster.search.remote.ShardRequest.Operation;
@@ -79,6 +80,13 @@ public final class RemoteShardReads {
     return replicas
         .ask(call, ShardMessage.NOTHING)
         .thenApply(answer -> remember(answer.message().as(CommitRange.class)));
+  }
+
+  /** Asks a node that has all entries seen so far when the records last changed. */
+  public LastWrite lastWrite() {
+    ShardRequest call =
+        ShardRequest.of(Operation.LAST_WRITE, seen.getAsLong(), Optional.empty(), null);
+    return FutureValue.of(replicas.ask(call, ShardMessage.NOTHING)).message().as(LastWrite.class);
   }
 
   private CommitRange remember(CommitRange range) {

@@ -77,6 +77,8 @@ record ShardRequest(
     CONTENTS,
     /** For the number of the last transaction of a {@link Committer}. */
     LAST_COMMITTED,
+    /** For its {@code LastWrite}. Older releases refuse it. */
+    LAST_WRITE,
     /** For its {@code Writers}. Older releases refuse it. */
     WRITERS,
     /** For the staged parts of a {@code PartOwner}. Older releases refuse it. */
@@ -111,6 +113,7 @@ record ShardRequest(
           || this == CONTENTS
           || this == COMMITS
           || this == LAST_COMMITTED
+          || this == LAST_WRITE
           || this == WRITERS
           || this == PARTS
           || this == SNAPSHOTS;

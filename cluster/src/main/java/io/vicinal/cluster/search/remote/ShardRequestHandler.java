@@ -1,6 +1,7 @@
 package io.vicinal.cluster.search.remote;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CommitSummary;
 import io.vicinal.api.PartOwner;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.StagedPart;
@@ -233,9 +234,11 @@ public final class ShardRequestHandler implements AutoCloseable {
       case STATISTICS -> ShardMessage.of(reader.statistics(), ShardMessage.NOTHING);
       case CONTENTS -> ShardMessage.of(reader.contents(), ShardMessage.NOTHING);
       case LAST_COMMITTED -> {
-        long number = reader.lastCommitted(call.arguments(ShardRequest.Committer.class).writer());
-        yield ShardMessage.of(new ShardResponse.LastCommitted(number), ShardMessage.NOTHING);
+        CommitSummary last =
+            reader.lastCommit(call.arguments(ShardRequest.Committer.class).writer());
+        yield ShardMessage.of(ShardResponse.LastCommitted.of(last), ShardMessage.NOTHING);
       }
+      case LAST_WRITE -> ShardMessage.of(shard.lastWrite(), ShardMessage.NOTHING);
       case WRITERS -> ShardMessage.of(reader.writers(), ShardMessage.NOTHING);
       case PARTS -> {
         List<StagedPart> parts = reader.partsOf(call.arguments(PartOwner.class));

@@ -1,10 +1,14 @@
 package io.vicinal.cluster.search.remote;
 
+import io.vicinal.api.CommitSummary;
 import io.vicinal.api.StagedPart;
+import io.vicinal.api.Timestamps;
 import io.vicinal.cluster.shard.ReplicaState;
 import io.vicinal.cluster.shard.SearchTrace;
+import io.vicinal.core.transaction.Writers;
 import io.vicinal.protocol.search.ExplanationDocument;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON documents of responses about a shard. Their rows follow as an Arrow message. */
@@ -36,8 +40,23 @@ final class ShardResponse {
   /** A number. */
   record Count(int count) {}
 
-  /** The number of the last transaction of a writer. */
-  record LastCommitted(long number) {}
+  /** The last transaction of a writer. It has a summary only once no node is too old for one. */
+  record LastCommitted(long number, Writers.@Nullable Summary summary) {
+    static LastCommitted of(CommitSummary last) {
+      return new LastCommitted(
+          last.number(),
+          last.time()
+              .map(time -> new Writers.Summary(Timestamps.micros(time), last.properties()))
+              .orElse(null));
+    }
+
+    CommitSummary toSummary() {
+      return summary == null
+          ? CommitSummary.of(number)
+          : new CommitSummary(
+              number, Optional.of(Timestamps.ofMicros(summary.micros())), summary.properties());
+    }
+  }
 
   /** The staged parts of an owner. */
   record Parts(List<StagedPart> parts) {}

@@ -1,7 +1,9 @@
 package io.vicinal.core.engine.collection;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Timestamps;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.LastWrite;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.BatchScan;
@@ -33,10 +35,12 @@ import io.vicinal.core.memory.BlockCache;
 import io.vicinal.core.memory.Demand;
 import io.vicinal.core.segment.SegmentUpgrade;
 import io.vicinal.core.segment.SegmentWriter;
+import io.vicinal.core.transaction.LogTime;
 import io.vicinal.core.transaction.PendingCommit;
 import io.vicinal.core.transaction.Step;
 import io.vicinal.core.transaction.StepOutcome;
 import io.vicinal.core.transaction.TransactionState;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -77,6 +81,11 @@ public final class CollectionEngine implements AutoCloseable {
   private final Maintenance maintenance;
   private volatile LongSupplier logBytes = () -> 0;
 
+  private final InstantSource clock;
+
+  /** No change without a time is later than this, by the local clock. No entry depends on it. */
+  private volatile long untimedMicros;
+
   private CollectionEngine(
       TransactionApplier steps,
       EngineOptions options,
@@ -87,6 +96,8 @@ public final class CollectionEngine implements AutoCloseable {
       Lifetime lifetime) {
 
     this.steps = steps;
+    this.clock = options.storage().clock();
+    this.untimedMicros = Timestamps.micros(clock.instant());
 
     this.admission = new WriteAdmission(state);
     this.state = state;
@@ -236,13 +247,18 @@ public final class CollectionEngine implements AutoCloseable {
    *     applied again; {@link io.vicinal.api.ErrorCode#READ_ONLY} when an earlier entry failed
    */
   public List<BatchOutcome> apply(LogPosition position, List<EntryBatch> batches) {
-    return maintenance.withinLimits(() -> state.apply(position, batches));
+    List<BatchOutcome> outcomes = maintenance.withinLimits(() -> state.apply(position, batches));
+    noteUntimed();
+    return outcomes;
   }
 
   /** As {@link #apply(LogPosition, List)}, of an entry that is a step of a transaction. */
   public StepOutcome applyStep(LogPosition position, Step step) {
     boolean isBulk = steps.isBulk(step);
     StepOutcome outcome = maintenance.withinLimits(() -> steps.apply(position, step));
+    if (step instanceof Step.Apply) {
+      noteUntimed();
+    }
     commits.announce();
     if (isBulk) {
       maintenance.checkpointLater();
@@ -253,6 +269,28 @@ public final class CollectionEngine implements AutoCloseable {
   /** As {@link #apply(LogPosition, List)}, for a log without terms and transactions. */
   public List<BatchOutcome> apply(long sequenceNumber, List<VectorSchemaRoot> batches) {
     return apply(LogPosition.of(sequenceNumber), batches.stream().map(EntryBatch::of).toList());
+  }
+
+  private void noteUntimed() {
+    if (!transactions().time().isExact()) {
+      untimedMicros = now();
+    }
+  }
+
+  /** The time for a write, in microseconds since 1970. */
+  public long now() {
+    return Timestamps.micros(clock.instant());
+  }
+
+  /** When the records last changed; where the log does not say, a time that is no earlier. */
+  public LastWrite lastWrite() {
+    try (EngineView view = state.acquire()) {
+      LogTime time = view.transactions().time();
+      return new LastWrite(
+          time.isExact() ? time.micros() : Math.max(time.micros(), untimedMicros),
+          view.sequenceNumber(),
+          time.equals(LogTime.NONE) && view.sequenceNumber() == 0 && view.liveRows() == 0);
+    }
   }
 
   /** What is known of transactions now. */

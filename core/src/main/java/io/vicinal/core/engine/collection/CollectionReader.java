@@ -3,6 +3,7 @@ package io.vicinal.core.engine.collection;
 import io.vicinal.api.ChangeSelection;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionStatistics;
+import io.vicinal.api.CommitSummary;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.FieldStatistics;
 import io.vicinal.api.FusedRequest;
@@ -344,8 +345,8 @@ public final class CollectionReader implements ShardReader {
   }
 
   @Override
-  public long lastCommitted(String writer) {
-    return writers().lastCommitted(writer);
+  public CommitSummary lastCommit(String writer) {
+    return writers().lastCommit(writer);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.vicinal.core.engine.collection;
 
 import io.vicinal.api.ChangeSelection;
 import io.vicinal.api.CollectionStatistics;
+import io.vicinal.api.CommitSummary;
 import io.vicinal.api.PartOwner;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordCursor;
@@ -72,8 +73,8 @@ public interface ShardReader {
   /** Its segments and writers, as of now. */
   ShardContents contents();
 
-  /** The number of the last transaction of a writer, as of now; 0 if there is none. */
-  long lastCommitted(String writer);
+  /** The last transaction of a writer, as of now. */
+  CommitSummary lastCommit(String writer);
 
   /** The writers of transactions, as of now; the first shard knows all. */
   Writers writers();

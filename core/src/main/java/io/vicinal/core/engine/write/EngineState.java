@@ -22,6 +22,7 @@ import io.vicinal.core.segment.Segment;
 import io.vicinal.core.segment.SegmentMemory;
 import io.vicinal.core.segment.SegmentSchema;
 import io.vicinal.core.transaction.CommitDecision;
+import io.vicinal.core.transaction.LogTime;
 import io.vicinal.core.transaction.TransactionState;
 import java.util.ArrayList;
 import java.util.List;
@@ -203,13 +204,14 @@ public final class EngineState {
   /** Applies one log entry; a failure leaves the view as it was and refuses every later entry. */
   public synchronized List<BatchOutcome> apply(LogPosition position, List<EntryBatch> batches) {
     requireNext(position);
+    LogTime time = timeAfter(batches);
     return change(
         position,
         batches.stream().mapToInt(EntryBatch::schemaId).max().orElse(0),
         draft -> {
           List<BatchOutcome> outcomes = draft.write(batches);
           history.writtenAt(transactions().visible());
-          publish(position, transactions().with(draft.writers()), draft.finish());
+          publish(position, transactions().with(draft.writers()).at(time), draft.finish());
           return outcomes;
         });
   }
@@ -244,6 +246,14 @@ public final class EngineState {
   public synchronized void advance(LogPosition position, TransactionState transactions) {
     requireNext(position);
     publish(position, transactions, view.segments());
+  }
+
+  private LogTime timeAfter(List<EntryBatch> batches) {
+    LogTime time = transactions().time();
+    for (EntryBatch batch : batches) {
+      time = time.after(batch.time());
+    }
+    return time;
   }
 
   private void requireNext(LogPosition position) {

@@ -2,7 +2,9 @@ package io.vicinal.core.engine.write;
 
 import io.vicinal.api.TransactionId;
 import io.vicinal.arrow.WriteBatches;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
 /**
@@ -12,12 +14,23 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  * @param transaction which one the changes are, if they are to be applied only once
  * @param guard what the present record of each change must pass; not beside a transaction
  * @param schemaId the version of the schema in which changes and guard name their columns
+ * @param time when it was logged, in microseconds since 1970; older releases log none
  */
 public record EntryBatch(
     VectorSchemaRoot changes,
     Optional<TransactionId> transaction,
     Optional<WriteGuard> guard,
-    int schemaId) {
+    int schemaId,
+    OptionalLong time) {
+  /** A batch that has no time yet. */
+  public EntryBatch(
+      VectorSchemaRoot changes,
+      Optional<TransactionId> transaction,
+      Optional<WriteGuard> guard,
+      int schemaId) {
+    this(changes, transaction, guard, schemaId, OptionalLong.empty());
+  }
+
   /** Changes in the first schema of their collection; see {@link #inSchema}. */
   public EntryBatch(
       VectorSchemaRoot changes, Optional<TransactionId> transaction, Optional<WriteGuard> guard) {
@@ -41,12 +54,22 @@ public record EntryBatch(
 
   /** Other changes under the same transaction or guard. */
   public EntryBatch with(VectorSchemaRoot others) {
-    return new EntryBatch(others, transaction, guard, schemaId);
+    return new EntryBatch(others, transaction, guard, schemaId, time);
   }
 
   /** The same batch, said to be in a version of the schema. */
   public EntryBatch inSchema(int id) {
-    return new EntryBatch(changes, transaction, guard, id);
+    return new EntryBatch(changes, transaction, guard, id, time);
+  }
+
+  /** The same batch with a time. */
+  public EntryBatch at(OptionalLong micros) {
+    return new EntryBatch(changes, transaction, guard, schemaId, micros);
+  }
+
+  /** Those of its transaction. */
+  public Map<String, String> properties() {
+    return transaction.map(TransactionId::properties).orElseGet(Map::of);
   }
 
   /** Whether its effect depends on the present records. */

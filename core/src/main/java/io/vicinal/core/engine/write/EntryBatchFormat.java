@@ -3,23 +3,21 @@ package io.vicinal.core.engine.write;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.BatchMessages;
-import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.KnownSchemas;
 import io.vicinal.core.io.DamagedFileException;
-import io.vicinal.core.io.FormatVersions;
-import io.vicinal.core.io.UnsupportedFormatException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.types.pojo.Schema;
 
 /**
  * Describes the bytes of a batch in a log: an Arrow message, after a header if the batch has a
- * transaction or a guard. An extension header precedes all that if the batch uses a feature which
- * an older release would misread.
+ * transaction or a guard. An {@link ExtensionHeader} precedes all that if the batch uses a feature
+ * which an older release would misread.
  *
  * <pre>
  *  0        4               8        16
@@ -28,8 +26,6 @@ import org.apache.arrow.vector.types.pojo.Schema;
  * +--------+---------------+--------+------------+-------------------
  * | "VGRD" | filter length | filter ...          | Arrow message ...
  * +--------+---------------+---------------------+-------------------
- * | "VEXT" | features      | [schema id] | one of the above, or an Arrow message ...
- * +--------+---------------+-------------+---------------------------
  * </pre>
  *
  * <p>Integers are little-endian. An Arrow message begins with four bytes 0xff, so that the marker
@@ -42,19 +38,7 @@ public final class EntryBatchFormat {
   static final int WRITER_OFFSET = NUMBER_OFFSET + Long.BYTES;
   static final int FILTER_LENGTH_OFFSET = MARKER_OFFSET + Integer.BYTES;
   static final int FILTER_OFFSET = FILTER_LENGTH_OFFSET + Integer.BYTES;
-  static final int FEATURES_OFFSET = MARKER_OFFSET + Integer.BYTES;
-  static final int EXTENSION_BYTES = FEATURES_OFFSET + Integer.BYTES;
 
-  /** The feature of a batch with merges. */
-  static final int MERGES = 1;
-
-  /** The feature of a batch in a later schema than the first, whose id (int32) follows. */
-  static final int SCHEMA_ID = 2;
-
-  /** Features are bits, and a new one is the next higher. */
-  private static final FormatVersions FEATURES = new FormatVersions(1, MERGES | SCHEMA_ID);
-
-  private static final int EXTENSION_MARKER = 'V' | 'E' << 8 | 'X' << 16 | 'T' << 24;
   private static final int MARKER = 'V' | 'T' << 8 | 'X' << 16 | 'N' << 24;
   private static final int GUARD_MARKER = 'V' | 'G' << 8 | 'R' << 16 | 'D' << 24;
 
@@ -76,30 +60,12 @@ public final class EntryBatchFormat {
 
   /** The extension header of a batch; empty if it needs none. */
   public static byte[] extension(EntryBatch batch) {
-    boolean hasSchemaId = batch.schemaId() > 0;
-    int features =
-        (WriteBatches.hasMerge(batch.changes()) ? MERGES : 0) | (hasSchemaId ? SCHEMA_ID : 0);
-    if (features == 0) {
-      return new byte[0];
-    }
-    ByteBuffer header =
-        ByteBuffer.allocate(EXTENSION_BYTES + (hasSchemaId ? Integer.BYTES : 0))
-            .order(ByteOrder.LITTLE_ENDIAN)
-            .putInt(EXTENSION_MARKER)
-            .putInt(features);
-    return (hasSchemaId ? header.putInt(batch.schemaId()) : header).array();
+    return ExtensionHeader.of(batch).encode();
   }
 
   /** The version of the schema that the bytes of a batch name; 0 if they name none. */
-  public static int schemaId(ByteBuffer bytes) {
-    ByteBuffer source = bytes.slice().order(ByteOrder.LITTLE_ENDIAN);
-    return hasSchemaId(source) ? source.getInt(EXTENSION_BYTES) : 0;
-  }
-
-  private static boolean hasSchemaId(ByteBuffer source) {
-    return isExtended(source)
-        && (source.getInt(FEATURES_OFFSET) & SCHEMA_ID) != 0
-        && source.remaining() >= EXTENSION_BYTES + Integer.BYTES;
+  public static int schemaId(ByteBuffer bytes, String location) {
+    return ExtensionHeader.read(bytes.slice().order(ByteOrder.LITTLE_ENDIAN), location).schemaId();
   }
 
   static byte[] header(TransactionId transaction) {
@@ -135,7 +101,7 @@ public final class EntryBatchFormat {
 
   /** Whether the bytes of a batch begin with an extension header. */
   public static boolean isExtended(ByteBuffer bytes) {
-    return bytes.remaining() >= EXTENSION_BYTES && marker(bytes) == EXTENSION_MARKER;
+    return ExtensionHeader.begins(bytes);
   }
 
   /** Whether the bytes of a batch without an extension header are those of a transaction. */
@@ -158,30 +124,35 @@ public final class EntryBatchFormat {
    */
   public static EntryBatch decode(
       ByteBuffer bytes, List<Schema> schemas, BufferAllocator allocator, String location) {
-    ByteBuffer source = afterExtension(bytes, location);
+    ByteBuffer all = bytes.slice().order(ByteOrder.LITTLE_ENDIAN);
+    ExtensionHeader extension = ExtensionHeader.read(all, location);
+    ByteBuffer source = all.slice().order(ByteOrder.LITTLE_ENDIAN);
     boolean isGuarded = isGuarded(source);
     Optional<TransactionId> transaction =
-        isTransaction(source) ? Optional.of(readHeader(source, location)) : Optional.empty();
+        isTransaction(source)
+            ? Optional.of(readHeader(source, extension.properties(), location))
+            : Optional.empty();
     Optional<WriteGuard> guard =
         isGuarded ? Optional.of(readGuard(source, location)) : Optional.empty();
     return new EntryBatch(
         BatchMessages.decode(source, schemas, allocator, location),
         transaction,
         guard,
-        schemaId(bytes));
+        extension.schemaId(),
+        extension.time());
   }
 
   /** As {@link #decode(ByteBuffer, List, BufferAllocator, String)}, in the schema that it names. */
   public static EntryBatch decode(
       ByteBuffer bytes, KnownSchemas schemas, BufferAllocator allocator, String location) {
-    return decode(bytes, schemas.batches(schemaId(bytes)).schemas(), allocator, location);
+    return decode(bytes, schemas.batches(schemaId(bytes, location)).schemas(), allocator, location);
   }
 
   /** See {@link BatchMessages#hasColumns}. */
   public static boolean hasColumns(ByteBuffer bytes, Schema schema, String location) {
     ByteBuffer source = afterExtension(bytes, location);
     if (isTransaction(source)) {
-      readHeader(source, location);
+      readHeader(source, Map.of(), location);
     } else if (isGuarded(source)) {
       readGuard(source, location);
     }
@@ -191,18 +162,13 @@ public final class EntryBatchFormat {
   /** A view of the bytes without their extension header, if they have one. */
   private static ByteBuffer afterExtension(ByteBuffer bytes, String location) {
     ByteBuffer source = bytes.slice().order(ByteOrder.LITTLE_ENDIAN);
-    if (isExtended(source)) {
-      int features = source.getInt(FEATURES_OFFSET);
-      if (!FEATURES.contains(features)) {
-        throw new UnsupportedFormatException(location, FEATURES_OFFSET, features, FEATURES);
-      }
-      source.position(EXTENSION_BYTES + (hasSchemaId(source) ? Integer.BYTES : 0));
-    }
+    ExtensionHeader unused = ExtensionHeader.read(source, location);
     return source.slice().order(ByteOrder.LITTLE_ENDIAN);
   }
 
   /** Leaves the source at the message. */
-  private static TransactionId readHeader(ByteBuffer source, String location) {
+  private static TransactionId readHeader(
+      ByteBuffer source, Map<String, String> properties, String location) {
     int length = source.getInt(WRITER_LENGTH_OFFSET);
     int most = Math.min(TransactionId.MAX_WRITER_LENGTH, source.limit() - WRITER_OFFSET);
     if (length < 1 || length > most) {
@@ -214,7 +180,7 @@ public final class EntryBatchFormat {
     String writer = new String(text, StandardCharsets.US_ASCII);
     long number = source.getLong(NUMBER_OFFSET);
     try {
-      return new TransactionId(writer, number);
+      return new TransactionId(writer, number, properties);
     } catch (VicinalException e) {
       throw new DamagedFileException(
           location, NUMBER_OFFSET, "the id of a transaction", number + " of '" + writer + "'", e);

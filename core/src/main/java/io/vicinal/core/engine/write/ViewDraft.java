@@ -110,7 +110,7 @@ public final class ViewDraft implements AutoCloseable {
               .orElseGet(() -> resolution.apply(mapped.map(batch)));
       resolved.add(next);
       if (next.changes().isPresent() && batch.transaction().isPresent()) {
-        writers = writers.after(batch.transaction().get());
+        writers = writers.after(batch.transaction().get(), batch.time());
       }
     }
   }
@@ -121,7 +121,7 @@ public final class ViewDraft implements AutoCloseable {
 
   /** What becomes of a transaction whose changes are not even looked at. */
   private Optional<ResolvedBatch> leftOut(TransactionId transaction) {
-    Optional<Conflict> conflict = writers.conflict(transaction.writer(), Writers.UNCLAIMED);
+    Optional<Conflict> conflict = writers.conflict(transaction, Writers.UNCLAIMED);
     if (conflict.isPresent()) {
       return conflict.map(why -> ResolvedBatch.refused(why.code(), why.message()));
     }

@@ -28,7 +28,9 @@ import io.vicinal.core.io.GoldenFile;
 import io.vicinal.core.log.LogPosition;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
@@ -98,13 +100,32 @@ class EntryBatchTest {
       assertThat(bytes.slice(0, golden.length)).isEqualTo(ByteBuffer.wrap(golden));
       assertRefused(
           ErrorCode.FORMAT_TOO_NEW,
-          () -> decode(bytes.put(EntryBatchFormat.FEATURES_OFFSET, (byte) 64)));
+          () -> decode(bytes.put(ExtensionHeader.FEATURES_OFFSET, (byte) 64)));
     }
     assertThat(page.hexDump()).isEqualTo(FormatPage.hexDumpOf(golden));
     assertThat(page.fields("Layout"))
-        .contains(
-            new FormatPage.Field("features", EntryBatchFormat.FEATURES_OFFSET, Integer.BYTES));
+        .contains(new FormatPage.Field("features", ExtensionHeader.FEATURES_OFFSET, Integer.BYTES));
     assertThat(EntryBatchFormat.isExtended(EntryBatchFormat.encode(batch))).isFalse();
+  }
+
+  @Test
+  void theExtensionHeaderHoldsTheTimeAndTheProperties() {
+    EntryBatch described =
+        EntryBatch.of(new TransactionId("w", 1, Map.of("k", "vv")), batch.changes())
+            .at(OptionalLong.of(258));
+    ByteBuffer bytes = EntryBatchFormat.encode(described);
+
+    EntryBatch read = decode(bytes);
+    read.changes().close();
+
+    assertThat(read.transaction()).isEqualTo(described.transaction());
+    assertThat(read.time()).hasValue(258);
+    assertThat(EntryBatchFormat.extension(described))
+        .asHexString()
+        .isEqualTo(
+            "564558540C000000" + "0201000000000000" + "01000000" + "010000006B" + "020000007676");
+    assertRefused(
+        ErrorCode.DAMAGED_FILE, () -> decode(bytes.slice(0, 30)), "more bytes of a header");
   }
 
   /** No validator looks at the columns that a row does not name. */

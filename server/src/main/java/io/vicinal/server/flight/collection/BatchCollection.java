@@ -155,7 +155,8 @@ public interface BatchCollection {
   /** Commits staged parts. */
   default WriteResult commitParts(CommitDocument commit) {
     List<StagedPart> parts = commit.parts().stream().map(StagedPart::new).toList();
-    return staging().commit(commit.toClaim(), commit.number(), parts, commit.toMode());
+    return staging()
+        .commit(commit.toClaim(), commit.number(), parts, commit.toMode(), commit.toProperties());
   }
 
   /**

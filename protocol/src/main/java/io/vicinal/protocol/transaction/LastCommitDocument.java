@@ -1,0 +1,39 @@
+package io.vicinal.protocol.transaction;
+
+import io.vicinal.api.CommitSummary;
+import io.vicinal.api.VectorCollection;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes the last transaction of a writer.
+ *
+ * @param number 0 if there is none
+ * @param committedAt as ISO 8601 writes it; absent if an older release logged the transaction
+ * @param properties absent while some node is too old to keep any
+ */
+public record LastCommitDocument(
+    String writer,
+    long number,
+    @Nullable String committedAt,
+    @Nullable Map<String, String> properties) {
+  /** Asks a collection. */
+  public static LastCommitDocument of(VectorCollection collection, String writer) {
+    CommitSummary last = collection.lastCommit(writer);
+    return new LastCommitDocument(
+        writer,
+        last.number(),
+        last.time().map(Instant::toString).orElse(null),
+        last.time().isPresent() || collection.keepsCommitProperties() ? last.properties() : null);
+  }
+
+  /** The same in the types of the API. */
+  public CommitSummary toSummary() {
+    return new CommitSummary(
+        number,
+        Optional.ofNullable(committedAt).map(Instant::parse),
+        properties == null ? Map.of() : properties);
+  }
+}
