@@ -5,16 +5,12 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.ScanRequest;
-import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.FieldReference;
 import io.vicinal.api.filter.Filter;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -24,13 +20,10 @@ import org.jspecify.annotations.Nullable;
  * By it, a decoder knows whether a tombstone's key is an id, and how earlier keys were spelled. For
  * one thread at a time.
  *
- * <p>The collection keeps each fact as the number of a {@linkplain TransactionId writer}, as it
- * does a reader's offsets: it only grows, and belongs to snapshots and backups. It is durable
- * before the message that showed it is written.
+ * <p>The collection keeps a count of each fact, in {@link StoredFacts}: it only grows, and belongs
+ * to snapshots and backups. It is durable before the message that showed it is written.
  */
 public final class KeyEvidence {
-  /** Collections keep these ids for ever: whoever changes them loses the evidence. */
-  private static final String WRITER_PREFIX = "kafka-keys:";
 
   /** The fact that a row was read under {@code id-field}, in any topic. */
   private static final String ROW_READ = "a row was read";
@@ -117,17 +110,17 @@ public final class KeyEvidence {
   /** The same as of now. */
   long count(String fact) {
     long stored =
-        calls == null ? 0 : call(calls, collection -> collection.lastCommitted(writer(fact)));
+        calls == null ? 0 : call(calls, collection -> StoredFacts.count(collection, fact));
     return stores ? stored : Math.max(stored, counts.getOrDefault(fact, 0L));
   }
 
   /** Makes the count of a fact at least so large; false if it was so already. */
   boolean raise(String fact, long count) {
-    TransactionId transaction = new TransactionId(writer(fact), count);
+
     boolean raised =
         (calls == null || !stores)
             ? count(fact) < count
-            : !call(calls, collection -> collection.commit(transaction, List.of())).replayed();
+            : call(calls, collection -> StoredFacts.raise(collection, fact, count));
     counts.merge(fact, count, Math::max);
     return raised;
   }
@@ -173,10 +166,6 @@ public final class KeyEvidence {
     try (RecordCursor found = collection.scan(scan.returning(Projection.ID_ONLY).limit(1))) {
       return found.hasNext();
     }
-  }
-
-  private static String writer(String fact) {
-    return WRITER_PREFIX + UUID.nameUUIDFromBytes(fact.getBytes(StandardCharsets.UTF_8));
   }
 
   /** No failure here is the fault of the message, which must not become a dead letter for it. */
