@@ -190,7 +190,7 @@ final class ExactlyOnceSinkIT {
     watch(position, position + 100);
     stop(job);
 
-    assertThat(lastCommitted("golden") / 1_000_000).isGreaterThan(transaction / 1_000_000);
+    assertThat(lastCommitted("golden")).isGreaterThan(transaction);
   }
 
   @Test

@@ -9,9 +9,9 @@ import io.vicinal.flink.connection.Target;
 final class BrokenChain {
   private BrokenChain() {}
 
-  static VicinalException of(Target target, String writer, long found, long expected) {
+  static VicinalException of(Target target, String writer, Link found, Link expected) {
     String cause =
-        found > expected
+        found.number() >= expected.number()
             ? "another sink has the same transactional id, or this one was restored from an older"
                 + " state than its last. To write the changes since then again"
             : "the collection was restored or made anew, or another sink has the same transactional"
@@ -20,7 +20,7 @@ final class BrokenChain {
                 + ". To go on without what is missing";
     return new VicinalException(
         ErrorCode.WRITER_REPLACED,
-        "the last transaction of writer '%s' in %s is %d; expected %d: %s, give the sink a new one"
+        "the last transaction of writer '%s' in %s is %s; expected %s: %s, give the sink a new one"
             .formatted(writer, target, found, expected, cause));
   }
 }

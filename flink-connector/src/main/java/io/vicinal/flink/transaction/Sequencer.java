@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.StagedPart;
+import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.flink.compat.Committables;
 import io.vicinal.flink.connection.Patience;
@@ -56,7 +57,8 @@ public final class Sequencer extends AbstractStreamOperator<CommittableMessage<T
   private transient @Nullable ListState<StagedPart> unswept;
   private transient @Nullable Sweep sweep;
   private transient @Nullable List<StagedBatch> arrived;
-  private transient long last;
+  private transient @Nullable Link last;
+  private transient Link.@Nullable Form form;
   private transient long lastCheckpoint;
 
   Sequencer(Target target, Patience patience, TransactionOptions options, Ownership ownership) {
@@ -146,22 +148,26 @@ public final class Sequencer extends AbstractStreamOperator<CommittableMessage<T
         context.getOperatorStateStore().getListState(bytes), format);
   }
 
-  /** The number that the next transaction follows. */
-  private long resume(Iterable<ChainEnd> restored) throws InterruptedException {
-    long committed;
+  /** What the next transaction follows. Also chooses the form of links for this attempt. */
+  private Link resume(Iterable<ChainEnd> restored) throws InterruptedException {
+    Link committed;
     try (PatientCalls calls = new PatientCalls(target, patience)) {
-      committed = calls.call(collection -> collection.lastCommitted(options.writer()));
+      committed = calls.call(collection -> Link.last(collection, options.writer()));
+      form =
+          calls.call(VectorCollection::keepsCommitProperties)
+              ? Link.Form.PROPERTY
+              : Link.Form.PACKED;
     }
     for (ChainEnd end : restored) {
       if (end.writer().equals(options.writer())) {
         // It may be less: the committer is just repeating what the checkpoint holds.
-        if (committed > end.number()) {
-          throw BrokenChain.of(target, end.writer(), committed, end.number());
+        if (committed.number() >= end.link().number() && !committed.equals(end.link())) {
+          throw BrokenChain.of(target, end.writer(), committed, end.link());
         }
-        return end.number();
+        return end.link();
       }
     }
-    if (committed > 0) {
+    if (committed.number() > 0) {
       LOG.warn(
           "writer '{}' has no state, and has committed before: its input may be written again",
           options.writer());
@@ -202,7 +208,7 @@ public final class Sequencer extends AbstractStreamOperator<CommittableMessage<T
   @Override
   public void snapshotState(StateSnapshotContext context) throws Exception {
     super.snapshotState(context);
-    requireNonNull(state).update(List.of(new ChainEnd(options.writer(), last)));
+    requireNonNull(state).update(List.of(new ChainEnd(options.writer(), requireNonNull(last))));
     requireNonNull(unswept).update(requireNonNull(sweep).atBarrier(context.getCheckpointId()));
   }
 
@@ -219,8 +225,10 @@ public final class Sequencer extends AbstractStreamOperator<CommittableMessage<T
     }
     output.collect(new StreamRecord<>(Committables.summary(checkpoint, groups.size())));
     for (List<StagedBatch> batches : groups) {
-      Transaction transaction = new Transaction(options.writer(), last, checkpoint, batches);
-      last = transaction.number();
+      Transaction transaction =
+          new Transaction(
+              options.writer(), requireNonNull(last), checkpoint, batches, requireNonNull(form));
+      last = transaction.link();
       LOG.info("{}", transaction);
       output.collect(new StreamRecord<>(Committables.of(transaction, checkpoint)));
     }

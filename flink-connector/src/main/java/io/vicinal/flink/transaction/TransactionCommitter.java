@@ -67,12 +67,12 @@ public final class TransactionCommitter implements Committer<Transaction> {
   public void commit(Collection<CommitRequest<Transaction>> requests) throws InterruptedException {
     List<CommitRequest<Transaction>> ordered = new ArrayList<>(requests);
     ordered.sort(Comparator.comparingLong(request -> request.getCommittable().number()));
-    Set<Long> numbers = new HashSet<>();
-    ordered.forEach(request -> numbers.add(request.getCommittable().number()));
+    Set<Link> links = new HashSet<>();
+    ordered.forEach(request -> links.add(request.getCommittable().link()));
     for (CommitRequest<Transaction> request : ordered) {
       Transaction transaction = request.getCommittable();
       // An error is thrown, not signalled: Flink would go on with the transactions after it.
-      Outcome outcome = calls.call(collection -> settle(transaction, numbers, collection));
+      Outcome outcome = calls.call(collection -> settle(transaction, links, collection));
       if (outcome == Outcome.COMMITTED) {
         freshnessMillis = System.currentTimeMillis() - transaction.firstMillis();
         LOG.info("transaction {} is committed", transaction.number());
@@ -83,16 +83,16 @@ public final class TransactionCommitter implements Committer<Transaction> {
     }
   }
 
-  /** With the numbers of all transactions of its checkpoint. */
-  private Outcome settle(Transaction transaction, Set<Long> siblings, RemoteCollection collection) {
-    long last = collection.lastCommitted(transaction.writer());
+  /** With the links of all transactions of its checkpoint. */
+  private Outcome settle(Transaction transaction, Set<Link> siblings, RemoteCollection collection) {
+    Link last = Link.last(collection, transaction.writer());
     if (!transaction.writer().equals(writer)) {
       return settleOfFormerId(transaction, last, collection);
     }
     // The sequencer refuses a collection that is beyond all of a restored state. A job in batch
     // mode has no state: it gives its transactions to a new committer again.
     boolean ownIsLast = transaction.checkpoint() <= restoredCheckpoint || siblings.contains(last);
-    if (last > transaction.number() && ownIsLast) {
+    if (last.number() > transaction.number() && ownIsLast) {
       return Outcome.COMMITTED_BEFORE;
     }
     requireNext(transaction, last);
@@ -100,16 +100,16 @@ public final class TransactionCommitter implements Committer<Transaction> {
     if (own == null) {
       own = collection.staging().claim(writer);
       // Whoever had the id could commit until now.
-      requireNext(transaction, collection.lastCommitted(writer));
+      requireNext(transaction, Link.last(collection, writer));
       claim = own;
     }
-    return apply(transaction, transaction.number(), own, collection.staging())
+    return apply(transaction, transaction.link(), own, collection.staging())
         .orElseThrow(() -> expired(transaction));
   }
 
   /** One that is the last already is sent again: that returns when every shard has it. */
-  private void requireNext(Transaction transaction, long last) {
-    if (last != transaction.previous() && last != transaction.number()) {
+  private void requireNext(Transaction transaction, Link last) {
+    if (!last.equals(transaction.previous()) && !last.equals(transaction.link())) {
       throw BrokenChain.of(target, writer, last, transaction.previous());
     }
   }
@@ -120,14 +120,14 @@ public final class TransactionCommitter implements Committer<Transaction> {
    * once, so what is still staged was not.
    */
   private Outcome settleOfFormerId(
-      Transaction transaction, long last, RemoteCollection collection) {
-    if (last == transaction.number()) {
+      Transaction transaction, Link last, RemoteCollection collection) {
+    if (last.equals(transaction.link())) {
       return Outcome.COMMITTED_BEFORE;
     }
     WriterClaim heir = collection.staging().claim(TransactionOptions.heirOf(writer));
     long number = collection.lastCommitted(heir.writer()) + 1;
-    Optional<Outcome> outcome = apply(transaction, number, heir, collection.staging());
-    if (outcome.isEmpty() && last < transaction.number()) {
+    Optional<Outcome> outcome = apply(transaction, Link.of(number), heir, collection.staging());
+    if (outcome.isEmpty() && last.number() < transaction.number()) {
       LOG.error(
           "{} changes of checkpoint {} are no longer staged, and writer '{}' has not committed"
               + " them; the sink has a new id, and goes on",
@@ -140,9 +140,11 @@ public final class TransactionCommitter implements Committer<Transaction> {
 
   /** Empty if a part is no longer staged. */
   private static Optional<Outcome> apply(
-      Transaction transaction, long number, WriterClaim own, Staging staging) {
+      Transaction transaction, Link link, WriterClaim own, Staging staging) {
     try {
-      WriteResult result = staging.commit(own, number, transaction.parts(), CommitMode.APPEND);
+      WriteResult result =
+          staging.commit(
+              own, link.number(), transaction.parts(), CommitMode.APPEND, link.properties());
       return Optional.of(result.replayed() ? Outcome.COMMITTED_BEFORE : Outcome.COMMITTED);
     } catch (VicinalException e) {
       if (e.code() != ErrorCode.CONDITION_FAILED) {

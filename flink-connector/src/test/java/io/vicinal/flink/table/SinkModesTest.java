@@ -53,7 +53,7 @@ final class SinkModesTest {
     insert(inBatchMode(), WHOLE, EXACTLY_ONCE, "(2, ARRAY[2, 1], 21), (3, ARRAY[3, 1], 30)");
 
     assertThat(KeyedChanges.versions(node)).isEqualTo(Map.of("1", 10L, "2", 21L, "3", 30L));
-    assertThat(node.collection("points").lastCommitted("flink/sql") / 1_000_000).isEqualTo(2);
+    assertThat(node.collection("points").lastCommitted("flink/sql")).isEqualTo(2);
     assertThatThrownBy(
             () ->
                 insert(

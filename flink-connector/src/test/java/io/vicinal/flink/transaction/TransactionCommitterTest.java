@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
@@ -62,9 +63,9 @@ final class TransactionCommitterTest {
 
   @Test
   void aRestoredStateCommitsWhatIsMissingAndNothingTwice() throws Exception {
-    Transaction first = stage(0, 1, 1, 3);
-    Transaction second = stage(first.number(), 2, 4, 6);
-    Transaction third = stage(second.number(), 3, 7, 9);
+    Transaction first = stage(Link.of(0), 1, 1, 3);
+    Transaction second = stage(first.link(), 2, 4, 6);
+    Transaction third = stage(second.link(), 3, 7, 9);
     assertThat(commit(committer(NOT_RESTORED), second, first)).isZero();
     assertHolds(6);
 
@@ -73,13 +74,13 @@ final class TransactionCommitterTest {
         .containsExactly(1, 1, 0);
 
     assertHolds(9);
-    assertThat(points.lastCommitted(WRITER) / 1_000_000).isEqualTo(3);
+    assertThat(points.lastCommitted(WRITER)).isEqualTo(3);
   }
 
   @Test
   void aCommitterInBatchModeMayBeGivenItsTransactionsAgain() throws Exception {
-    Transaction first = stage(0, 1, 1, 3);
-    Transaction second = stage(first.number(), 1, 4, 6);
+    Transaction first = stage(Link.of(0), 1, 1, 3);
+    Transaction second = stage(first.link(), 1, 4, 6);
     commit(committer(NOT_RESTORED), first, second);
 
     assertThat(commit(committer(NOT_RESTORED), first, second)).isEqualTo(2);
@@ -89,26 +90,26 @@ final class TransactionCommitterTest {
   @Test
   void aZombieCommitsNothingAndDisturbsNobody() throws Exception {
     TransactionCommitter zombie = committer(NOT_RESTORED);
-    Transaction common = stage(0, 1, 1, 3);
+    Transaction common = stage(Link.of(0), 1, 1, 3);
     commit(zombie, common);
     TransactionCommitter successor = committer(1);
     commit(successor, common);
-    Transaction stale = stage(common.number(), 2, 4, 4);
+    Transaction stale = stage(common.link(), 2, 4, 4);
     assertThatThrownBy(() -> commit(zombie, stale)).hasMessageContaining("its latest claim");
 
-    Transaction next = stage(common.number(), 2, 4, 6);
+    Transaction next = stage(common.link(), 2, 4, 6);
     commit(successor, next);
     assertThatThrownBy(() -> commit(committer(1), stale))
-        .hasMessageContaining("is %d; expected %d", next.number(), common.number())
+        .hasMessageContaining("is %s; expected %s", next.link(), common.link())
         .hasMessageContaining("another sink has the same transactional id");
 
-    commit(successor, stage(next.number(), 3, 7, 9));
+    commit(successor, stage(next.link(), 3, 7, 9));
     assertHolds(9);
   }
 
   @Test
   void aCollectionThatLacksTransactionsIsRefused() {
-    Transaction later = stage(5_000_123, 6, 1, 3);
+    Transaction later = stage(Link.of(5_000_123), 6, 1, 3);
 
     assertThatThrownBy(() -> commit(committer(5), later))
         .hasMessageContaining("is 0; expected 5000123: the collection was restored or made anew");
@@ -117,7 +118,7 @@ final class TransactionCommitterTest {
 
   @Test
   void partsThatAreGoneArePassedOverOnlyUnderANewId() throws Exception {
-    Transaction expired = stage(0, 1, 1, 3);
+    Transaction expired = stage(Link.of(0), 1, 1, 3);
     points.staging().discard(expired.parts());
 
     assertThatThrownBy(() -> commit(committer(1), expired))
@@ -127,25 +128,26 @@ final class TransactionCommitterTest {
 
   @Test
   void underANewIdItCommitsJustWhatTheFormerLeftStaged() throws Exception {
-    Transaction first = stage(0, 1, 1, 3);
-    Transaction inSavepoint = stage(first.number(), 2, 4, 9);
+    Transaction first = stage(Link.of(0), 1, 1, 3);
+    Transaction inSavepoint = stage(first.link(), 2, 4, 9);
     // The former job fails, goes on from checkpoint 1, and does not get as far.
-    Transaction second = stage(first.number(), 3, 4, 4);
-    Transaction third = stage(second.number(), 4, 5, 5);
+    Transaction second = stage(first.link(), 3, 4, 4);
+    Transaction third = stage(second.link(), 4, 5, 5);
     TransactionCommitter former = committer(NOT_RESTORED);
     commit(former, first, second, third);
 
     assertThat(commit(committer("flink/renamed", 2), first, inSavepoint)).isEqualTo(1);
     assertHolds(9);
 
-    commit(former, stage(third.number(), 5, 6, 12));
+    commit(former, stage(third.link(), 5, 6, 12));
     assertHolds(12);
   }
 
   @Test
   void readsTheBytesOfVersion1() throws Exception {
     StagedBatch batch = new StagedBatch(new StagedPart(new UUID(1, -2)), 3, 4, 5);
-    Transaction transaction = new Transaction("w", 6_000_007, 8, List.of(batch));
+    Transaction transaction =
+        new Transaction("w", Link.of(6_000_007), 8, List.of(batch), Link.Form.PACKED);
     byte[] golden =
         HexFormat.of()
             .parseHex(
@@ -159,22 +161,66 @@ final class TransactionCommitterTest {
                     + "0000000000000005");
 
     assertThat(StateFormat.TRANSACTION.deserialize(1, golden)).isEqualTo(transaction);
-    assertThat(StateFormat.TRANSACTION.serialize(transaction)).isEqualTo(golden);
+
     assertThat(transaction.number()).isEqualTo(7_999_998);
-    assertThatThrownBy(() -> StateFormat.TRANSACTION.deserialize(2, golden))
-        .hasMessageContaining("in version 2; expected 1");
+    assertThatThrownBy(() -> StateFormat.TRANSACTION.deserialize(3, golden))
+        .hasMessageContaining("in version 3; expected 2");
+  }
+
+  @Test
+  void writesTheBytesOfVersion2() throws Exception {
+    StagedBatch batch = new StagedBatch(new StagedPart(new UUID(1, -2)), 3, 4, 5);
+    Transaction transaction =
+        new Transaction(
+            "w", new Link(6, Optional.of(new UUID(9, 10))), 8, List.of(batch), Link.Form.PROPERTY);
+    byte[] golden =
+        HexFormat.of()
+            .parseHex(
+                "000177"
+                    + "000000000000000601"
+                    + "0000000000000009000000000000000a"
+                    + "0000000000000008"
+                    + "00000001"
+                    + "0000000000000001fffffffffffffffe"
+                    + "00000003"
+                    + "0000000000000004"
+                    + "0000000000000005"
+                    + "01");
+
+    assertThat(StateFormat.TRANSACTION.serialize(transaction)).isEqualTo(golden);
+    assertThat(StateFormat.TRANSACTION.deserialize(2, golden)).isEqualTo(transaction);
+  }
+
+  @Test
+  void aChainOfPackedNumbersGoesOnWithProperties() throws Exception {
+    Transaction packed =
+        new Transaction(
+            WRITER, Link.of(0), 1, stage(Link.of(0), 1, 1, 3).batches(), Link.Form.PACKED);
+    Transaction next = stage(packed.link(), 2, 4, 6);
+
+    commit(committer(1), packed);
+    assertThat(points.lastCommit(WRITER).properties()).isEmpty();
+    commit(committer(2), packed, next);
+
+    assertHolds(6);
+    assertThat(points.lastCommitted(WRITER)).isEqualTo(packed.number() + 1);
+    assertThat(points.lastCommit(WRITER).properties()).containsOnlyKeys("flink.first-part");
   }
 
   private void assertHolds(long changes) {
     assertThat(KeyedChanges.versions(node)).isEqualTo(KeyedChanges.lastChanges(changes, KEYS));
   }
 
-  private Transaction stage(long previous, long checkpoint, long from, long to) {
+  private Transaction stage(Link previous, long checkpoint, long from, long to) {
     List<Mutation> changes =
         LongStream.rangeClosed(from, to).mapToObj(n -> KeyedChanges.change(n, KEYS)).toList();
     StagedPart part = points.staging().stage(changes, Duration.ofHours(1));
     return new Transaction(
-        WRITER, previous, checkpoint, List.of(new StagedBatch(part, changes.size(), 1, 0)));
+        WRITER,
+        previous,
+        checkpoint,
+        List.of(new StagedBatch(part, changes.size(), 1, 0)),
+        Link.Form.PROPERTY);
   }
 
   private TransactionCommitter committer(long restoredCheckpoint) {

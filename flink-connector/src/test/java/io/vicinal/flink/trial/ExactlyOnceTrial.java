@@ -151,8 +151,7 @@ final class ExactlyOnceTrial {
     List<Map<Long, Long>> scans = traffic.scans();
     List<Finding> findings = new ArrayList<>(history.judge(scans));
     TransactionChain chain =
-        TransactionChain.endingAt(
-            traffic.lastCommitted("flink/" + NAME), flink.taskManager().lines());
+        TransactionChain.endingAt(traffic.lastCommit("flink/" + NAME), flink.taskManager().lines());
     // A sink without transactions is to be caught by what a reader saw, not by their absence.
     if (guarantee == DeliveryGuarantee.EXACTLY_ONCE) {
       findings.addAll(chain.judge(history.length()));

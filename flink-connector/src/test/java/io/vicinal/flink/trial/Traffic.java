@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.CommitSummary;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
@@ -91,8 +92,8 @@ final class Traffic implements AutoCloseable {
     return scans;
   }
 
-  long lastCommitted(String writer) {
-    return collection.lastCommitted(writer);
+  CommitSummary lastCommit(String writer) {
+    return collection.lastCommit(writer);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.vicinal.flink.trial;
 
+import io.vicinal.api.CommitSummary;
 import io.vicinal.flink.trial.Finding.Kind;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,39 +19,39 @@ import java.util.stream.Stream;
  * @param changes in all of these
  * @param first what the earliest one follows, which is 0 unless the log lacks one
  */
-record TransactionChain(long last, long links, long changes, long first) {
-  /** A number is the count of transactions, and then six digits of a fingerprint. */
-  private static final long FINGERPRINTS = 1_000_000;
+record TransactionChain(long last, long links, long changes, String first) {
 
   private static final Pattern MADE =
-      Pattern.compile("transaction (\\d+) follows (\\d+): (\\d+) changes");
+      Pattern.compile("transaction (\\S+) follows (\\S+): (\\d+) changes");
 
-  private record Link(long previous, long changes) {}
+  private record Link(String previous, long changes) {}
 
-  static TransactionChain endingAt(long last, Stream<String> log) {
-    Map<Long, Link> made = new HashMap<>();
+  static TransactionChain endingAt(CommitSummary last, Stream<String> log) {
+    Map<String, Link> made = new HashMap<>();
     log.map(MADE::matcher)
         .filter(Matcher::find)
-        .forEach(line -> made.put(number(line, 1), new Link(number(line, 2), number(line, 3))));
+        .forEach(line -> made.put(line.group(1), new Link(line.group(2), number(line, 3))));
     long links = 0;
     long changes = 0;
-    long number = last;
+    // Attempts that failed have made transactions of the same numbers.
+    String part = last.properties().get("flink.first-part");
+    String number = last.number() + (part == null ? "" : "/" + part);
     for (Link link = made.remove(number); link != null; link = made.remove(number)) {
       links++;
       changes += link.changes();
       number = link.previous();
     }
-    return new TransactionChain(last, links, changes, number);
+    return new TransactionChain(last.number(), links, changes, number);
   }
 
   /** What is wrong with it, if so many changes were to be applied. */
   List<Finding> judge(long expected) {
     List<String> details = new ArrayList<>();
-    if (first != 0) {
+    if (!first.equals("0")) {
       details.add("the log lacks transaction " + first);
     }
-    if (links != last / FINGERPRINTS) {
-      details.add(links + " transactions lead to " + last + "; expected " + last / FINGERPRINTS);
+    if (links != last) {
+      details.add(links + " transactions lead to " + last + "; expected " + last);
     }
     if (changes != expected) {
       details.add("the transactions have " + changes + " changes; expected " + expected);
