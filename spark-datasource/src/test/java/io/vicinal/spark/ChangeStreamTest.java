@@ -177,7 +177,7 @@ final class ChangeStreamTest {
     assertThat(compare("FROM TIMESTAMP '2000-01-01' TO TIMESTAMP '2999-01-01'"))
         .containsExactly("[0,2,insert]", "[1,1,insert]");
     assertThat(spark.plan("SELECT * FROM vec.compared TIMESTAMP AS OF '2999-01-01'"))
-        .contains("compared@friday");
+        .contains("compared@present:2999");
     assertThatThrownBy(() -> compare("FROM VERSION 'monday'")).hasMessageContaining("no end");
     assertThat(
             spark.plan(

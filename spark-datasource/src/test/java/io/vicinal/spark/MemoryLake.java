@@ -71,7 +71,7 @@ final class MemoryLake {
 
     @Override
     public OptionalLong find(SyncPosition position) {
-      return LongStream.of(position.versionDigits()).filter(at -> at >= lake.oldest).findAny();
+      return LongStream.of(position.commitId()).filter(at -> at >= lake.oldest).findAny();
     }
 
     @Override

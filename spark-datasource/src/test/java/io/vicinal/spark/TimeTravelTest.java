@@ -42,6 +42,13 @@ final class TimeTravelTest {
     assertThat(table.census(table + " VERSION AS OF " + monday.get(0))).isEqualTo("[[1,5]]");
     assertThat(table.census(table + " TIMESTAMP AS OF '" + monday.get(1) + "'"))
         .isEqualTo("[[1,5]]");
+    for (String bound :
+        List.of(
+            "TIMESTAMP AS OF current_timestamp()",
+            "TIMESTAMP AS OF '2999-01-01'",
+            "VERSION AS OF 999999")) {
+      assertThat(table.census(table + " " + bound)).as(bound).isEqualTo("[[2,8]]");
+    }
     spark.sql("CREATE TEMP VIEW travelled AS FROM " + table + " VERSION AS OF 'monday' SELECT *");
     String join = "SELECT id FROM vector_search('travelled', array(9f, 1f), 1)";
     assertThat(spark.plan(join)).contains("collection travelled@monday", "strategy: probe");

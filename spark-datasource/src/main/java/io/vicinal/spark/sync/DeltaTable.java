@@ -108,13 +108,13 @@ record DeltaTable(
 
   @Override
   public OptionalLong find(SyncPosition position) {
-    return commits.find(position.versionDigits(), version());
+    return commits.find(position.commitId(), version());
   }
 
   /** A plain version does not identify its commit, but the original can tell while it exists. */
   @Override
   public boolean divergesFrom(String original, SyncPosition position) {
-    long since = position.versionDigits();
+    long since = position.commitId();
     if (!DeltaCommits.isPlainVersion(since) || original.equals(name)) {
       return false;
     }

@@ -33,7 +33,7 @@ public interface LakeTable extends AutoCloseable {
   /** A Delta version or an Iceberg snapshot id. */
   long version();
 
-  /** Identifies the commit of {@link #version} by its last 12 digits, which a position keeps. */
+  /** Identifies the commit of {@link #version}, also by its last 12 digits alone. */
   default long commitId() {
     return version();
   }

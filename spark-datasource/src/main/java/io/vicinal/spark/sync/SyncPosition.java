@@ -1,39 +1,72 @@
 package io.vicinal.spark.sync;
 
+import io.vicinal.api.CommitSummary;
+import io.vicinal.api.VectorCollection;
+import java.util.Map;
+
 /**
- * How far a collection has followed its source. It is the number of a transaction, so it commits
- * with the records. Those numbers must grow and snapshot ids do not, so a counter comes first:
+ * Tells how far a collection has followed its source. It is in the properties of the sync's last
+ * transaction, so it commits with the records.
  *
- * <pre>
- * number = commit × 10¹² + the last 12 digits of {@link LakeTable#commitId}
- * </pre>
+ * <p>Release 0.2.0 has no such properties. It, and a sync to its nodes, pack the position into the
+ * transaction's number: {@code commit × 10¹² + the last 12 digits of the commit id}.
+ *
+ * @param number of the transaction
+ * @param commit a counter, which {@link SyncState} refers to; 0 before the first commit
+ * @param commitId see {@link LakeTable#commitId}; only its last 12 digits if it was packed
+ * @param isPacked whether the number is all that the collection has of it
  */
-public record SyncPosition(long number) {
-  private static final long VERSIONS = 1_000_000_000_000L;
+public record SyncPosition(long number, long commit, long commitId, boolean isPacked) {
+  static final SyncPosition NONE = new SyncPosition(0, 0, 0, true);
+
+  private static final String COMMIT = "sync.commit";
+  private static final String COMMIT_ID = "sync.source-commit-id";
+  private static final long DIGITS = 1_000_000_000_000L;
 
   /** Leaves room for the commits that a new definition skips. */
-  private static final long LAST_COMMIT = Long.MAX_VALUE / VERSIONS - 4;
+  private static final long LAST_PACKED_COMMIT = Long.MAX_VALUE / DIGITS - 4;
 
-  static SyncPosition of(long commit, long version) {
-    return new SyncPosition(commit * VERSIONS + Math.floorMod(version, VERSIONS));
+  static SyncPosition of(CommitSummary last) {
+    String commit = last.properties().get(COMMIT);
+    String id = last.properties().get(COMMIT_ID);
+    return commit == null || id == null
+        ? new SyncPosition(last.number(), last.number() / DIGITS, last.number() % DIGITS, true)
+        : new SyncPosition(last.number(), Long.parseLong(commit), Long.parseLong(id), false);
   }
 
-  /** The counter; 0 before the first commit. */
-  long commit() {
-    return number / VERSIONS;
+  /** The position of the next transaction, in the form that a collection can keep. */
+  SyncPosition next(long nextCommit, long nextId, VectorCollection collection) {
+    return collection.keepsCommitProperties()
+        ? described(nextCommit, nextId)
+        : packed(nextCommit, nextId);
   }
 
-  /** The last 12 digits of the commit id. */
-  public long versionDigits() {
-    return number % VERSIONS;
+  static SyncPosition packed(long commit, long id) {
+    return of(CommitSummary.of(commit * DIGITS + Math.floorMod(id, DIGITS)));
   }
 
-  boolean isAt(long version) {
-    return equals(of(commit(), version));
+  /**
+   * An older connector reads every number as packed, and would take the successor of a packed one
+   * for the next Delta version. So numbers go on from digits that name no version.
+   */
+  SyncPosition described(long nextCommit, long nextId) {
+    long next = isPacked && number > 0 ? (commit + 1) * DIGITS + DIGITS / 20 : number + 1;
+    return new SyncPosition(next, nextCommit, nextId, false);
   }
 
-  /** Whether only a new collection can count on, after nine million commits. */
+  /** Those of its transaction. */
+  Map<String, String> properties() {
+    return isPacked
+        ? Map.of()
+        : Map.of(COMMIT, Long.toString(commit), COMMIT_ID, Long.toString(commitId));
+  }
+
+  boolean isAt(long id) {
+    return commitId == (isPacked ? Math.floorMod(id, DIGITS) : id);
+  }
+
+  /** Whether only a new collection can count on, after nine million packed commits. */
   boolean isExhausted() {
-    return commit() >= LAST_COMMIT;
+    return isPacked && commit >= LAST_PACKED_COMMIT;
   }
 }

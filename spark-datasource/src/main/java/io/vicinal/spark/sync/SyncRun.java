@@ -213,12 +213,14 @@ public final class SyncRun {
     }
     Dataset<Row> changes = source.changes(since);
     RecordBatches.Settings tasks = tasks(collection);
+    SyncPosition next = next(target, target.position().commit() + 1);
     WriteResult result =
         claim(target, schema)
             .run(
                 changes,
                 output -> new NetChanges(new RecordBatches(tasks, output)),
-                SyncPosition.of(target.position().commit() + 1, table.commitId()).number(),
+                next.number(),
+                next.properties(),
                 CommitMode.APPEND,
                 rows -> {
                   target.requireDimensionsOf(source, rows);
@@ -322,14 +324,19 @@ public final class SyncRun {
       commit++;
       schema = source.describedIn(columns, state.writer(), commit);
     }
+    SyncPosition next = next(target, commit);
     if (target.follows(table) || !options.reloads()) {
-      return load(claim(target, schema), Optional.of(target), commit, tasks);
+      return load(claim(target, schema), Optional.of(target), next, tasks);
     }
     // A takeover names its source only once it has succeeded.
     CollectionSchema meanwhile = SyncState.invalidBefore(commit + 1, columns);
-    WriteResult result = load(claim(target, meanwhile), Optional.of(target), commit, tasks);
-    claim(target.after(meanwhile, SyncPosition.of(commit, table.commitId())), schema);
+    WriteResult result = load(claim(target, meanwhile), Optional.of(target), next, tasks);
+    claim(target.after(meanwhile, next), schema);
     return result;
+  }
+
+  private SyncPosition next(SyncTarget target, long commit) {
+    return target.position().next(commit, table.commitId(), target.collection().open());
   }
 
   private NumberedJob claim(SyncTarget target, CollectionSchema schema) {
@@ -358,7 +365,8 @@ public final class SyncRun {
     try {
       CollectionHandle handle = CollectionHandle.find(connection, staged);
       NumberedJob job = NumberedJob.claim(handle, options.write(), source.stored(), writer);
-      WriteResult result = load(job, replaced, 1, tasks);
+      WriteResult result =
+          load(job, replaced, SyncPosition.NONE.next(1, table.commitId(), handle.open()), tasks);
       // Fails if another sync has committed meanwhile, and fences those that have not.
       replaced.ifPresent(target -> claim(target, target.collection().schema()));
       database.publishCollection(
@@ -375,7 +383,10 @@ public final class SyncRun {
   }
 
   private WriteResult load(
-      NumberedJob job, Optional<SyncTarget> replaced, long commit, RecordBatches.Settings tasks) {
+      NumberedJob job,
+      Optional<SyncTarget> replaced,
+      SyncPosition next,
+      RecordBatches.Settings tasks) {
     // A dimension may come from a few rows, or from an option that is older than the model.
     List<VectorField> doubtful =
         job.collection().schema().vectorFields().stream()
@@ -384,7 +395,8 @@ public final class SyncRun {
     return job.run(
         job.distribute(source.all()),
         output -> new RecordBatches(tasks, output),
-        SyncPosition.of(commit, table.commitId()).number(),
+        next.number(),
+        next.properties(),
         CommitMode.REPLACE,
         rows -> {
           if (rows > 0) {

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * @param source the table's name
  * @param sourceId see {@link LakeTable#id}
  * @param columns the {@link #fingerprint} of each column that is synced
- * @param writer whose last transaction number is the {@link SyncPosition}
+ * @param writer whose last transaction has the {@link SyncPosition}
  * @param firstCommit a position before it is of another source, or of other columns
  */
 record SyncState(
@@ -37,7 +37,7 @@ record SyncState(
         properties.getOrDefault(SOURCE_ID, ""),
         Set.copyOf(List.of(properties.getOrDefault(COLUMNS, "").split(",", -1))),
         properties.getOrDefault(WRITER, "spark-sync"),
-        first.matches("\\d{1,7}") ? Long.parseLong(first) : 1);
+        first.matches("\\d{1,18}") ? Long.parseLong(first) : 1);
   }
 
   static SyncState of(LakeTable source, List<String> columns, String writer, long firstCommit) {

@@ -40,7 +40,7 @@ record SyncTarget(
     CollectionHandle collection = CollectionHandle.find(connection, named.get().spec().name());
     Map<String, String> properties = collection.schema().layout().properties();
     SyncState state = SyncState.in(properties);
-    SyncPosition position = new SyncPosition(collection.open().lastCommitted(state.writer()));
+    SyncPosition position = SyncPosition.of(collection.open().lastCommit(state.writer()));
     return Optional.of(new SyncTarget(collection, state, ColumnMapping.in(properties), position));
   }
 

@@ -5,6 +5,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.PresentAddress;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.spark.columns.DistanceColumn;
 import io.vicinal.spark.columns.KeyColumn;
@@ -13,6 +14,7 @@ import io.vicinal.spark.connection.CachedReads;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.connection.CollectionTable;
 import io.vicinal.spark.connection.ConnectionSettings;
+import io.vicinal.spark.connection.Connections;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.interop.ColumnTable;
 import io.vicinal.spark.interop.Spark41;
@@ -197,12 +199,19 @@ public sealed class VicinalTable
   }
 
   /**
-   * The table of a snapshot, which stays the same one however many are made.
+   * The table of a snapshot, which stays the same one however many are made; or of the present
+   * records, until a write is later than what was asked for.
    *
    * @param wanted its name, a sequence number or a moment; see {@link SnapshotAddress}
    */
   public VicinalTable at(String wanted) {
-    String snapshot = snapshotAt(wanted);
+    String resolved =
+        Connections.to(collection.connection())
+            .resolve(new SnapshotAddress(collection.name(), wanted).toString());
+    String snapshot =
+        PresentAddress.isOne(resolved)
+            ? SnapshotAddress.of(resolved).snapshot()
+            : snapshotAt(wanted);
     return load(
         new SnapshotAddress(name, snapshot).toString(),
         new SnapshotAddress(collection.name(), snapshot).toString(),
@@ -210,7 +219,7 @@ public sealed class VicinalTable
         defaults);
   }
 
-  /** The name of the snapshot that {@link #at} reads. */
+  /** The name of the newest snapshot that {@link #at} may read. */
   public String snapshotAt(String wanted) {
     return choose(new SnapshotAddress(collection.name(), wanted)).name();
   }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -122,10 +123,16 @@ public record NumberedJob(
   /**
    * Runs the job, and commits also if nothing has changed.
    *
+   * @param properties of the commit
    * @param beforeCommit takes the number of rows that were left out; if it throws, the job aborts
    */
   public WriteResult run(
-      Dataset<Row> rows, Tasks tasks, long number, CommitMode mode, LongConsumer beforeCommit) {
+      Dataset<Row> rows,
+      Tasks tasks,
+      long number,
+      Map<String, String> properties,
+      CommitMode mode,
+      LongConsumer beforeCommit) {
     collection.warnOfSparseFields();
     JobParts parts = parts(claim.epoch());
     AtomicReference<WriteResult> result = new AtomicReference<>();
@@ -133,7 +140,8 @@ public record NumberedJob(
         new Staged(
             this,
             parts,
-            staged -> result.set(parts.open().staging().commit(claim, number, staged, mode)));
+            staged ->
+                result.set(parts.open().staging().commit(claim, number, staged, mode, properties)));
     InvalidRowHandler invalidRows =
         InvalidRowHandler.create(collection.name(), columns, settings.onError());
     BatchWrite sifted = invalidRows.aroundJob(staging, UUID.randomUUID().toString());

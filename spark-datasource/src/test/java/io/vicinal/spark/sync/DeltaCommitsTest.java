@@ -22,7 +22,7 @@ final class DeltaCommitsTest {
   void findsACommitByItsContentAndNotByItsNumber() throws IOException {
     Path file = Files.writeString(log.resolve("00000000000000010002.json"), "ours");
     Files.writeString(log.resolve("00000000000000020002.json"), "later");
-    long id = SyncPosition.of(7, commits.idOf(10_002)).versionDigits();
+    long id = SyncPosition.packed(7, commits.idOf(10_002)).commitId();
 
     assertThat(commits.find(id, 10_002)).hasValue(10_002);
     assertThat(commits.find(id, 25_000)).hasValue(10_002);
