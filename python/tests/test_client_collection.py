@@ -176,6 +176,19 @@ def test_a_commit_has_properties_and_its_moment_reads_the_present(db, name):
         assert made.at(moment).count() == 1
 
 
+def test_a_backfill_does_not_revive_what_was_deleted_with_a_version(db, name):
+    rows = [{"id": key, "v": [1.0, 0.0], "at": 2} for key in range(4)]
+    remembering = {"tombstone-retention": "P1D"}
+    made = db.create_collection(name, rows, version_field="at", properties=remembering)
+    assert made.delete([0, 1], version=[3, 1]).deleted == 1
+    with made.transaction() as transaction:
+        transaction.delete([2], version=2)
+    made.upsert(rows)
+    assert sorted(made.scan()["id"].to_pylist()) == [1, 3]
+    with pytest.raises(vicinal.InvalidInputError, match="1 versions for 2 keys"):
+        made.delete([0, 1], version=[3])
+
+
 def test_a_matrix_and_the_options_of_a_new_collection(db, name):
     options = vicinal.Vector(metric="dot", m=8, ef_search=20, nullable=True)
     made = db.create_collection(name, np.eye(3, dtype=np.uint8), vectors={"v": options})

@@ -20,6 +20,7 @@ Ids: TypeAlias = Any
 _DELETE = 1
 _PATCH = 2
 _MERGE = 4
+_VERSIONED_DELETE = 5
 
 
 def upserts(definition: Definition, data: Data, ids: Ids) -> Iterator[pa.Table]:
@@ -65,12 +66,28 @@ def _partial(definition: Definition, data: Data, operation: int) -> Iterator[pa.
         yield _with_operation(definition, table, operation)
 
 
-def deletes(definition: Definition, ids: Ids) -> Iterator[pa.Table]:
+def deletes(definition: Definition, ids: Ids, version: Any) -> Iterator[pa.Table]:
     if isinstance(ids, str):
         raise InvalidInputError(
             f"{ids!r} could be a key or a filter; pass [{ids!r}] or filter={ids!r}"
         )
-    yield _with_operation(definition, keys(definition, ids), _DELETE)
+    table = keys(definition, ids)
+    if version is None:
+        yield _with_operation(definition, table, _DELETE)
+        return
+    name = definition.version_field
+    if name is None:
+        raise InvalidInputError("version= for a collection without a version_field; leave it out")
+    values = [version] * table.num_rows if is_scalar(version) else version
+    versions = pa.concat_tables(FrameReader(definition.types).tables({name: values}))
+    if versions.num_rows != table.num_rows:
+        raise InvalidInputError(
+            f"{versions.num_rows} versions for {table.num_rows} keys; pass one, or one for each"
+        )
+    no_fields = pa.nulls(table.num_rows, pa.list_(pa.string()))
+    table = table.append_column(name, versions[name])
+    table = table.append_column(definition.control_column("_fields"), no_fields)
+    yield _with_operation(definition, table, _VERSIONED_DELETE)
 
 
 def keys(definition: Definition, ids: Ids) -> pa.Table:

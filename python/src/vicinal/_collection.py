@@ -116,13 +116,22 @@ class Collection:
             patch.setdefault(kind, {})[name] = _columns.to_json(name, value, definition.types[name])
         return self._write_where("patch-where", filter, definition.schema_key, patch=patch)
 
-    def delete(self, ids: Ids = None, *, filter: str | None = None) -> WriteResult:
-        """Deletes the records with these keys, or those that match. Not atomic."""
+    def delete(
+        self, ids: Ids = None, *, filter: str | None = None, version: Any = None
+    ) -> WriteResult:
+        """Deletes the records with these keys, or those that match. Not atomic.
+
+        Args:
+            version: One for all keys, or one for each. A newer record stays, and writes up to this
+                version do not bring the record back. Needs the property ``tombstone-retention``.
+        """
         if ids is None:
+            if version is not None:
+                raise InvalidInputError("version= without keys; pass the keys to delete")
             return self._write_where("delete-where", filter)
         if filter is not None:
             raise InvalidInputError("both keys and a filter to delete; pass one of them")
-        return self._write(lambda to: _changes.deletes(to, ids), None)
+        return self._write(lambda to: _changes.deletes(to, ids, version), None)
 
     def transaction(
         self,

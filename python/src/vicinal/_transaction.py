@@ -68,9 +68,9 @@ class Transaction:
         """Stages what `Collection.merge` would write."""
         self._stage(_changes.merges(self._definition, data), _frames.row_count(data))
 
-    def delete(self, ids: Ids) -> None:
-        """Stages the deletion of the records with these keys."""
-        self._stage(_changes.deletes(self._definition, ids), None)
+    def delete(self, ids: Ids, *, version: Any = None) -> None:
+        """Stages what `Collection.delete` would write for these keys."""
+        self._stage(_changes.deletes(self._definition, ids, version), None)
 
     def commit(self) -> WriteResult:
         """Applies all changes or none. Only `UnknownOutcomeError` leaves open which."""

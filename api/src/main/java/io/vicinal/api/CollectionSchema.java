@@ -1,5 +1,7 @@
 package io.vicinal.api;
 
+import io.vicinal.api.internal.TombstoneRules;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,9 +23,9 @@ import java.util.stream.Stream;
  * @param attributes may be empty; the columns of a derived key are among them
  * @param versionField the attribute, an integer or a timestamp, by which the newest state of a
  *     record is told, in whatever order its states arrive: the largest version wins, and of equal
- *     ones the last. A record without a value is older than all others. A delete has no version: it
- *     leaves nothing to compare with, so that an older state that comes after it is taken. Empty:
- *     the last wins
+ *     ones the last. A record without a value is older than all others. A delete has no version
+ *     unless there is a {@link #tombstoneRetention}. One without leaves nothing to compare with, so
+ *     that an older state that comes after it is taken. Empty: the last wins
  * @param layout keys, order of the columns, comments and properties
  */
 public record CollectionSchema(
@@ -116,6 +118,28 @@ public record CollectionSchema(
         attributes,
         Optional.empty(),
         new TableLayout(primary, order, Map.of(), Map.of()));
+  }
+
+  /**
+   * For how long a {@linkplain Mutation.Delete#version delete with a version} is remembered; empty
+   * if such deletes are refused. It is the property {@code tombstone-retention} of the table.
+   */
+  public Optional<Duration> tombstoneRetention() {
+    return TombstoneRules.retention(this);
+  }
+
+  /**
+   * The same schema with a {@link #tombstoneRetention}.
+   *
+   * @param time a second to ten years
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} also without a version field
+   */
+  public CollectionSchema withTombstoneRetention(Duration time) {
+    Map<String, String> properties = new HashMap<>(layout.properties());
+    properties.put(TombstoneRules.PROPERTY, time.toString());
+    CollectionSchema schema = withLayout(layout.withProperties(properties));
+    TombstoneRules.checkProperty(schema);
+    return schema;
   }
 
   /** The same schema with an attribute as version; see {@link #versionField}. */

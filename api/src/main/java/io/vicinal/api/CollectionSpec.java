@@ -1,5 +1,6 @@
 package io.vicinal.api;
 
+import io.vicinal.api.internal.TombstoneRules;
 import java.util.List;
 
 /**
@@ -37,6 +38,7 @@ public record CollectionSpec(String name, CollectionSchema schema, int shards) {
   public void checkNew() {
     Names.checkCollection(name);
     schema.vectorFields().forEach(field -> field.hnsw().checkNew());
+    TombstoneRules.checkProperty(schema);
   }
 
   /** The same with more attributes; see {@link CollectionSchema#withAttributes}. */

@@ -1,7 +1,10 @@
 package io.vicinal.api;
 
 import io.vicinal.api.internal.MergeRules;
+import io.vicinal.api.internal.TombstoneRules;
+import java.time.Instant;
 import java.util.HashSet;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /** One change to a collection. */
@@ -136,11 +139,38 @@ public sealed interface Mutation {
     }
   }
 
-  /** Removes the record of that id; no error if there is none. */
-  record Delete(RecordId id, Condition condition) implements Mutation {
-    /** A removal without a condition. */
+  /**
+   * Removes the record of that id; no error if there is none.
+   *
+   * @param version if there is one, a record with a higher version stays. Otherwise the delete is
+   *     remembered for the {@link CollectionSchema#tombstoneRetention}, and writes of this version,
+   *     a lower one or none do not bring the record back. Of timestamps in microseconds since 1970
+   */
+  record Delete(RecordId id, Condition condition, OptionalLong version) implements Mutation {
+    /** A removal without a version. */
+    public Delete(RecordId id, Condition condition) {
+      this(id, condition, OptionalLong.empty());
+    }
+
+    /** A removal without a condition or a version. */
     public Delete(RecordId id) {
       this(id, Condition.NONE);
+    }
+
+    /** A removal with a version. */
+    public static Delete at(RecordId id, long version) {
+      return new Delete(id, Condition.NONE, OptionalLong.of(version));
+    }
+
+    /** As {@link #at(RecordId, long)}, where versions are timestamps. */
+    public static Delete at(RecordId id, Instant version) {
+      return at(id, Timestamps.micros(version));
+    }
+
+    @Override
+    public void check(CollectionSchema schema) {
+      Mutation.super.check(schema);
+      version.ifPresent(number -> TombstoneRules.check(schema, id, number));
     }
   }
 }

@@ -107,7 +107,11 @@ final class BatchConversion {
     String name = source.layout().getFields().get(0).getName();
     return converted.get(name) instanceof TinyIntVector operations
         && IntStream.range(0, rows)
-            .allMatch(row -> !operations.isNull(row) && operations.get(row) == WriteBatches.DELETE);
+            .allMatch(
+                row ->
+                    !operations.isNull(row)
+                        && (operations.get(row) == WriteBatches.DELETE
+                            || operations.get(row) == WriteBatches.VERSIONED_DELETE));
   }
 
   private String record(int row) {

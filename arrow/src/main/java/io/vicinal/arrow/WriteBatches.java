@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -23,9 +24,11 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.vector.BaseIntVector;
 import org.apache.arrow.vector.BigIntVector;
 import org.apache.arrow.vector.BitVector;
 import org.apache.arrow.vector.FieldVector;
+import org.apache.arrow.vector.TimeStampVector;
 import org.apache.arrow.vector.TinyIntVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.dictionary.DictionaryProvider;
@@ -34,8 +37,9 @@ import org.apache.arrow.vector.types.pojo.Schema;
 
 /**
  * Changes to a collection as Arrow batches: a column {@value #OPERATION} says what each row does,
- * the others are those of records. A row that deletes uses the id only. Batches with patches or
- * conditions have more columns; see {@link ArrowSchemas#conditionalWrites}. Immutable.
+ * the others are those of records. A row that deletes uses the id, and at most the version. Batches
+ * with patches or conditions have more columns; see {@link ArrowSchemas#conditionalWrites}.
+ * Immutable.
  *
  * <p>If the table has a column that is called as one of these four, all four get further
  * underscores in front. The first column of a batch is always the operation, and the second the id.
@@ -58,6 +62,9 @@ public final class WriteBatches {
 
   /** Changes some fields of a record, or inserts it. */
   public static final byte MERGE = 4;
+
+  /** Removes a record unless it is newer than the row's version, and leaves a tombstone. */
+  public static final byte VERSIONED_DELETE = 5;
 
   /** The column (list of utf8) that says which fields a patch or a merge changes. */
   public static final String FIELDS = "_fields";
@@ -133,7 +140,9 @@ public final class WriteBatches {
   }
 
   private static boolean isPlain(Mutation mutation) {
-    return !(mutation instanceof Mutation.Partial) && mutation.condition().kind() == Kind.NONE;
+    return !(mutation instanceof Mutation.Partial)
+        && !(mutation instanceof Mutation.Delete delete && delete.version().isPresent())
+        && mutation.condition().kind() == Kind.NONE;
   }
 
   /** A new batch, which the caller closes, of changes that fit the collection's schema. */
@@ -215,8 +224,10 @@ public final class WriteBatches {
       List<Object> fields = List.copyOf(new TreeSet<>(patch.fields()));
       ColumnValues.write(NAMES, control(batch, FIELDS), row, fields);
     } else {
-      operations.setSafe(row, DELETE);
+      OptionalLong version = ((Mutation.Delete) mutation).version();
+      operations.setSafe(row, version.isPresent() ? VERSIONED_DELETE : DELETE);
       ColumnValues.writeId(ids(batch), row, mutation.id());
+      version.ifPresent(number -> writeVersion(batch, row, number));
     }
     Condition condition = mutation.condition();
     switch (condition.kind()) {
@@ -224,6 +235,49 @@ public final class WriteBatches {
       case ABSENT -> ((BitVector) control(batch, IF_ABSENT)).setSafe(row, 1);
       case VERSION -> ((BigIntVector) control(batch, IF_VERSION)).setSafe(row, condition.version());
     }
+  }
+
+  private void writeVersion(VectorSchemaRoot batch, int row, long version) {
+    FieldVector versions = batch.getVector(collection.versionField().orElseThrow());
+    if (versions instanceof BaseIntVector integers) {
+      integers.setWithPossibleTruncate(row, version);
+    } else {
+      ((TimeStampVector) versions).setSafe(row, version);
+    }
+  }
+
+  /** The value in a column of versions, of timestamps in microseconds; empty for null. */
+  public static OptionalLong version(FieldVector versions, int row) {
+    if (versions.isNull(row)) {
+      return OptionalLong.empty();
+    }
+    return OptionalLong.of(
+        versions instanceof BaseIntVector integers
+            ? integers.getValueAsLong(row)
+            : ((TimeStampVector) versions).get(row));
+  }
+
+  /**
+   * The version of a {@link #VERSIONED_DELETE}.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_RECORD} if the row has none
+   */
+  public static long deleteVersion(CollectionSchema collection, VectorSchemaRoot batch, int row) {
+    return collection
+        .versionField()
+        .map(name -> version(batch.getVector(name), row))
+        .orElseGet(OptionalLong::empty)
+        .orElseThrow(
+            () ->
+                invalid(
+                    "row %d of a batch is a delete with a version, and has none; expected a value in %s, or operation %d"
+                        .formatted(
+                            row,
+                            collection
+                                .versionField()
+                                .map(name -> "'" + name + "'")
+                                .orElse("a version field"),
+                            DELETE)));
   }
 
   /** As below, for a batch without dictionaries. It is not charged for sparse indexes. */
@@ -316,6 +370,11 @@ public final class WriteBatches {
           switch (checkedOperation(batch, row)) {
             case UPSERT -> new Mutation.Upsert(records.read(batch, row), condition(batch, row));
             case DELETE -> new Mutation.Delete(records.readId(batch, row), condition(batch, row));
+            case VERSIONED_DELETE ->
+                new Mutation.Delete(
+                    records.readId(batch, row),
+                    condition(batch, row),
+                    OptionalLong.of(deleteVersion(collection, batch, row)));
             default -> partial(batch, row);
           });
     }
@@ -332,23 +391,40 @@ public final class WriteBatches {
     byte code = operations.isNull(row) ? -1 : operations.get(row);
     if (code == UPSERT
         || code == DELETE
-        || ((code == PATCH || code == MERGE) && isConditional(batch))) {
+        || ((code == PATCH || code == MERGE || code == VERSIONED_DELETE) && isConditional(batch))) {
       return code;
     }
     throw invalid(
         ("row %s of a batch has operation %s; expected %s (upsert), %s (delete) or, with a column"
-                + " %s, %s (patch) or %s (merge)")
-            .formatted(row, operations.getObject(row), UPSERT, DELETE, FIELDS, PATCH, MERGE));
+                + " %s, %s (patch), %s (merge) or %s (delete with a version)")
+            .formatted(
+                row,
+                operations.getObject(row),
+                UPSERT,
+                DELETE,
+                FIELDS,
+                PATCH,
+                MERGE,
+                VERSIONED_DELETE));
   }
 
   /** Whether any row of a batch is a merge. */
   public static boolean hasMerge(VectorSchemaRoot batch) {
+    return has(MERGE, batch);
+  }
+
+  /** Whether any row of a batch is a {@link #VERSIONED_DELETE}. */
+  public static boolean hasVersionedDelete(VectorSchemaRoot batch) {
+    return has(VERSIONED_DELETE, batch);
+  }
+
+  private static boolean has(byte operation, VectorSchemaRoot batch) {
     if (!isConditional(batch)) {
       return false;
     }
     TinyIntVector operations = operations(batch);
     return IntStream.range(0, batch.getRowCount())
-        .anyMatch(row -> !operations.isNull(row) && operations.get(row) == MERGE);
+        .anyMatch(row -> !operations.isNull(row) && operations.get(row) == operation);
   }
 
   /** Whether a batch has the columns of patches and conditions. */

@@ -73,6 +73,7 @@ public final class ExactCollection implements VectorCollection {
   private final Map<RecordId, VectorRecord> records = new TreeMap<>();
   private final Map<String, ExactSnapshot> snapshots = new TreeMap<>();
   private final Map<String, CommitSummary> writers = new TreeMap<>();
+  private final Map<RecordId, ExactWrite.Tombstone> tombstones = new TreeMap<>();
   private Optional<SnapshotAddress> address = Optional.empty();
   private Optional<Successor> successor = Optional.empty();
   private long sequence;
@@ -126,11 +127,13 @@ public final class ExactCollection implements VectorCollection {
     sequence += mutations.isEmpty() ? 0 : 1;
     lastWrite = Instant.now().truncatedTo(ChronoUnit.MICROS);
     if (mutations.stream().allMatch(each -> each.condition().equals(Condition.NONE))) {
-      return new ExactWrite(schema(), records).apply(mutations, sequence);
+      return new ExactWrite(schema(), records, tombstones).apply(mutations, sequence);
     }
     // All or nothing.
     Map<RecordId, VectorRecord> changed = new TreeMap<>(records);
-    WriteResult result = new ExactWrite(schema(), changed).apply(mutations, sequence);
+    Map<RecordId, ExactWrite.Tombstone> remembered = new TreeMap<>(tombstones);
+    WriteResult result = new ExactWrite(schema(), changed, remembered).apply(mutations, sequence);
+    tombstones.putAll(remembered);
     records.clear();
     records.putAll(changed);
     return result;
@@ -390,7 +393,10 @@ public final class ExactCollection implements VectorCollection {
               throw new VicinalException(
                   ErrorCode.SNAPSHOT_EXISTS, "snapshot '" + snapshot + "' exists already");
             });
-    snapshots.put(snapshot, new ExactSnapshot(created, Map.copyOf(records), Map.copyOf(writers)));
+    snapshots.put(
+        snapshot,
+        new ExactSnapshot(
+            created, Map.copyOf(records), Map.copyOf(writers), Map.copyOf(tombstones)));
     return created;
   }
 
@@ -446,6 +452,7 @@ public final class ExactCollection implements VectorCollection {
         new ExactCollection(spec.named(name), schemas.restoredTo(chosen.description()), openScans);
     copy.records.putAll(chosen.records());
     copy.writers.putAll(chosen.writers());
+    copy.tombstones.putAll(chosen.tombstones());
     copy.sequence = chosen.description().sequenceNumber();
     if (name.equals(spec.name())) {
       copy.snapshots.putAll(snapshots);
@@ -464,6 +471,7 @@ public final class ExactCollection implements VectorCollection {
         .changes()
         .forEach(change -> next.records.replaceAll((id, record) -> change.apply(record)));
     next.writers.putAll(writers);
+    next.tombstones.putAll(tombstones);
     next.snapshots.putAll(snapshots);
     next.sequence = sequence;
     close();
@@ -473,7 +481,8 @@ public final class ExactCollection implements VectorCollection {
   private record ExactSnapshot(
       Snapshot description,
       Map<RecordId, VectorRecord> records,
-      Map<String, CommitSummary> writers) {}
+      Map<String, CommitSummary> writers,
+      Map<RecordId, ExactWrite.Tombstone> tombstones) {}
 
   private void requireChangeable() {
     SnapshotAddress.requireCollection(name());

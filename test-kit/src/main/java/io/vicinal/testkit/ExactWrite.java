@@ -20,11 +20,19 @@ import org.jspecify.annotations.Nullable;
 final class ExactWrite {
   private final CollectionSchema schema;
   private final Map<RecordId, VectorRecord> records;
+  private final Map<RecordId, Tombstone> tombstones;
   private long upserted;
   private long deleted;
 
+  /** A delete that is remembered until some time. */
+  record Tombstone(long version, Instant end) {}
+
   /** A write to records, which change as it goes on. */
-  ExactWrite(CollectionSchema schema, Map<RecordId, VectorRecord> records) {
+  ExactWrite(
+      CollectionSchema schema,
+      Map<RecordId, VectorRecord> records,
+      Map<RecordId, Tombstone> tombstones) {
+    this.tombstones = tombstones;
     this.schema = schema;
     this.records = records;
   }
@@ -54,13 +62,35 @@ final class ExactWrite {
       } else if (patch instanceof Mutation.Merge) {
         put(patch.changes(), null);
       }
-    } else if (records.remove(mutation.id()) != null) {
-      deleted++;
+    } else {
+      delete((Mutation.Delete) mutation, present);
     }
   }
 
+  private void delete(Mutation.Delete delete, @Nullable VectorRecord present) {
+    if (delete.version().isPresent()) {
+      long version = delete.version().getAsLong();
+      if (present != null && version(present) > version) {
+        return;
+      }
+      Instant end = Instant.now().plus(schema.tombstoneRetention().orElseThrow());
+      tombstones.put(
+          delete.id(),
+          new Tombstone(Math.max(version, deletedAt(delete.id()).orElse(version)), end));
+    }
+    deleted += records.remove(delete.id()) == null ? 0 : 1;
+  }
+
+  private Optional<Long> deletedAt(RecordId id) {
+    return Optional.ofNullable(tombstones.get(id))
+        .filter(each -> each.end().isAfter(Instant.now()))
+        .map(Tombstone::version);
+  }
+
   private void put(VectorRecord record, @Nullable VectorRecord present) {
-    if (present == null || version(record) >= version(present)) {
+    if (present == null
+        ? deletedAt(record.id()).filter(at -> at >= version(record)).isEmpty()
+        : version(record) >= version(present)) {
       records.put(record.id(), ExactValues.asRead(schema, record));
       upserted++;
     }

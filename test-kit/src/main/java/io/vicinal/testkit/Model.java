@@ -156,7 +156,7 @@ final class Model {
     }
     long version =
         exact.get(List.of(id), Projection.ALL).stream()
-            .mapToLong(record -> new ExactWrite(schema(), Map.of()).version(record))
+            .mapToLong(record -> new ExactWrite(schema(), Map.of(), Map.of()).version(record))
             .findAny()
             .orElse(0);
     return Condition.version(random.nextBoolean() ? version : version + 1);

@@ -25,6 +25,7 @@ public abstract class VectorDatabaseContract extends DatabaseReadContract
         WriteContract,
         PatchContract,
         MergeContract,
+        TombstoneContract,
         CommitContract,
         ConditionContract,
         ExamplesContract,

@@ -108,6 +108,9 @@ public record ShardWriter(
     if (WriteBatches.hasMerge(batch)) {
       leader.requireKnown(EntryHeader.WITH_EXTENDED_BATCHES, "a merge");
     }
+    if (WriteBatches.hasVersionedDelete(batch)) {
+      leader.requireKnown(EntryHeader.WITH_EXTENDED_BATCHES, "a delete with a version");
+    }
     return leader.knows(WITH_ABSENT_VECTORS)
         ? call.apply(batch)
         : AbsentVectors.filledUp(batch, call);

@@ -118,6 +118,7 @@ class RollingUpgradeIT {
           "a merge",
           "needs format version 16");
       assertCommitsHaveOnlyNumbers(points);
+      assertDeletesHaveNoVersion(database);
       assertAttributesWait(database);
       assertKeyLimitsWait(database.apiKeys());
       assertDeletesHaveRoomForVectors(database);
@@ -328,5 +329,17 @@ class RollingUpgradeIT {
         () -> points.commit(DESCRIBED, List.of()),
         "needs format version");
     assertThat(points.lastCommit("described")).isEqualTo(CommitSummary.NONE);
+  }
+
+  private static void assertDeletesHaveNoVersion(ShardedDatabase database) {
+    CollectionSchema schema =
+        Points.SCHEMA.withVersionField("n").withTombstoneRetention(Duration.ofDays(1));
+    ShardedCollection versioned = database.createCollection(CollectionSpec.of("versioned", schema));
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT,
+        () -> versioned.write(List.of(Mutation.Delete.at(RecordId.of(1), 3))),
+        "a delete with a version",
+        "needs format version 16");
+    database.dropCollection("versioned");
   }
 }

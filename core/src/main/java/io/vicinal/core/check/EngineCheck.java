@@ -11,6 +11,7 @@ import io.vicinal.core.manifest.Manifest.ManifestDeletes;
 import io.vicinal.core.manifest.Manifest.ManifestSegment;
 import io.vicinal.core.manifest.ManifestStore;
 import io.vicinal.core.manifest.SavedSnapshot;
+import io.vicinal.core.manifest.TombstonesFile;
 import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.segment.SegmentFiles;
 import io.vicinal.core.transaction.StagedChunk;
@@ -162,6 +163,10 @@ public final class EngineCheck {
       boolean current = newest.filter(manifest::equals).isPresent();
       // When the newest cannot be read it may name whatever the others do.
       String remedy = current || newest.isEmpty() ? REMEDY : OLD_PART_REMEDY;
+      manifest
+          .tombstones()
+          .filter(each -> deletesDone.add(each.file()))
+          .ifPresent(each -> checkTombstones(each, remedy));
       for (ManifestSegment entry : manifest.segments()) {
         FileChecksum same = done.putIfAbsent(entry.id(), entry.descriptor());
         if (same == null) {
@@ -251,6 +256,11 @@ public final class EngineCheck {
     }
   }
 
+  private void checkTombstones(ManifestDeletes named, String remedy) {
+    examination.count(directory, named.file());
+    examination.verify(path(named.file()), remedy, () -> TombstonesFile.read(directory, named));
+  }
+
   /** The deleted rows of a segment; empty when their file cannot be read. */
   private Optional<RoaringBitmap> readDeletes(ManifestSegment entry, String remedy) {
     Optional<ManifestDeletes> named = entry.deletes();
@@ -284,10 +294,7 @@ public final class EngineCheck {
     for (Found found : manifests) {
       Manifest manifest = found.manifest();
       named.add(ManifestStore.name(manifest.version()));
-      for (ManifestSegment segment : manifest.segments()) {
-        named.add(SegmentDescriptor.directory(segment.id()));
-        segment.deletes().ifPresent(deletes -> named.add(deletes.file()));
-      }
+      named.addAll(Manifest.namedBy(List.of(manifest)));
     }
     for (String name : directory.subdirectories()) {
       if (!named.contains(name) && SegmentDescriptor.id(name) > 0) {

@@ -27,6 +27,9 @@ public enum FileKind {
   CHECKSUMS("BCRC"),
   /** The deleted rows of a sealed segment. */
   DELETES("DELS"),
+
+  /** The deletes with a version that a shard remembers. */
+  TOMBSTONES("TOMB"),
   /** A piece of a staged part of a transaction. */
   STAGED("STGD");
 

@@ -24,6 +24,7 @@ import java.util.Set;
  * @param schemaId the newest schema that an entry up to that one was written in
  * @param nextSegmentId larger than the number of every segment there ever was
  * @param segments those that were merged first
+ * @param tombstones the {@link TombstonesFile}, if any delete is remembered
  */
 public record Manifest(
     long version,
@@ -31,14 +32,15 @@ public record Manifest(
     TransactionState transactions,
     int schemaId,
     long nextSegmentId,
-    List<ManifestSegment> segments) {
+    List<ManifestSegment> segments,
+    Optional<ManifestDeletes> tombstones) {
   /** A release that would forget the writers must refuse it; without any, it may go on. */
   private static final int WITH_WRITERS = 2;
 
   /** The same of claims, staged parts and commit numbers. */
   private static final int WITH_STAGING = 3;
 
-  /** The same of the ids of schemas, and the times and properties of commits. */
+  /** The same of the ids of schemas, tombstones, and the times and properties of commits. */
   private static final int WITH_SCHEMAS = 4;
 
   private static final FormatVersions VERSIONS = new FormatVersions(1, WITH_SCHEMAS);
@@ -68,6 +70,17 @@ public record Manifest(
     segments = List.copyOf(segments);
   }
 
+  /** A manifest without tombstones. */
+  public Manifest(
+      long version,
+      LogPosition position,
+      TransactionState transactions,
+      int schemaId,
+      long nextSegmentId,
+      List<ManifestSegment> segments) {
+    this(version, position, transactions, schemaId, nextSegmentId, segments, Optional.empty());
+  }
+
   ObjectNode toJson() {
     ObjectNode json = ChecksummedJson.create();
     int format = format();
@@ -89,16 +102,14 @@ public record Manifest(
       ObjectNode entry = list.addObject();
       entry.put("id", segment.id()).put("rows", segment.rows());
       putChecksum(entry.putObject("descriptor"), segment.descriptor());
-      segment
-          .deletes()
-          .ifPresent(
-              deletes -> {
-                ObjectNode node = entry.putObject("deletes");
-                node.put("file", deletes.file()).put("rows", deletes.rows());
-                putChecksum(node, deletes.checksum());
-              });
+      segment.deletes().ifPresent(deletes -> putDeletes(entry.putObject("deletes"), deletes));
     }
+    tombstones.ifPresent(file -> putDeletes(json.putObject("tombstones"), file));
     return json;
+  }
+
+  private static void putDeletes(ObjectNode node, ManifestDeletes deletes) {
+    putChecksum(node.put("file", deletes.file()).put("rows", deletes.rows()), deletes.checksum());
   }
 
   static Manifest ofJson(StoredJson json) {
@@ -119,11 +130,13 @@ public record Manifest(
         transactions(json),
         Math.toIntExact(json.numberOr("schemaId", 0)),
         json.number("nextSegmentId"),
-        segments);
+        segments,
+        json.findObject("tombstones").map(Manifest::deletes));
   }
 
   private int format() {
     if (schemaId > 0
+        || tombstones.isPresent()
         || TransactionJson.hasTimes(transactions)
         || transactions.parts().values().stream().anyMatch(part -> part.header().schemaId() > 0)) {
       return WITH_SCHEMAS;
@@ -154,6 +167,7 @@ public record Manifest(
   public static Set<String> namedBy(List<Manifest> manifests) {
     Set<String> named = new HashSet<>();
     for (Manifest manifest : manifests) {
+      manifest.tombstones().ifPresent(file -> named.add(file.file()));
       for (ManifestSegment segment : manifest.segments()) {
         named.add(SegmentDescriptor.directory(segment.id()));
         segment.deletes().ifPresent(deletes -> named.add(deletes.file()));

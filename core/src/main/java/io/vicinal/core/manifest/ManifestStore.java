@@ -8,6 +8,7 @@ import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.log.LogPosition;
+import io.vicinal.core.manifest.Manifest.ManifestDeletes;
 import io.vicinal.core.manifest.Manifest.ManifestSegment;
 import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.transaction.StagedChunk;
@@ -168,9 +169,11 @@ public final class ManifestStore {
       TransactionState transactions,
       int schemaId,
       long nextSegmentId,
-      List<ManifestSegment> segments) {
+      List<ManifestSegment> segments,
+      Optional<ManifestDeletes> tombstones) {
     Manifest next =
-        new Manifest(nextVersion++, position, transactions, schemaId, nextSegmentId, segments);
+        new Manifest(
+            nextVersion++, position, transactions, schemaId, nextSegmentId, segments, tombstones);
     // The names of the files of deletes, before the manifest that needs them.
     directory.sync();
     ChecksummedJson.write(directory, name(next.version()), next.toJson());

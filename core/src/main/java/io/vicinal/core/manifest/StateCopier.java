@@ -67,7 +67,8 @@ public final class StateCopier {
             transactions,
             state.schemaId(),
             newest.nextSegmentId(),
-            state.segments());
+            state.segments(),
+            state.tombstones());
     List<Manifest> manifests = new ArrayList<>(List.of(first));
     kept.forEach(each -> manifests.add(each.manifest()));
     for (String name : Manifest.namedBy(manifests)) {

@@ -108,14 +108,22 @@ public final class StateDivider {
     for (ManifestSegment segment : whole.segments()) {
       divide(segment, part, version).ifPresent(kept::add);
     }
-    targets.get(part).sync();
+    // Every part gets all tombstones: no write of another part's id ever reaches it.
+    StorageDirectory target = targets.get(part);
+    whole
+        .tombstones()
+        .map(ManifestDeletes::file)
+        .filter(file -> !target.list().contains(file))
+        .ifPresent(file -> directory.link(file, target));
+    target.sync();
     return new Manifest(
         version,
         position,
         whole.transactions().inherited(),
         whole.schemaId(),
         whole.nextSegmentId(),
-        kept);
+        kept,
+        whole.tombstones());
   }
 
   /** What a part has of a segment, unless that is nothing. */

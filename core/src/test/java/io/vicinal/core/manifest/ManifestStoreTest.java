@@ -45,7 +45,8 @@ class ManifestStoreTest {
     ManifestSegment plain = segment(1, Optional.empty());
     ManifestSegment withDeletes = segment(2, Optional.of(deletes(store, 2)));
     LogPosition position = new LogPosition(7, Long.MAX_VALUE);
-    store.publish(position, TransactionState.NONE, 0, 9, List.of(plain, withDeletes));
+    store.publish(
+        position, TransactionState.NONE, 0, 9, List.of(plain, withDeletes), Optional.empty());
     Manifest expected =
         new Manifest(2, position, TransactionState.NONE, 0, 9, List.of(plain, withDeletes));
     assertThat(store.current()).isEqualTo(expected);
@@ -61,7 +62,8 @@ class ManifestStoreTest {
           TransactionState.NONE,
           0,
           i + 1,
-          List.of(segment(i, Optional.of(deletes(store, i)))));
+          List.of(segment(i, Optional.of(deletes(store, i)))),
+          Optional.empty());
     }
     assertThat(directory.list())
         .containsExactly(
@@ -73,7 +75,12 @@ class ManifestStoreTest {
   void deletesWhatNoManifestNamesAndWhatWasNotFinished() {
     ManifestStore store = ManifestStore.open(directory, 2);
     store.publish(
-        LogPosition.of(1), TransactionState.NONE, 0, 2, List.of(segment(1, Optional.empty())));
+        LogPosition.of(1),
+        TransactionState.NONE,
+        0,
+        2,
+        List.of(segment(1, Optional.empty())),
+        Optional.empty());
     segment(77, Optional.empty());
     // It was not written to the end, and no manifest names it.
     directory.subdirectory("segment-79").writeAtomically("rows.arrow", ByteBuffer.allocate(9));
@@ -95,8 +102,8 @@ class ManifestStoreTest {
     ManifestStore store = ManifestStore.open(directory, 1);
     // A merge writes a segment while a checkpoint publishes.
     segment(5, Optional.empty());
-    store.publish(LogPosition.of(1), TransactionState.NONE, 0, 6, List.of());
-    store.publish(LogPosition.of(2), TransactionState.NONE, 0, 6, List.of());
+    store.publish(LogPosition.of(1), TransactionState.NONE, 0, 6, List.of(), Optional.empty());
+    store.publish(LogPosition.of(2), TransactionState.NONE, 0, 6, List.of(), Optional.empty());
     assertThat(directory.subdirectories()).containsExactly("segment-5");
     ManifestStore.open(directory, 1).deleteOrphans();
     assertThat(directory.subdirectories()).isEmpty();
@@ -105,7 +112,7 @@ class ManifestStoreTest {
   @Test
   void aDamagedNewestManifestIsAnErrorAndNeverAnOlderStateInItsPlace() {
     ManifestStore.open(directory, 2)
-        .publish(LogPosition.of(5), TransactionState.NONE, 0, 1, List.of());
+        .publish(LogPosition.of(5), TransactionState.NONE, 0, 1, List.of(), Optional.empty());
     byte[] intact = directory.bytes("manifest-2.json");
     for (int bit = 0; bit < intact.length * 8; bit++) {
       byte[] damaged = intact.clone();
@@ -123,16 +130,31 @@ class ManifestStoreTest {
   void opensBesideADamagedOlderManifestAndDeletesNothingThatItMayName() {
     ManifestStore store = ManifestStore.open(directory, 2);
     store.publish(
-        LogPosition.of(1), TransactionState.NONE, 0, 2, List.of(segment(1, Optional.empty())));
+        LogPosition.of(1),
+        TransactionState.NONE,
+        0,
+        2,
+        List.of(segment(1, Optional.empty())),
+        Optional.empty());
     store.publish(
-        LogPosition.of(2), TransactionState.NONE, 0, 3, List.of(segment(2, Optional.empty())));
+        LogPosition.of(2),
+        TransactionState.NONE,
+        0,
+        3,
+        List.of(segment(2, Optional.empty())),
+        Optional.empty());
     directory.overwrite("manifest-2.json", new byte[20]);
     ManifestStore reopened = ManifestStore.open(directory, 2);
     assertThat(reopened.current()).isEqualTo(store.current());
     assertThat(directory.subdirectories()).containsExactly("segment-1", "segment-2");
     // The next manifest takes its place, and an opening deletes what it alone has named.
     reopened.publish(
-        LogPosition.of(3), TransactionState.NONE, 0, 3, List.of(segment(2, Optional.empty())));
+        LogPosition.of(3),
+        TransactionState.NONE,
+        0,
+        3,
+        List.of(segment(2, Optional.empty())),
+        Optional.empty());
     assertThat(directory.list()).containsExactly("manifest-3.json", "manifest-4.json");
     ManifestStore.open(directory, 2).deleteOrphans();
     assertThat(directory.subdirectories()).containsExactly("segment-2");
@@ -143,9 +165,19 @@ class ManifestStoreTest {
   void leavesWhatOnlyALostManifestNamedUntilTheLogIsKnownToBeComplete() {
     ManifestStore store = ManifestStore.open(directory, 2);
     store.publish(
-        LogPosition.of(1), TransactionState.NONE, 0, 2, List.of(segment(1, Optional.empty())));
+        LogPosition.of(1),
+        TransactionState.NONE,
+        0,
+        2,
+        List.of(segment(1, Optional.empty())),
+        Optional.empty());
     store.publish(
-        LogPosition.of(2), TransactionState.NONE, 0, 3, List.of(segment(2, Optional.empty())));
+        LogPosition.of(2),
+        TransactionState.NONE,
+        0,
+        3,
+        List.of(segment(2, Optional.empty())),
+        Optional.empty());
     byte[] newest = directory.bytes("manifest-3.json");
     directory.delete("manifest-3.json");
     assertThat(ManifestStore.open(directory, 2).current().position()).isEqualTo(LogPosition.of(1));
@@ -228,7 +260,12 @@ class ManifestStoreTest {
   void leavesASegmentAloneThatLacksItsDescription() {
     ManifestStore store = ManifestStore.open(directory, 2);
     store.publish(
-        LogPosition.of(1), TransactionState.NONE, 0, 3, List.of(segment(1, Optional.empty())));
+        LogPosition.of(1),
+        TransactionState.NONE,
+        0,
+        3,
+        List.of(segment(1, Optional.empty())),
+        Optional.empty());
     directory.subdirectory("segment-1").delete("segment.json");
     directory.subdirectory("segment-2").create("rows.arrow").close();
     ManifestStore.open(directory, 2);
@@ -241,7 +278,9 @@ class ManifestStoreTest {
     directory.before(
         Operation.RENAME, () -> directory.failNext(Operation.SYNC_DIRECTORY, "Input/output error"));
     assertThatThrownBy(
-            () -> store.publish(LogPosition.of(1), TransactionState.NONE, 0, 1, List.of()))
+            () ->
+                store.publish(
+                    LogPosition.of(1), TransactionState.NONE, 0, 1, List.of(), Optional.empty()))
         .isInstanceOfSatisfying(
             VicinalException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNKNOWN_OUTCOME));
     assertThat(store.current().version()).isEqualTo(1);
@@ -252,11 +291,13 @@ class ManifestStoreTest {
     ManifestStore store = ManifestStore.open(directory, 2);
     directory.failNext(Operation.RENAME, "Input/output error");
     assertThatThrownBy(
-            () -> store.publish(LogPosition.of(1), TransactionState.NONE, 0, 1, List.of()))
+            () ->
+                store.publish(
+                    LogPosition.of(1), TransactionState.NONE, 0, 1, List.of(), Optional.empty()))
         .isInstanceOfSatisfying(
             VicinalException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.STORAGE_FAILURE));
     assertThat(store.current().version()).isEqualTo(1);
-    store.publish(LogPosition.of(2), TransactionState.NONE, 0, 1, List.of());
+    store.publish(LogPosition.of(2), TransactionState.NONE, 0, 1, List.of(), Optional.empty());
     assertThat(store.current().version()).isEqualTo(3);
     assertThat(ManifestStore.open(directory, 2).current()).isEqualTo(store.current());
   }
@@ -265,11 +306,11 @@ class ManifestStoreTest {
   void aManifestStandsAlthoughOldFilesCannotBeDeleted() {
     ManifestStore store = ManifestStore.open(directory, 1);
     directory.failNext(Operation.DELETE, "Input/output error");
-    store.publish(LogPosition.of(1), TransactionState.NONE, 0, 1, List.of());
+    store.publish(LogPosition.of(1), TransactionState.NONE, 0, 1, List.of(), Optional.empty());
     directory.failNext(Operation.DELETE, "Input/output error");
-    store.publish(LogPosition.of(2), TransactionState.NONE, 0, 1, List.of());
+    store.publish(LogPosition.of(2), TransactionState.NONE, 0, 1, List.of(), Optional.empty());
     assertThat(ManifestStore.open(directory, 1).current().position()).isEqualTo(LogPosition.of(2));
-    store.publish(LogPosition.of(3), TransactionState.NONE, 0, 1, List.of());
+    store.publish(LogPosition.of(3), TransactionState.NONE, 0, 1, List.of(), Optional.empty());
     assertThat(directory.list()).containsExactly("manifest-4.json");
   }
 

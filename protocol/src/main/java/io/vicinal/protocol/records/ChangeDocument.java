@@ -6,9 +6,11 @@ import io.vicinal.api.Condition;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.Timestamps;
 import io.vicinal.api.VicinalException;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param delete an id
  * @param ifAbsent true: only if there is no record of that id
  * @param ifVersion only if the present record has this version
+ * @param version of a delete; see {@link Mutation.Delete#version}
  */
 public record ChangeDocument(
     @Nullable JsonNode upsert,
@@ -30,7 +33,8 @@ public record ChangeDocument(
     @Nullable JsonNode merge,
     @Nullable JsonNode delete,
     @Nullable Boolean ifAbsent,
-    @Nullable JsonNode ifVersion) {
+    @Nullable JsonNode ifVersion,
+    @Nullable JsonNode version) {
 
   /**
    * The change, read.
@@ -43,6 +47,12 @@ public record ChangeDocument(
           ErrorCode.INVALID_ARGUMENT,
           place + ": expected one of the keys upsert, patch, merge, delete");
     }
+    if (version != null && delete == null) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          place
+              + " has the key 'version'; expected it only beside 'delete': a record has its version among its attributes");
+    }
     Condition condition = condition(schema, place);
     if (upsert != null) {
       return new Mutation.Upsert(codec.decode(upsert, place), condition);
@@ -54,7 +64,12 @@ public record ChangeDocument(
       Mutation.Patch fields = codec.decodePatch(merge, condition, place);
       return new Mutation.Merge(fields.changes(), fields.removed(), condition);
     }
-    return new Mutation.Delete(codec.decodeId(Objects.requireNonNull(delete)), condition);
+    return new Mutation.Delete(
+        codec.decodeId(Objects.requireNonNull(delete)),
+        condition,
+        version == null
+            ? OptionalLong.empty()
+            : OptionalLong.of(version(version, schema, place + ", key 'version'")));
   }
 
   private Condition condition(CollectionSchema schema, String place) {
@@ -67,14 +82,18 @@ public record ChangeDocument(
           ErrorCode.INVALID_ARGUMENT,
           place + " has ifAbsent and ifVersion; expected at most one of them");
     }
+    return Condition.version(version(ifVersion, schema, place + ", key 'ifVersion'"));
+  }
+
+  private static long version(JsonNode value, CollectionSchema schema, String key) {
     boolean isTime =
         schema
             .versionField()
             .filter(name -> schema.attribute(name).type() == ScalarType.TIMESTAMP)
             .isPresent();
-    String key = place + ", key 'ifVersion'";
+
     return isTime
-        ? Condition.version((Instant) ValueJson.decode(ScalarType.TIMESTAMP, ifVersion, key))
-        : Condition.version((Long) ValueJson.decode(ScalarType.INT64, ifVersion, key));
+        ? Timestamps.micros((Instant) ValueJson.decode(ScalarType.TIMESTAMP, value, key))
+        : (Long) ValueJson.decode(ScalarType.INT64, value, key);
   }
 }

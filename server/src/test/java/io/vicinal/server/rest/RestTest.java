@@ -167,6 +167,27 @@ class RestTest {
   }
 
   @Test
+  void remembersADeleteWithAVersion() {
+    node.post(
+        "/v1/collections",
+        "{'name': 'gone', 'idType': 'int64', 'vectorFields': [{'name': 'v', 'dimension': 2, 'metric': 'dot'}],"
+            + " 'attributes': [{'name': 'at', 'type': 'timestamp'}], 'versionField': 'at',"
+            + " 'properties': {'tombstone-retention': 'P1D'}}");
+    String write = "/v1/collections/gone/records/write";
+    String upsert =
+        "{'changes': [{'upsert': {'id': 1, 'vectors': {'v': [1, 1]}, 'attributes': {'at': '%s'}}}]}";
+
+    node.post(write, "{'changes': [{'delete': 1, 'version': '2026-02-01T00:00:00Z'}]}");
+
+    assertThat(node.post(write, upsert.replace("%s", "2026-01-01T00:00:00Z")).body())
+        .contains("\"upserted\":0");
+    assertThat(node.post(write, upsert.replace("%s", "2026-03-01T00:00:00Z")).body())
+        .contains("\"upserted\":1");
+    assertThat(node.post(write, "{'changes': [{'patch': {'id': 1}, 'version': 1}]}").body())
+        .contains("only beside 'delete'");
+  }
+
+  @Test
   void commitsATransactionOnce() {
     String write = books("once") + "/write";
     String last = "/v1/collections/once/last-committed";

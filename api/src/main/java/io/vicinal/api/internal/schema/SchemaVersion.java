@@ -6,10 +6,12 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.TableLayout;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TombstoneRules;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Holds one schema of a collection with the ids of its columns. Data names the version that it was
@@ -72,10 +74,19 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
     return successor(before, ids.fitting(before), Origin.REVERTED);
   }
 
-  /** Properties, storage and the defaults of searches change within a version. */
+  /**
+   * Properties, storage and the defaults of searches change within a version. The retention of
+   * tombstones does not: replicas must change it at the same entry.
+   */
   private SchemaVersion successor(CollectionSchema next, ColumnIds nextIds, Origin cause) {
+    if (!Objects.equals(
+        next.layout().properties().get(TombstoneRules.PROPERTY),
+        schema.layout().properties().get(TombstoneRules.PROPERTY))) {
+      TombstoneRules.checkProperty(next);
+    }
     boolean hasSameColumns =
         nextIds.equals(ids)
+            && next.tombstoneRetention().equals(schema.tombstoneRetention())
             && next.continues(schema)
             && next.layout().withProperties(Map.of()).equals(layoutWithoutProperties());
     return hasSameColumns

@@ -4,6 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.MergeRules;
+import io.vicinal.api.internal.TombstoneRules;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.write.ChangeColumn;
 import io.vicinal.core.segment.Keys;
@@ -38,6 +39,12 @@ final class ConditionValidator {
                     + fields);
           }
         }
+      }
+      if (changes.isVersionedDelete(row)) {
+        TombstoneRules.check(
+            schema,
+            Keys.id(WriteBatches.ids(batch), row),
+            WriteBatches.deleteVersion(schema, batch, row));
       }
       if (changes.isMerge(row)) {
         MergeRules.check(

@@ -25,6 +25,8 @@ import io.vicinal.core.manifest.ManifestStore;
 import io.vicinal.core.manifest.SavedSnapshot;
 import io.vicinal.core.manifest.StateCopier;
 import io.vicinal.core.manifest.StateDivider;
+import io.vicinal.core.manifest.Tombstones;
+import io.vicinal.core.manifest.TombstonesFile;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.SegmentDescriptor;
@@ -103,6 +105,11 @@ public final class Checkpoints {
     SchemaVersion unused = schemas.version(manifest.schemaId());
     manifest.transactions().pieces().forEach(piece -> piece.verify(directory));
     int count = manifest.segments().size();
+    Tombstones tombstones =
+        manifest
+            .tombstones()
+            .map(file -> TombstonesFile.read(directory, file))
+            .orElse(Tombstones.NONE);
     @Nullable SegmentView[] segments = new SegmentView[count];
     try {
       readers.readAll(
@@ -124,7 +131,8 @@ public final class Checkpoints {
         manifest.transactions(),
         manifest.schemaId(),
         manifests.firstSegmentId(),
-        List.of(segments));
+        List.of(segments),
+        tombstones);
   }
 
   /** A segment with the deletes that a manifest names. */
@@ -377,11 +385,26 @@ public final class Checkpoints {
               deletes(segment, view.deleted())));
     }
     manifests.publish(
-        next.position(), next.transactions(), next.schemaId(), next.nextSegmentId(), segments);
+        next.position(),
+        next.transactions(),
+        next.schemaId(),
+        next.nextSegmentId(),
+        segments,
+        tombstones(next));
     entries.clear();
     segments.forEach(segment -> entries.put(segment.id(), segment));
     saved = next;
     durable = next.position();
+  }
+
+  private Optional<ManifestDeletes> tombstones(CheckpointState next) {
+    return next.tombstones().equals(saved.tombstones())
+        ? manifests.current().tombstones()
+        : TombstonesFile.write(
+            directory,
+            manifests.nextDeletesFile(TombstonesFile.SEGMENT),
+            next.tombstones(),
+            next.transactions().time().micros());
   }
 
   private Optional<ManifestDeletes> deletes(SealedSegment segment, RoaringBitmap deleted) {

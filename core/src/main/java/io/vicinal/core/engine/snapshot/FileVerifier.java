@@ -7,9 +7,12 @@ import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.manifest.DeletesFile;
 import io.vicinal.core.manifest.Manifest;
+import io.vicinal.core.manifest.Manifest.ManifestDeletes;
 import io.vicinal.core.manifest.Manifest.ManifestSegment;
 import io.vicinal.core.manifest.ManifestStore;
 import io.vicinal.core.manifest.SavedSnapshot;
+import io.vicinal.core.manifest.Tombstones;
+import io.vicinal.core.manifest.TombstonesFile;
 import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.segment.SegmentFiles;
 import java.util.ArrayList;
@@ -31,6 +34,8 @@ public record FileVerifier(StorageDirectory directory, ManifestStore manifests, 
         Optional<Found> unused = damageBesidePresent(entry);
       }
     }
+    Optional<DamagedFileException> unused =
+        manifests.current().tombstones().flatMap(this::damageBesidePresent);
   }
 
   /**
@@ -50,6 +55,15 @@ public record FileVerifier(StorageDirectory directory, ManifestStore manifests, 
         errors.add(recordInSnapshot(entry, found.get()));
       }
     }
+    snapshot
+        .manifest()
+        .tombstones()
+        .flatMap(this::damageBesidePresent)
+        .ifPresent(
+            damage -> {
+              requireKept.run();
+              errors.add(state.damage().inSnapshot(damage));
+            });
     if (!errors.isEmpty()) {
       throw errors.get(0);
     }
@@ -82,6 +96,20 @@ public record FileVerifier(StorageDirectory directory, ManifestStore manifests, 
         throw state.damage().inPresent(e);
       }
       return Optional.of(new Found(name, e));
+    }
+  }
+
+  /** The same of a file of tombstones. */
+  private Optional<DamagedFileException> damageBesidePresent(ManifestDeletes tombstones) {
+    try {
+      Tombstones unused = TombstonesFile.read(directory, tombstones);
+      return Optional.empty();
+    } catch (DamagedFileException e) {
+      state.requireOpen();
+      if (isPresent(tombstones.file())) {
+        throw state.damage().inPresent(e);
+      }
+      return Optional.of(e);
     }
   }
 

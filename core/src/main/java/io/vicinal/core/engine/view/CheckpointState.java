@@ -1,6 +1,7 @@
 package io.vicinal.core.engine.view;
 
 import io.vicinal.core.log.LogPosition;
+import io.vicinal.core.manifest.Tombstones;
 import io.vicinal.core.transaction.TransactionState;
 import java.util.List;
 
@@ -12,19 +13,22 @@ import java.util.List;
  * @param schemaId the newest schema that an entry up to that one was written in
  * @param nextSegmentId larger than the number of every segment
  * @param segments the oldest first
+ * @param tombstones the deletes that are remembered
  */
 public record CheckpointState(
     LogPosition position,
     TransactionState transactions,
     int schemaId,
     long nextSegmentId,
-    List<SegmentView> segments) {
+    List<SegmentView> segments,
+    Tombstones tombstones) {
   public CheckpointState {
     segments = List.copyOf(segments);
   }
 
   /** The same position with other segments. */
   public CheckpointState with(long otherNextSegmentId, List<SegmentView> others) {
-    return new CheckpointState(position, transactions, schemaId, otherNextSegmentId, others);
+    return new CheckpointState(
+        position, transactions, schemaId, otherNextSegmentId, others, tombstones);
   }
 }

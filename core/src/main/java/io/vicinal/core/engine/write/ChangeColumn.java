@@ -20,7 +20,13 @@ public final class ChangeColumn {
 
   public boolean isDelete(int row) {
     byte operation = operations.get(row);
-    return operation == WriteBatches.DELETE || operation == WriteBatches.EVICT;
+    return operation == WriteBatches.DELETE
+        || operation == WriteBatches.EVICT
+        || operation == WriteBatches.VERSIONED_DELETE;
+  }
+
+  public boolean isVersionedDelete(int row) {
+    return operations.get(row) == WriteBatches.VERSIONED_DELETE;
   }
 
   boolean isEviction(int row) {

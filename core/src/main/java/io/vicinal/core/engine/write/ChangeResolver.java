@@ -22,16 +22,15 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.arrow.memory.BufferAllocator;
-import org.apache.arrow.vector.BaseIntVector;
 import org.apache.arrow.vector.FieldVector;
-import org.apache.arrow.vector.TimeStampVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Schema;
 
 /**
  * Turns what depends on the present records into plain changes: a patch or a merge becomes the
- * whole record, a record that is older than the present one is left out, as is a change whose
- * record fails the guard, and a batch with a condition that is not met has no changes at all.
+ * whole record, a record that is older than the present one or than its tombstone is left out, as
+ * is a change whose record fails the guard, and a batch with a condition that is not met has no
+ * changes at all.
  *
  * <p>It is done when an entry is applied, and not before it is logged, so that writers need not
  * wait for each other. What comes out depends on nothing but the log up to the entry: a replay
@@ -41,6 +40,7 @@ final class ChangeResolver {
   private final CollectionSchema schema;
   private final Schema columns;
   private final List<SegmentView> before;
+  private final TombstoneDraft tombstones;
   private final BufferAllocator allocator;
   private final OpenChunks chunks;
   private final RowVerifier verifier = new RowVerifier();
@@ -55,7 +55,9 @@ final class ChangeResolver {
       CollectionSchema schema,
       List<SegmentView> before,
       OpenChunks chunks,
+      TombstoneDraft tombstones,
       BufferAllocator allocator) {
+    this.tombstones = tombstones;
     this.schema = schema;
     this.columns = ArrowSchemas.writes(schema);
     this.before = before;
@@ -81,6 +83,8 @@ final class ChangeResolver {
 
   private ResolvedBatch resolve(VectorSchemaRoot batch, Optional<Predicate<StoredRow>> guard) {
     Map<RecordId, Optional<StoredRow>> changedHere = new HashMap<>();
+    // A batch that is refused leaves no tombstone.
+    Map<RecordId, Long> deletedHere = new HashMap<>();
     ChangeColumn changes = ChangeColumn.of(batch);
     FieldVector ids = WriteBatches.ids(batch);
     try (ChunkBuilder plain =
@@ -97,14 +101,25 @@ final class ChangeResolver {
         if (conflict.isPresent()) {
           return ResolvedBatch.refused(ErrorCode.CONDITION_FAILED, conflict.get());
         }
+        StoredRow change = new StoredRow(batch, row);
+        if (changes.isVersionedDelete(row)) {
+          if (present.isPresent() && isOlder(change, present.get())) {
+            continue;
+          }
+          deletedHere.merge(id, version(change).orElseThrow(), Math::max);
+        }
         if (changes.isDelete(row)) {
           plain.append(batch, row, 1);
           changedHere.put(id, Optional.empty());
-        } else if (append(new StoredRow(batch, row), changes, present, nulls, plain)) {
+        } else if ((present.isPresent() || !wouldRevive(change, changes, deletedHere))
+            && append(change, changes, present, nulls, plain)) {
           changedHere.put(id, Optional.of(new StoredRow(plain.columns(), plain.rows() - 1)));
         }
       }
       changed.putAll(changedHere);
+      schema
+          .tombstoneRetention()
+          .ifPresent(time -> deletedHere.forEach((id, at) -> tombstones.add(id, at, time)));
       return ResolvedBatch.of(plain.finish());
     }
   }
@@ -114,10 +129,33 @@ final class ChangeResolver {
     return present(id, Map.of()).map(row -> row.verified(verifier));
   }
 
-  /** Whether a whole record is older than the present one of its id. */
+  /** Whether a whole record is older than the present one of its id, or was deleted since. */
   boolean isOutdated(StoredRow row) {
-    return schema.versionField().isPresent()
-        && present(row.id(), Map.of()).filter(present -> isOlder(row, present)).isPresent();
+    if (schema.versionField().isEmpty()) {
+      return false;
+    }
+    Optional<StoredRow> present = present(row.id(), Map.of());
+    return present.isPresent()
+        ? isOlder(row, present.get())
+        : isDeleted(row.id(), version(row), Map.of());
+  }
+
+  /** Whether a change of an absent record is no newer than a delete of it. */
+  private boolean wouldRevive(
+      StoredRow change, ChangeColumn changes, Map<RecordId, Long> deletedHere) {
+    if (schema.versionField().isEmpty()) {
+      return false;
+    }
+    boolean hasVersion = changes.writes(change.row(), schema.versionField().get());
+    return isDeleted(change.id(), hasVersion ? version(change) : OptionalLong.empty(), deletedHere);
+  }
+
+  /** A delete wins a tie: it often has the version of the row that it removed. */
+  private boolean isDeleted(RecordId id, OptionalLong version, Map<RecordId, Long> deletedHere) {
+    long own = version.orElse(Long.MIN_VALUE);
+    OptionalLong earlier = tombstones.version(id);
+    Long here = deletedHere.get(id);
+    return (earlier.isPresent() && own <= earlier.getAsLong()) || (here != null && own <= here);
   }
 
   /** Appends the record that a row makes, unless it makes none; says whether it did. */
@@ -196,12 +234,6 @@ final class ChangeResolver {
   private OptionalLong version(StoredRow row) {
     FieldVector versions = row.columns().getVector(schema.versionField().orElseThrow());
     row.verified(verifier, List.of(versions.getField()));
-    if (versions.isNull(row.row())) {
-      return OptionalLong.empty();
-    }
-    return OptionalLong.of(
-        versions instanceof BaseIntVector integers
-            ? integers.getValueAsLong(row.row())
-            : ((TimeStampVector) versions).get(row.row()));
+    return WriteBatches.version(versions, row.row());
   }
 }

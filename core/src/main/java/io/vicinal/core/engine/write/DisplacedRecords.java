@@ -15,6 +15,7 @@ import io.vicinal.core.engine.scan.ViewScan;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.view.StoredRow;
+import io.vicinal.core.manifest.Tombstones;
 import io.vicinal.core.segment.ChunkBuilder;
 import io.vicinal.core.segment.KeyShards;
 import io.vicinal.core.segment.Keys;
@@ -151,7 +152,9 @@ public final class DisplacedRecords {
     List<ResolvedBatch> resolved = new ArrayList<>();
     try (RowGatherer displaced = new RowGatherer(schema, allocator);
         OpenChunks chunks = new OpenChunks()) {
-      ChangeResolver resolution = new ChangeResolver(schema, before, chunks, allocator);
+      // Records that can move have no versions.
+      TombstoneDraft none = new TombstoneDraft(Tombstones.NONE, 0);
+      ChangeResolver resolution = new ChangeResolver(schema, before, chunks, none, allocator);
       forEachBatch(
           staged -> {
             RowChunk changes = takeChanges(candidates, staged.changes());

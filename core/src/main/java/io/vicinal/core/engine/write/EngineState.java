@@ -15,6 +15,7 @@ import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.KnownDamage;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.log.LogPosition;
+import io.vicinal.core.manifest.Tombstones;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.segment.ReferenceCount;
 import io.vicinal.core.segment.SealedSegment;
@@ -66,6 +67,7 @@ public final class EngineState {
   private volatile @Nullable CloseReason ending;
   private GrowingSegment growing;
   private Schema columns;
+  private Tombstones tombstones;
   private long nextSegmentId;
   private @Nullable Throwable failure;
 
@@ -89,6 +91,7 @@ public final class EngineState {
               freed.run();
             });
     this.growing = growing;
+    this.tombstones = saved.tombstones();
     this.nextSegmentId = saved.nextSegmentId() + 1;
     List<SegmentView> segments = new ArrayList<>(saved.segments());
     segments.add(empty(growing));
@@ -207,6 +210,7 @@ public final class EngineState {
     LogTime time = timeAfter(batches);
     return change(
         position,
+        time,
         batches.stream().mapToInt(EntryBatch::schemaId).max().orElse(0),
         draft -> {
           List<BatchOutcome> outcomes = draft.write(batches);
@@ -228,6 +232,7 @@ public final class EngineState {
     requireNext(position);
     return change(
         position,
+        transactions().time().after(decision.time()),
         schemaId,
         draft -> {
           TransactionState after = transactions().applying(decision);
@@ -280,13 +285,18 @@ public final class EngineState {
     }
   }
 
-  private <T> T change(LogPosition position, int schemaId, Function<ViewDraft, T> work) {
+  private <T> T change(
+      LogPosition position, LogTime time, int schemaId, Function<ViewDraft, T> work) {
     if (schemaId > growing.schema().id()) {
       advanceTo(schemas.version(schemaId));
     }
+    TombstoneDraft remembered = new TombstoneDraft(tombstones, time.micros());
     try (ViewDraft draft =
-        new ViewDraft(position.sequenceNumber(), view, growing, schemas, columns, allocator)) {
-      return work.apply(draft);
+        new ViewDraft(
+            position.sequenceNumber(), view, growing, schemas, columns, remembered, allocator)) {
+      T result = work.apply(draft);
+      tombstones = remembered.finish();
+      return result;
     } catch (RuntimeException | Error e) {
       // Rows may have been appended that no key addresses: only a replay gets this right again.
       failure = e;
@@ -346,7 +356,12 @@ public final class EngineState {
 
   private CheckpointState captured(List<SegmentView> segments) {
     return new CheckpointState(
-        view.position(), view.transactions(), view.schema().id(), nextSegmentId, segments);
+        view.position(),
+        view.transactions(),
+        view.schema().id(),
+        nextSegmentId,
+        segments,
+        tombstones);
   }
 
   /** A segment number that no other segment has had or will have. */

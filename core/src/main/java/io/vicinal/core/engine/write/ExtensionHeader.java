@@ -45,9 +45,12 @@ record ExtensionHeader(
   /** That of a transaction with properties. */
   static final int PROPERTIES = 8;
 
+  /** That of a batch with deletes that have a version. */
+  static final int VERSIONED_DELETES = 16;
+
   /** Features are bits, and a new one is the next higher. */
   private static final FormatVersions FEATURES =
-      new FormatVersions(1, MERGES | SCHEMA_ID | TIME | PROPERTIES);
+      new FormatVersions(1, MERGES | SCHEMA_ID | TIME | PROPERTIES | VERSIONED_DELETES);
 
   private static final int MARKER = 'V' | 'E' << 8 | 'X' << 16 | 'T' << 24;
   private static final ExtensionHeader NONE =
@@ -56,6 +59,7 @@ record ExtensionHeader(
   static ExtensionHeader of(EntryBatch batch) {
     int features =
         (WriteBatches.hasMerge(batch.changes()) ? MERGES : 0)
+            | (WriteBatches.hasVersionedDelete(batch.changes()) ? VERSIONED_DELETES : 0)
             | (batch.schemaId() > 0 ? SCHEMA_ID : 0)
             | (batch.time().isPresent() ? TIME : 0)
             | (batch.properties().isEmpty() ? 0 : PROPERTIES);

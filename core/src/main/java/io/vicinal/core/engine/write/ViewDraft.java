@@ -30,6 +30,7 @@ public final class ViewDraft implements AutoCloseable {
   private final SchemaVersion version;
   private final CollectionSchema schema;
   private final Schema columns;
+  private final TombstoneDraft tombstones;
   private final BufferAllocator allocator;
   private final List<SealedSegment> added = new ArrayList<>();
   private final OpenChunks chunks = new OpenChunks();
@@ -52,7 +53,9 @@ public final class ViewDraft implements AutoCloseable {
       GrowingSegment growing,
       KnownSchemas schemas,
       Schema columns,
+      TombstoneDraft tombstones,
       BufferAllocator allocator) {
+    this.tombstones = tombstones;
     this.sequenceNumber = sequenceNumber;
     this.segments = before.segments();
     this.writers = before.transactions().writers();
@@ -116,7 +119,8 @@ public final class ViewDraft implements AutoCloseable {
   }
 
   private ChangeResolver resolver() {
-    return new ChangeResolver(schema, SegmentView.as(segments, version), chunks, allocator);
+    return new ChangeResolver(
+        schema, SegmentView.as(segments, version), chunks, tombstones, allocator);
   }
 
   /** What becomes of a transaction whose changes are not even looked at. */
@@ -153,8 +157,9 @@ public final class ViewDraft implements AutoCloseable {
     segments.add(segments.size() - 1, new SegmentView(segment, segment.rows(), outdated));
   }
 
-  /** Deletes every record. The next checkpoint drops their segments. */
+  /** Deletes every record, and forgets all versions. The next checkpoint drops their segments. */
   public void clear() {
+    tombstones.clear();
     deleted += segments.stream().mapToLong(SegmentView::liveRows).sum();
     segments = segments.stream().map(SegmentView::emptied).toList();
   }
