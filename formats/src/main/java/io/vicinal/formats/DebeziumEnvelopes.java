@@ -75,7 +75,7 @@ final class DebeziumEnvelopes {
         }
         yield update(key, before, after(envelope));
       }
-      case "d" -> new Mutation.Delete(ids.ofKey(key, key == null ? before : Map.of()).id());
+      case "d" -> mapping.delete(ids.ofKey(key, key == null ? before : Map.of()).id(), before);
       case "t" ->
           throw Refusal.of(
               "the table was truncated, and the collection still has its rows; expected changes"

@@ -5,10 +5,12 @@ import io.vicinal.api.Condition;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.RecordId;
 import io.vicinal.api.SparseVector;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TombstoneRules;
 import io.vicinal.formats.FormatOptions.JsonStrings;
 import io.vicinal.formats.FormatOptions.UnknownFields;
 import io.vicinal.formats.FormatOptions.WriteMode;
@@ -220,6 +222,21 @@ final class FieldMapping {
       case PATCH -> new Mutation.Patch(record, parts.nulls, Condition.NONE);
       case MERGE -> new Mutation.Merge(record, parts.nulls, Condition.NONE);
     };
+  }
+
+  /** The delete of a row, with the row's version if the collection remembers deletes. */
+  Mutation.Delete delete(RecordId id, Map<?, ?> row) {
+    return TombstoneRules.ofStream(schema, id, column -> value(column, row));
+  }
+
+  private @Nullable Object value(String column, Map<?, ?> row) {
+    Parts parts = new Parts();
+    for (Map.Entry<?, ?> field : row.entrySet()) {
+      if (column.equals(target(field.getKey(), row))) {
+        parts.add(String.valueOf(field.getKey()), column, field.getValue());
+      }
+    }
+    return parts.values.get(column);
   }
 
   private void checkUnit(String column) {

@@ -120,7 +120,7 @@ final class FlatRows {
     if (isDeletedByOwnFlag(row)
         || DeleteFlags.isSet(debeziums, row, Optional.empty())
         || ("d".equals(operation) && !keepsDeleted && !isStored(OPERATION, row))) {
-      return new Mutation.Delete(id.id());
+      return mapping.delete(id.id(), row);
     }
     boolean mayBeUpdate = operation == null || operation.equals("u");
     boolean hasPlaceholder = mapping.hasPlaceholder(row);

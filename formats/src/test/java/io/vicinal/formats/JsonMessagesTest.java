@@ -9,11 +9,13 @@ import static io.vicinal.formats.Docs.upsert;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Condition;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.SparseVector;
 import io.vicinal.api.VectorRecord;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.List;
@@ -108,6 +110,25 @@ class JsonMessagesTest {
         .hasMessageContaining("nullable columns");
     assertThatThrownBy(() -> decoder("delete-clears=title"))
         .hasMessageContaining("write-mode=merge");
+  }
+
+  @Test
+  void aDeleteHasTheVersionOfItsRowIfTheCollectionRemembersDeletes() {
+    CollectionSchema versioned = Docs.SCHEMA.withVersionField("big");
+    CollectionSchema remembering = versioned.withTombstoneRetention(Duration.ofDays(1));
+    MessageFormat flat = MessageFormat.of(Docs.options("rename.rev=big"));
+    MessageDecoder events =
+        MessageFormat.of(Docs.options("format=debezium-json")).decoder(remembering);
+    Message flagged = json("7", "{'rev': 3, '__deleted': true}");
+
+    assertThat(flat.decoder(remembering).decode(flagged)).isEqualTo(Mutation.Delete.at(ID, 3));
+    assertThat(flat.decoder(versioned).decode(flagged)).isEqualTo(new Mutation.Delete(ID));
+    assertThat(events.decode(json("7", "{'op': 'd', 'before': {'big': 3}}")))
+        .isEqualTo(Mutation.Delete.at(ID, 3));
+    for (String unlogged : List.of("null", "{'big': null}", "{'big': 0}")) {
+      assertThat(events.decode(json("7", "{'op': 'd', 'before': " + unlogged + "}")))
+          .isEqualTo(new Mutation.Delete(ID));
+    }
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.internal.TombstoneRules;
 import io.vicinal.flink.MutationConverter;
 import io.vicinal.protocol.json.Json;
 import java.util.ArrayList;
@@ -103,7 +104,19 @@ final class RowConverter implements MutationConverter<RowConverter.Change> {
   public Mutation convert(Change change) {
     Binding bound = Objects.requireNonNull(binding, "convert was called before open");
     RecordId id = id(change.row(), bound);
-    return change.gone() ? new Mutation.Delete(id) : write(id, change.row(), bound);
+    return change.gone()
+        ? TombstoneRules.ofStream(bound.schema(), id, name -> value(name, change.row(), bound))
+        : write(id, change.row(), bound);
+  }
+
+  private static @Nullable Object value(String name, RecordData row, Binding bound) {
+    for (BoundColumn each : bound.columns()) {
+      if (each.place() == Placement.Place.ATTRIBUTE && each.column().getName().equals(name)) {
+        Object value = each.getter().getFieldOrNull(row);
+        return value == null ? null : attribute(each.column(), value, bound);
+      }
+    }
+    return null;
   }
 
   private static RecordId id(RecordData row, Binding bound) {

@@ -13,6 +13,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.MergeRules;
+import io.vicinal.api.internal.TombstoneRules;
 import io.vicinal.flink.MutationConverter;
 import io.vicinal.flink.batch.DirectConverter;
 import io.vicinal.flink.columns.TableColumns.Column;
@@ -160,7 +161,7 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
     return switch (row.getRowKind()) {
       case INSERT, UPDATE_AFTER -> change(record(row, id, bound), bound);
       case UPDATE_BEFORE, DELETE ->
-          mode == WriteMode.MERGE ? unmerge(row, id, bound) : retraction(id, bound);
+          mode == WriteMode.MERGE ? unmerge(row, id, bound) : retraction(row, id, bound);
     };
   }
 
@@ -203,7 +204,7 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
       if (column.field().nullable()) {
         cleared.add(column.field().name());
       } else if (row.getRowKind() == RowKind.DELETE) {
-        return new Mutation.Delete(id);
+        return delete(row, id, bound);
       }
     }
     Map<String, Object> version = new HashMap<>();
@@ -219,13 +220,29 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
   }
 
   /** A statement of patches owns its attributes, and not the record. */
-  private Mutation retraction(RecordId id, Binding bound) {
+  private Mutation retraction(RowData row, RecordId id, Binding bound) {
     if (mode == WriteMode.UPSERT) {
-      return new Mutation.Delete(id);
+      return delete(row, id, bound);
     }
     Set<String> attributes =
         bound.attributes().stream().map(ValueColumn::name).collect(Collectors.toSet());
     return new Mutation.Patch(new VectorRecord(id, Map.of(), Map.of()), attributes, Condition.NONE);
+  }
+
+  /** The first half of an update has no version: the second half may have the same. */
+  private static Mutation delete(RowData row, RecordId id, Binding bound) {
+    return row.getRowKind() == RowKind.DELETE
+        ? TombstoneRules.ofStream(bound.schema(), id, column -> value(column, row, bound))
+        : new Mutation.Delete(id);
+  }
+
+  private static @Nullable Object value(String name, RowData row, Binding bound) {
+    for (ValueColumn column : bound.attributes()) {
+      if (column.name().equals(name)) {
+        return column.read(row, bound.key());
+      }
+    }
+    return null;
   }
 
   private static VectorRecord record(RowData row, RecordId id, Binding bound) {

@@ -10,6 +10,7 @@ import io.vicinal.arrow.WriteBatches;
 import io.vicinal.flink.batch.DirectConverter;
 import io.vicinal.flink.columns.TableColumns.Column;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -145,6 +146,19 @@ final class RowUpsertsTest {
     assertThat(merges.convert(before))
         .as("with a required vector")
         .isInstanceOf(Mutation.Delete.class);
+  }
+
+  @Test
+  void aDeleteHasTheVersionOfItsRowAndTheFirstHalfOfAnUpdateHasNone() {
+    RowMutations upserts = new RowMutations(TABLE, WriteMode.UPSERT, Set.of());
+    upserts.open(
+        TABLE.newSchema().withVersionField("n").withTombstoneRetention(Duration.ofDays(1)));
+    GenericRowData gone = row();
+
+    gone.setRowKind(RowKind.DELETE);
+    assertThat(((Mutation.Delete) upserts.convert(gone)).version()).hasValue(1_000);
+    gone.setRowKind(RowKind.UPDATE_BEFORE);
+    assertThat(((Mutation.Delete) upserts.convert(gone)).version()).isEmpty();
   }
 
   @Test
