@@ -4,11 +4,8 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
 import io.vicinal.formats.FormatOptions.ValueFormat;
 import io.vicinal.formats.FormatOptions.WriteMode;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Debezium's events, {@code {before, after, op, source}}, as changes. */
@@ -19,19 +16,18 @@ final class DebeziumEnvelopes {
   private final Remedy orFlatFormat;
   private final DoubtfulNulls nulls;
   private final MongoEvents mongo;
-
-  /** The tables whose updates have come with the row before: they log every value. */
-  private final Set<String> fullTables = new HashSet<>();
-
-  /** Whether the last event was MongoDB's; null before the first. */
-  private @Nullable Boolean wasMongos;
+  private final ReplicaIdentities identities;
+  private final TombstoneKeys tombstones;
 
   DebeziumEnvelopes(
       FormatOptions options,
       CollectionSchema schema,
       RecordIds ids,
       FieldMapping mapping,
-      Ambiguities ambiguities) {
+      Ambiguities ambiguities,
+      KeyEvidence evidence) {
+    this.identities = new ReplicaIdentities(evidence);
+    this.tombstones = new TombstoneKeys(evidence);
     this.ids = ids;
     this.mapping = mapping;
     this.mode = options.writeMode;
@@ -41,37 +37,41 @@ final class DebeziumEnvelopes {
     this.mongo = new MongoEvents(options, ids, mapping);
   }
 
-  /** A tombstone has no source, and MongoDB's has its id in JSON. */
-  @Nullable Object keyOfTombstone(@Nullable Object key, DebeziumHeaders headers) {
-    boolean isMongos =
-        headers.connector() != null
-            ? headers.connector().equals(DebeziumHeaders.MONGODB)
-            : Objects.requireNonNullElseGet(wasMongos, () -> MongoEvents.looksLikeKey(key));
-    return isMongos ? MongoEvents.key(key) : key;
+  @Nullable Object keyOfTombstone(@Nullable Object key, Message origin, DebeziumHeaders headers) {
+    return tombstones.read(key, origin, headers);
   }
 
-  Mutation change(@Nullable Object key, Map<?, ?> envelope, DebeziumHeaders headers) {
+  /** See {@link TombstoneKeys#isAmbiguous}. */
+  boolean isAmbiguous(@Nullable Object key, Message origin, DebeziumHeaders headers) {
+    return tombstones.isAmbiguous(key, origin, headers);
+  }
+
+  Mutation change(
+      @Nullable Object key, Map<?, ?> envelope, Message origin, DebeziumHeaders headers) {
     Map<?, ?> source = envelope.get("source") instanceof Map<?, ?> fields ? fields : Map.of();
-    wasMongos =
-        DebeziumHeaders.MONGODB.equals(source.get("connector"))
-            || envelope.containsKey("updateDescription");
-    if (wasMongos) {
+    if (DebeziumHeaders.MONGODB.equals(source.get("connector"))
+        || envelope.containsKey("updateDescription")) {
+      tombstones.noteDocument(key, origin);
       return mongo.change(key, envelope);
     }
+    tombstones.noteRow(key, origin);
     Object op = envelope.get("op");
     Map<?, ?> before =
         envelope.get("before") instanceof Map<?, ?> row ? mapping.flatten(row) : Map.of();
     return switch (String.valueOf(op)) {
       case "c", "r" -> {
         Map<?, ?> row = after(envelope);
-        if (headers.keyChange() && isPostgres(source) && !fullTables.contains(table(source))) {
+        if (headers.keyChange()
+            && isPostgres(source)
+            && nulls.mayRefuse()
+            && !identities.wasFull(source)) {
           nulls.refuseIn(row);
         }
         yield insert(key, row);
       }
       case "u" -> {
-        if (!before.isEmpty()) {
-          fullTables.add(table(source));
+        if (isPostgres(source) && nulls.mayRefuse()) {
+          identities.noteUpdate(source, !before.isEmpty());
         }
         yield update(key, before, after(envelope));
       }
@@ -121,10 +121,6 @@ final class DebeziumEnvelopes {
   private static boolean isPostgres(Map<?, ?> source) {
     return source.get("connector") == null
         || DebeziumHeaders.POSTGRESQL.equals(source.get("connector"));
-  }
-
-  private static String table(Map<?, ?> source) {
-    return source.get("name") + "." + source.get("schema") + "." + source.get("table");
   }
 
   private Map<?, ?> after(Map<?, ?> envelope) {

@@ -63,6 +63,11 @@ final class DoubtfulNulls {
         && !ELEMENTS_WITH_PLACEHOLDER.contains(array.element());
   }
 
+  /** Whether the replica identity of a table matters. */
+  boolean mayRefuse() {
+    return !columns.isEmpty();
+  }
+
   /** Refuses a row that may come from an update, if it has such a null. */
   void refuseIn(Map<?, ?> row) {
     for (String column : columns) {

@@ -40,15 +40,16 @@ final class FlatRows {
 
   private final DoubtfulNulls nulls;
   private final boolean idFieldIsMongos;
-
-  private boolean sawDebeziumsFlag;
+  private final TopicFact hasDebeziumsFlag;
 
   FlatRows(
       FormatOptions options,
       CollectionSchema schema,
       RecordIds ids,
       FieldMapping mapping,
-      Ambiguities ambiguities) {
+      Ambiguities ambiguities,
+      KeyEvidence evidence) {
+    this.hasDebeziumsFlag = new TopicFact(evidence, "rows have Debezium's flag of deletes");
     this.ambiguities = ambiguities;
     this.ids = ids;
     this.mapping = mapping;
@@ -75,8 +76,8 @@ final class FlatRows {
   }
 
   /** Whether deletes are known to come as rows with a flag. */
-  boolean flagsDeletes() {
-    return sawDebeziumsFlag || deleteField.isPresent();
+  boolean flagsDeletes(Message origin) {
+    return deleteField.isPresent() || hasDebeziumsFlag.holds(origin);
   }
 
   /** The fields of a message with the nested values that options name. */
@@ -109,13 +110,15 @@ final class FlatRows {
         && !deleteField.equals(Optional.of("op"));
   }
 
-  Mutation change(@Nullable Object key, Map<?, ?> row, DebeziumHeaders headers) {
+  Mutation change(@Nullable Object key, Map<?, ?> row, Message origin, DebeziumHeaders headers) {
     RecordIds.Found id = ids.of(key(key, row), row);
     // A collection with a column of the name keeps deleted rows on purpose.
     boolean flagged = isFlagged(row);
     boolean keepsDeleted = flagged && mapping.takes(DELETED, row);
     String debeziums = flagged && !keepsDeleted ? FieldNames.find(DELETED, row) : null;
-    sawDebeziumsFlag |= debeziums != null;
+    if (debeziums != null) {
+      hasDebeziumsFlag.establish(origin);
+    }
     String operation = flagged ? operation(row) : null;
     if (isDeletedByOwnFlag(row)
         || DeleteFlags.isSet(debeziums, row, Optional.empty())

@@ -2,6 +2,7 @@ package io.vicinal.formats;
 
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Printable;
+import io.vicinal.formats.FormatOptions.Tombstones;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -9,6 +10,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Tombstones without a key, in a topic whose deletes are messages of their own. One that follows a
  * delete repeats it. Any other stands for a delete that names no record.
+ *
+ * <p>The two are the same bytes, so only the previous message tells them apart. With {@code
+ * tombstones=ignore} or {@code fail}, it does not count.
  */
 final class KeylessTombstones {
   private static final Logger logger = LoggerFactory.getLogger(KeylessTombstones.class);
@@ -31,17 +35,20 @@ final class KeylessTombstones {
             && last.partition() == tombstone.partition()
             && last.topic().equals(tombstone.topic());
     if (followsLast && !lastDeleted) {
-      throw Refusal.of(
+      throw Refusal.advising(
           "a tombstone without a key that follows no delete; expected the id of the record as its"
-              + " key, or a message that deletes the record just before it in its partition");
+              + " key, or a message that deletes the record just before it in its partition, or"
+              + " %s",
+          Remedy.waive(FormatOptions.TOMBSTONES, Tombstones.IGNORE));
     }
     // The first, second, fourth and so on.
     if (!followsLast && Long.bitCount(++unexplained) == 1) {
       logger.warn(
           "{}: a tombstone without a key is passed over, though this reader has not seen a delete"
-              + " just before it ({} so far)",
+              + " just before it ({} so far). The option {}=ignore or fail treats all alike",
           Printable.of(tombstone.toString()),
-          unexplained);
+          unexplained,
+          FormatOptions.TOMBSTONES);
     }
   }
 }

@@ -71,8 +71,8 @@ public final class MessageDecoder {
     this.ambiguities = new Ambiguities(options, evidence);
     this.ids = new RecordIds(options, schema, ambiguities);
     this.mapping = new FieldMapping(options, schema, listener, ambiguities);
-    this.envelopes = new DebeziumEnvelopes(options, schema, ids, mapping, ambiguities);
-    this.rows = new FlatRows(options, schema, ids, mapping, ambiguities);
+    this.envelopes = new DebeziumEnvelopes(options, schema, ids, mapping, ambiguities, evidence);
+    this.rows = new FlatRows(options, schema, ids, mapping, ambiguities, evidence);
     this.deletes = new MergedDeletes(options, schema);
     this.unloggedIds = new UnloggedIds(options, ids);
     this.registry = registry;
@@ -229,22 +229,26 @@ public final class MessageDecoder {
     Mutation change;
     if (value == null) {
       // Where deletes are messages of their own, the one before it has named the row.
-      if (plainKey == null && (options.format.isDebezium() || rows.flagsDeletes())) {
+      if (plainKey == null && (options.format.isDebezium() || rows.flagsDeletes(origin))) {
         keyless.passOver(origin);
         return Optional.empty();
       }
-      RecordId id = idOfTombstone(plainKey, headers);
+      if (options.format.isDebezium() && envelopes.isAmbiguous(plainKey, origin, headers)) {
+        // Either reading could delete another record than the delete before it did.
+        return Optional.empty();
+      }
+      RecordId id = idOfTombstone(plainKey, origin, headers);
       // A structured key gives no id unless it has the field.
       if (readsIdField && !agreement(origin).deletes(origin, id, plainKey instanceof Map)) {
         return Optional.empty();
       }
       change = new Mutation.Delete(id);
     } else if (options.format.isDebezium()) {
-      change = envelopes.change(plainKey, PlainValues.fields("the value", value), headers);
+      change = envelopes.change(plainKey, PlainValues.fields("the value", value), origin, headers);
     } else if (readsIdField) {
       change = byIdField(key, PlainValues.fields("the value", value), origin, headers);
     } else {
-      change = rows.change(plainKey, PlainValues.fields("the value", value), headers);
+      change = rows.change(plainKey, PlainValues.fields("the value", value), origin, headers);
     }
     change.check(schema);
     if (guessesIdsFromKeys && plainKey != null) {
@@ -254,16 +258,16 @@ public final class MessageDecoder {
     return Optional.of(change instanceof Mutation.Delete delete ? deletes.of(delete) : change);
   }
 
-  private RecordId idOfTombstone(@Nullable Object key, DebeziumHeaders headers) {
+  private RecordId idOfTombstone(@Nullable Object key, Message origin, DebeziumHeaders headers) {
     return ids.ofTombstone(
         options.format.isDebezium()
-            ? envelopes.keyOfTombstone(key, headers)
+            ? envelopes.keyOfTombstone(key, origin, headers)
             : rows.key(key, Map.of()));
   }
 
   private Mutation byIdField(
       @Nullable Object key, Map<?, ?> row, Message origin, DebeziumHeaders headers) {
-    Mutation change = rows.change(null, row, headers);
+    Mutation change = rows.change(null, row, origin, headers);
     if (!options.tombstonesGiven) {
       evidence.noteRow();
     }

@@ -12,12 +12,10 @@ import io.vicinal.formats.SchemaId.Part;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -48,8 +46,8 @@ final class MessageKeys {
   private final boolean textMayBeId;
   private final boolean decodesByForm;
 
-  /** Those with a key that is no string in Avro: others begin with their length by chance. */
-  private final Set<String> topicsOfText = new HashSet<>();
+  /** That a key was no string in Avro: the others then begin with their length by chance. */
+  private final TopicFact keysAreText;
 
   MessageKeys(
       FormatOptions options,
@@ -59,6 +57,7 @@ final class MessageKeys {
       Ambiguities ambiguities) {
     this.ambiguities = ambiguities;
     this.evidence = evidence;
+    this.keysAreText = new TopicFact(evidence, "keys are no strings in Avro");
     this.options = options;
     this.registry = registry;
     this.keyIsOnlySource = options.idField.isEmpty() && !options.format.isDebezium();
@@ -74,7 +73,7 @@ final class MessageKeys {
     if (key instanceof byte[] bytes
         && mayBeAvro(message)
         && row.containsValue(new String(bytes, StandardCharsets.UTF_8))) {
-      topicsOfText.add(message.topic());
+      keysAreText.establish(message);
     }
   }
 
@@ -99,7 +98,7 @@ final class MessageKeys {
   private boolean mayBeAvro(Message message) {
     return options.format == ValueFormat.AVRO
         && !options.keyFormatGiven
-        && !topicsOfText.contains(message.topic());
+        && !keysAreText.holds(message);
   }
 
   /** The plain value of a key of bytes, or of one that a converter has read. */
@@ -181,7 +180,7 @@ final class MessageKeys {
                 "%s begins with its length; expected %s if it is in Avro, or else %s",
                 Refusal.show(text(bytes)), advise(KeyFormat.AVRO), advise(KeyFormat.STRING)));
       } else {
-        topicsOfText.add(message.topic());
+        keysAreText.establish(message);
       }
     }
     return ofText(text(bytes), message);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class MongoEvents {
   private static final String ID = "_id";
   private static final String KEY_FIELD = "id";
+  private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?(E-?\\d+)?");
+  private static final Pattern STRING_OR_OBJECT = Pattern.compile("(?s)\".*\"|\\{\\s*\".*}");
 
   private final RecordIds ids;
   private final FieldMapping mapping;
@@ -32,8 +35,12 @@ final class MongoEvents {
 
   /** Whether a key has the form of theirs, and an id that no table's would be. */
   static boolean looksLikeKey(@Nullable Object key) {
-    return idIn(key) instanceof CharSequence text
-        && text.toString().matches("(?s)\".*\"|\\{\\s*\".*}");
+    return idIn(key) instanceof CharSequence text && STRING_OR_OBJECT.matcher(text).matches();
+  }
+
+  /** Whether a key has the form of theirs for a number, which a table's may have, too. */
+  static boolean mayBeNumericKey(@Nullable Object key) {
+    return idIn(key) instanceof CharSequence text && NUMBER.matcher(text).matches();
   }
 
   /** A key of theirs, with the plain {@code _id}; a compound one gives its parts. */
