@@ -214,7 +214,7 @@ public final class RemoteCollection implements VectorCollection {
     if (!wanted.uuid().equals(found.uuid())) {
       throw new VicinalException(
           ErrorCode.UNKNOWN_COLLECTION,
-          "Cannot find schema %d of '%s': the collection was replaced; ask the database for it again"
+          "Cannot find schema %d of '%s': the collection was replaced; open it again"
               .formatted(id, name));
     }
     boolean isSnapshot = SnapshotAddress.parse(name).isPresent();

@@ -233,7 +233,8 @@ class SchemaEvolutionTest {
     create("rest");
     String path = "/v1/collections/rest/schema";
     String again =
-        "{'schemaId': 0, 'changes': [{'op': 'drop', 'path': ['n']}, {'op': 'add', 'path': ['n'], 'type': 'int32'}]}";
+        "{'schemaId': 0, 'changes': [{'op': 'drop', 'path': ['n']}, {'op':"
+            + " 'add', 'path': ['n'], 'type': 'int32'}]}";
 
     assertThat(node.post(path, again).json().path("schemaId").asInt()).isOne();
     assertThat(node.post(path, again).body()).contains("CONDITION_FAILED", "schema 1, not 0");
@@ -312,7 +313,8 @@ class SchemaEvolutionTest {
         "/v1/collections",
         "{'name': '"
             + name
-            + "', 'shards': 2, 'vectors': {'v': {'dimension': 2, 'metric': 'dot'}}, 'attributes': {'a': 'string', 'b': 'string', 'n': 'int32'}}");
+            + "', 'shards': 2, 'vectors': {'v': {'dimension': 2, 'metric': 'dot'}},"
+            + " 'attributes': {'a': 'string', 'b': 'string', 'n': 'int32'}}");
     RemoteCollection collection = database.collection(name);
     collection.write(upsert(1));
     return collection;

@@ -25,7 +25,8 @@ import picocli.CommandLine.Parameters;
     name = "alter",
     description = {
       "Drops, renames, widens and adds columns in one step, in that order.",
-      "A PATH is a column, or a field of a struct as in author.name. Write a name that has a dot or a colon in double quotes."
+      "A PATH is a column, or a field of a struct as in author.name. Write a"
+          + " name that has a dot or a colon in double quotes."
     },
     mixinStandardHelpOptions = true,
     versionProvider = Vicinal.Version.class,

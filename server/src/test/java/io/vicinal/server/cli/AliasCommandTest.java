@@ -74,7 +74,8 @@ class AliasCommandTest {
     try (TestNode node = TestNode.start(data)) {
       at = " --node=" + node.node().restUri();
       run(
-          "collections create books --vector=v:1:dot --attribute=a.b:int32 --attribute=note:string --attribute=by:struct<name:string>");
+          "collections create books --vector=v:1:dot --attribute=a.b:int32"
+              + " --attribute=note:string --attribute=by:struct<name:string>");
       run("alias set live books");
 
       assertThat(outcome("collections alter live --drop=note").err()).contains("--yes");
@@ -82,7 +83,9 @@ class AliasCommandTest {
       assertThat(outcome("collections alter live --rename=note").err()).contains("PATH:NAME");
       assertThat(
               run(
-                  "collections alter live --yes --drop=note --rename=\"a.b\":year --rename=v:w --widen=year:int64 --widen=w:float64 --nullable=w --add=by.born:date --add-vector=cover:2:dot"))
+                  "collections alter live --yes --drop=note --rename=\"a.b\":year"
+                      + " --rename=v:w --widen=year:int64 --widen=w:float64 --nullable=w"
+                      + " --add=by.born:date --add-vector=cover:2:dot"))
           .containsPattern("year +int64")
           .contains("born", "float64", "cover")
           .doesNotContain("note");
