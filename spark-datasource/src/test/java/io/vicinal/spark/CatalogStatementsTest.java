@@ -81,16 +81,20 @@ final class CatalogStatementsTest {
 
   @Test
   void timeTravelWarnsIfItReadsAnOlderStateThanWasAskedFor() {
-    NumberedRows.create(spark, "rounded_down");
+    NumberedRows table = NumberedRows.create(spark, "rounded_down");
     spark.sql("CALL vec.system.create_snapshot('rounded_down', 'monday')");
 
-    for (String asOf :
-        List.of("VERSION AS OF 'monday'", "VERSION AS OF 999", "TIMESTAMP AS OF '2999-01-01'")) {
+    table.append(table.rows(0, 2, "1"));
+    long monday =
+        spark.rows("SELECT sequence_number FROM vec.rounded_down.snapshots").get(0).getLong(0);
+    String between = "VERSION AS OF " + (monday + 1);
+
+    for (String asOf : List.of("VERSION AS OF 'monday'", between, "TIMESTAMP AS OF '2999-01-01'")) {
       try (Warnings warnings = Warnings.of(VicinalTable.class)) {
         spark.sql("SELECT * FROM vec.rounded_down " + asOf);
         assertThat(warnings.messages().toString().contains("reads the older snapshot 'monday'"))
             .as(asOf)
-            .isEqualTo(!asOf.contains("monday"));
+            .isEqualTo(asOf.equals(between));
       }
     }
   }

@@ -234,8 +234,11 @@ public sealed class VicinalTable
     remote.awaitLatest();
     Snapshot chosen = address.choose(remote.snapshots());
     if (!List.of(
-            chosen.name(), chosen.createdAt().toString(), Long.toString(chosen.sequenceNumber()))
-        .contains(address.snapshot())) {
+                chosen.name(),
+                chosen.createdAt().toString(),
+                Long.toString(chosen.sequenceNumber()))
+            .contains(address.snapshot())
+        && chosen.sequenceNumber() != remote.statistics().sequenceNumber()) {
       logger.warn(
           "{} as of {} reads the older snapshot '{}' of {}, without the writes after it. Only"
               + " snapshots are kept: name one, or leave out AS OF for the present records",
