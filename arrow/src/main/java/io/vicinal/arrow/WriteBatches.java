@@ -139,7 +139,8 @@ public final class WriteBatches {
     return mutations.stream().allMatch(WriteBatches::isPlain) ? schema : conditional;
   }
 
-  private static boolean isPlain(Mutation mutation) {
+  /** Whether a change fits the columns of {@link #schema()}. */
+  public static boolean isPlain(Mutation mutation) {
     return !(mutation instanceof Mutation.Partial)
         && !(mutation instanceof Mutation.Delete delete && delete.version().isPresent())
         && mutation.condition().kind() == Kind.NONE;

@@ -85,7 +85,8 @@ public final class BatchWriter implements AutoCloseable {
 
   /**
    * As {@link #append(VectorSchemaRoot)}, for changes that fit the collection's schema and are not
-   * patches, merges or conditional: those go through {@link RemoteCollection#write}.
+   * patches, merges, conditional or deletes with a version: those go through {@link
+   * RemoteCollection#write}.
    */
   public CompletableFuture<WriteResult> append(List<Mutation> mutations) {
     try (VectorSchemaRoot batch = layout.encode(mutations, connection.allocator())) {

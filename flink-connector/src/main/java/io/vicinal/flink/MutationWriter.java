@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
+import io.vicinal.arrow.WriteBatches;
 import io.vicinal.client.MutationSize;
 import io.vicinal.flink.batch.Batching;
 import io.vicinal.flink.batch.DirectConverter;
@@ -188,7 +189,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
   }
 
   private void add(Mutation mutation) throws InterruptedException {
-    if (mutation instanceof Mutation.Partial && !patches) {
+    if (!patches && !WriteBatches.isPlain(mutation)) {
       changeToBatchesForPatches();
     }
     // A deletion or a patch takes the room of the vectors that it lacks.
@@ -210,7 +211,8 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
   }
 
   /**
-   * Once, at the first patch or merge: streams without any keep the batches that cost a node least.
+   * Once, at the first patch, merge or delete with a version: streams without any keep the batches
+   * that cost a node least.
    */
   private void changeToBatchesForPatches() throws InterruptedException {
     awaitAcknowledged();

@@ -84,6 +84,21 @@ final class VicinalSinkTest {
   }
 
   @Test
+  void aLateChangeDoesNotReviveWhatWasDeletedWithAVersion() throws Exception {
+    CollectionSchema schema =
+        KeyedChanges.SCHEMA.withVersionField("version").withTombstoneRetention(Duration.ofDays(1));
+    node.create(CollectionSpec.of("points", schema));
+    VicinalSinkBuilder<Long> sink =
+        KeyedChanges.sink(node.uri(), 2)
+            .setConverter(
+                n -> n == 3 ? Mutation.Delete.at(RecordId.of(1), 5) : KeyedChanges.change(n, 2));
+
+    KeyedChanges.job(6, 2, sink, n -> n).execute();
+
+    assertThat(KeyedChanges.versions(node)).isEqualTo(Map.of("0", 6L));
+  }
+
+  @Test
   void leavesLateVersionsWithoutEffectWhereAFieldDecides() throws Exception {
     node.create(CollectionSpec.of("points", KeyedChanges.SCHEMA.withVersionField("version")));
     VicinalSinkBuilder<Long> backwards =
