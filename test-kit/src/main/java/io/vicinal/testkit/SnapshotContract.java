@@ -119,10 +119,10 @@ interface SnapshotContract extends DatabaseUnderTest {
     Snapshot empty = points.createSnapshot("empty", Optional.empty());
     points.upsert(List.of(point(1, 0, 0)));
     Snapshot one = createdAfter(empty, "one", points);
-// A moment after the last write would read the present.
-points.upsert(List.of(point(2, 0, 0)));
+    // A moment after the last write would read the present.
+    points.upsert(List.of(point(2, 0, 0)));
 
-String before = "points@" + one.createdAt().minusMillis(1);
+    String before = "points@" + one.createdAt().minusMillis(1);
     String then = "points@" + one.createdAt();
     String tooEarly = "points@" + empty.createdAt().minusMillis(1);
 

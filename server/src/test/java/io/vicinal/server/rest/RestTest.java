@@ -170,12 +170,13 @@ class RestTest {
   void remembersADeleteWithAVersion() {
     node.post(
         "/v1/collections",
-        "{'name': 'gone', 'idType': 'int64', 'vectorFields': [{'name': 'v', 'dimension': 2, 'metric': 'dot'}],"
-            + " 'attributes': [{'name': 'at', 'type': 'timestamp'}], 'versionField': 'at',"
+        "{'name': 'gone', 'vectors': {'v': {'dimension': 2, 'metric': 'dot'}},"
+            + " 'attributes': {'at': 'timestamp'}, 'versionField': 'at',"
             + " 'properties': {'tombstone-retention': 'P1D'}}");
     String write = "/v1/collections/gone/records/write";
     String upsert =
-        "{'changes': [{'upsert': {'id': 1, 'vectors': {'v': [1, 1]}, 'attributes': {'at': '%s'}}}]}";
+        "{'changes': [{'upsert': {'id': 1, 'vectors': {'v': [1, 1]},"
+            + " 'attributes': {'at': '%s'}}}]}";
 
     node.post(write, "{'changes': [{'delete': 1, 'version': '2026-02-01T00:00:00Z'}]}");
 
