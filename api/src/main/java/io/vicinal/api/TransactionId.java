@@ -60,7 +60,8 @@ public record TransactionId(String writer, long number, Map<String, String> prop
               || !ScalarType.STRING.accepts(value)) {
             throw new VicinalException(
                 ErrorCode.INVALID_ARGUMENT,
-                "Cannot commit property '%s' of writer '%s'; expected a key that is not empty, and text as its value"
+                ("Cannot commit property '%s' of writer '%s'; expected a key that is"
+                        + " not empty, and text as its value")
                     .formatted(Printable.of(key), writer));
           }
         });

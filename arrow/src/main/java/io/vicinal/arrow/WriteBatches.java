@@ -271,7 +271,8 @@ public final class WriteBatches {
         .orElseThrow(
             () ->
                 invalid(
-                    "row %d of a batch is a delete with a version, and has none; expected a value in %s, or operation %d"
+                    ("row %d of a batch is a delete with a version, and has none;"
+                            + " expected a value in %s, or operation %d")
                         .formatted(
                             row,
                             collection

@@ -94,7 +94,8 @@ public record PresentAddress(String collection, String bound) {
       throw new VicinalException(
           ErrorCode.UNKNOWN_SNAPSHOT,
           ("Cannot read collection '%s' as of %s any more: it was written since, and no snapshot"
-                  + " has that state. To repeat a read beside writers, create a snapshot and name it")
+                  + " has that state. To repeat a read beside writers, create a"
+                  + " snapshot and name it")
               .formatted(collection, bound));
     }
   }

@@ -70,7 +70,8 @@ public final class TombstoneRules {
       throw refusal(
           id,
           version,
-          ("the collection remembers no deletes; give it a version field and the property '%s', such"
+          ("the collection remembers no deletes; give it a version field and the"
+                  + " property '%s', such"
                   + " as P7D, or delete without a version")
               .formatted(PROPERTY));
     }
