@@ -76,7 +76,7 @@ final class Connection implements AutoCloseable {
     this.schemaHeader = SchemaHeader.CURRENT;
   }
 
-  private Connection(Connection shared, SchemaKey schema) {
+  private Connection(Connection shared, String schemaHeader) {
     this.options = shared.options;
     this.allocator = shared.allocator;
     this.channel = shared.channel;
@@ -85,12 +85,17 @@ final class Connection implements AutoCloseable {
     this.silence = shared.silence;
     this.unknownActions = shared.unknownActions;
     this.closed = shared.closed;
-    this.schemaHeader = schema.toString();
+    this.schemaHeader = schemaHeader;
   }
 
   /** A view of this connection whose calls name a schema. */
   Connection inSchema(SchemaKey schema) {
-    return new Connection(this, schema);
+    return new Connection(this, schema.toString());
+  }
+
+  /** A view whose calls go by the present names, unless those of a schema have changed meaning. */
+  Connection byNamesOf(SchemaKey schema) {
+    return new Connection(this, SchemaHeader.NAMES + schema);
   }
 
   /**

@@ -114,7 +114,7 @@ public final class RemoteCollection implements VectorCollection {
   /** The connection for writes, which names this handle's schema. */
   private final Connection writing;
 
-  /** The connection for reads, which names the schema only if it is {@link Definition#isReadIn}. */
+  /** The connection for reads, which go by the present names unless {@link Definition#isReadIn}. */
   private final Connection reading;
 
   private final Definition definition;
@@ -148,7 +148,10 @@ public final class RemoteCollection implements VectorCollection {
       Connection connection, String name, Definition definition, @Nullable ReadDocument read) {
     this.connection = connection;
     this.writing = definition.key().map(connection::inSchema).orElse(connection);
-    this.reading = definition.isReadIn() ? writing : connection;
+    this.reading =
+        definition.isReadIn()
+            ? writing
+            : definition.key().map(connection::byNamesOf).orElse(connection);
     this.definition = definition;
     this.name = name;
     this.read = read;

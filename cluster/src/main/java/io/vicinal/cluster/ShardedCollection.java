@@ -37,6 +37,7 @@ import io.vicinal.api.internal.LastWrite;
 import io.vicinal.api.internal.MergedPage;
 import io.vicinal.api.internal.PresentAddress;
 import io.vicinal.api.internal.QueryEmbedder;
+import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.collection.CollectionLayout;
@@ -116,9 +117,7 @@ public final class ShardedCollection implements VectorCollection {
   ShardedCollection at(SnapshotAddress address) {
     Optional<PresentAddress> meant =
         first.follow(
-            layout ->
-                PresentAddress.meantBy(
-                    address, layout.snapshots()::latest, schemaId, this::lastWrite));
+            layout -> PresentAddress.meantBy(address, layout.snapshots()::latest, this::lastWrite));
     return meant.isPresent()
         ? new ShardedCollection(
             first, catchUp, schemaId, Optional.empty(), meant, options, embedder)
@@ -175,6 +174,14 @@ public final class ShardedCollection implements VectorCollection {
         present,
         options,
         embedder);
+  }
+
+  /** See {@link SchemaVersion#requireNamesOf}. The names of a snapshot never change. */
+  public void requireNamesOf(int earlierId) {
+    if (snapshot.isEmpty() && earlierId < schemaId) {
+      SchemaHistory schemas = first.newest().schemas();
+      schemas.version(schemaId).requireNamesOf(schemas.version(earlierId));
+    }
   }
 
   /** The UUID that the collection was created or restored with. Splits keep it. */

@@ -339,7 +339,7 @@ public final class EmbeddedCollection implements VectorCollection {
   /** The snapshot that an address means, or the present records if no write is later. */
   EmbeddedCollection at(SnapshotAddress address) {
     Optional<PresentAddress> meant =
-        PresentAddress.meantBy(address, engine.snapshots()::list, schemaId(), this::lastWrite);
+        PresentAddress.meantBy(address, engine.snapshots()::list, this::lastWrite);
     Optional<Snapshot> chosen = meant.isPresent() ? Optional.empty() : Optional.of(choose(address));
     return new EmbeddedCollection(this, entry, chosen, meant, schemaId());
   }

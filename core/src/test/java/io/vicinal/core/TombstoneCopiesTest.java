@@ -1,11 +1,13 @@
 package io.vicinal.core;
 
+import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
@@ -24,11 +26,14 @@ import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.engine.collection.CollectionEngine;
 import io.vicinal.core.engine.collection.EngineOptions;
 import io.vicinal.core.io.FaultyDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -77,6 +82,27 @@ class TombstoneCopiesTest {
 
       assertThat(back.write(BACKFILL).upserted()).isEqualTo(1);
     }
+  }
+
+  @Test
+  void aRestoreFindsAFlippedBitInThem() throws IOException {
+    points.createSnapshot("monday", Optional.empty());
+    try (Stream<Path> files = Files.walk(folder)) {
+      Path file =
+          files
+              .filter(each -> each.getFileName().toString().startsWith("deletes-0-"))
+              .findAny()
+              .orElseThrow();
+      byte[] bytes = Files.readAllBytes(file);
+      bytes[bytes.length / 2] ^= 1;
+      Files.write(file, bytes);
+    }
+
+    assertRefused(
+        ErrorCode.DAMAGED_FILE,
+        () -> database.restoreCollection("points@monday", "copy", Existing.KEPT),
+        "deletes-0-");
+    assertThat(database.collectionNames()).containsExactly("points");
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.vicinal.formats;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.Printable;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VicinalException;
 import io.vicinal.formats.Datum.Encoding;
@@ -16,12 +17,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Turns messages into changes that fit a collection. For one thread at a time; it keeps the schemas
  * that a registry gave, and needs no closing.
  */
 public final class MessageDecoder {
+  private static final Logger logger = LoggerFactory.getLogger(MessageDecoder.class);
+
   static final Message NOWHERE = new Message("", 0, 0, null, null);
 
   private final FormatOptions options;
@@ -64,6 +69,7 @@ public final class MessageDecoder {
       DecodingListener listener,
       KeyEvidence evidence,
       Optional<SchemaRegistry> registry) {
+    requireChoiceOfTombstones(options, schema);
     this.evidence = evidence;
     this.options = options;
     this.listener = listener;
@@ -84,6 +90,18 @@ public final class MessageDecoder {
         flat && !readsIdField && !options.keyFormatGiven && schema.key().columns().size() == 1;
     if (readsIdField && !options.tombstonesGiven) {
       evidence.useForTombstones();
+    }
+  }
+
+  /** A tombstone has no version, and compaction may have left nothing else of its delete. */
+  private static void requireChoiceOfTombstones(FormatOptions options, CollectionSchema schema) {
+    if (options.format.isDebezium()
+        && !options.tombstonesGiven
+        && schema.tombstoneRetention().isPresent()) {
+      throw FormatOptions.refused(
+          FormatOptions.TOMBSTONES,
+          "is missing, and the collection remembers deletes; expected 'ignore', so that a late"
+              + " delete spares a newer record, or 'delete' if the topic is compacted");
     }
   }
 
@@ -234,7 +252,10 @@ public final class MessageDecoder {
         return Optional.empty();
       }
       if (options.format.isDebezium() && envelopes.isAmbiguous(plainKey, origin, headers)) {
-        // Either reading could delete another record than the delete before it did.
+        logger.warn(
+            "{}: a tombstone is passed over, since its key may be MongoDB's or a table's."
+                + " The delete before it has named the record",
+            Printable.of(origin.toString()));
         return Optional.empty();
       }
       RecordId id = idOfTombstone(plainKey, origin, headers);

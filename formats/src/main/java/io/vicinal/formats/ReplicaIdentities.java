@@ -7,8 +7,8 @@ import java.util.Map;
  * by their row before; the insert of a key change never has one.
  *
  * <p>A table can be altered, and messages are read again after a failure. So the facts are commit
- * times: an update without a row before casts doubt only on later key changes. Events without a
- * time count in their order.
+ * times: an update without a row before casts doubt only on the key changes near it. Events without
+ * a time count in their order.
  */
 final class ReplicaIdentities {
   private static final String FULL = "updates have the row before since\n";
@@ -20,12 +20,12 @@ final class ReplicaIdentities {
     this.evidence = evidence;
   }
 
-  /** Stores a time only if the update contradicts what is known. */
+  /** Stores a time only if nothing is known, or the update contradicts it. */
   void noteUpdate(Map<?, ?> source, boolean hasBefore) {
     String table = table(source);
     long full = evidence.cachedCount(FULL + table);
     long partial = evidence.cachedCount(PARTIAL + table);
-    if (hasBefore != (full > partial)) {
+    if (full == partial || hasBefore != (full > partial)) {
       long last = Math.max(full, partial);
       long time = time(source, last + 1);
       if (time >= last) {
@@ -43,7 +43,7 @@ final class ReplicaIdentities {
       return false;
     }
     long partial = evidence.count(PARTIAL + table);
-    return partial < full || time < partial;
+    return partial < full ? partial == 0 || time >= full : time < partial;
   }
 
   private static long time(Map<?, ?> source, long otherwise) {

@@ -118,7 +118,11 @@ class JsonMessagesTest {
     CollectionSchema remembering = versioned.withTombstoneRetention(Duration.ofDays(1));
     MessageFormat flat = MessageFormat.of(Docs.options("rename.rev=big"));
     MessageDecoder events =
-        MessageFormat.of(Docs.options("format=debezium-json")).decoder(remembering);
+        MessageFormat.of(Docs.options("format=debezium-json", "tombstones=ignore"))
+            .decoder(remembering);
+    assertThatThrownBy(
+            () -> MessageFormat.of(Docs.options("format=debezium-json")).decoder(remembering))
+        .hasMessageContainingAll("tombstones", "compacted");
     Message flagged = json("7", "{'rev': 3, '__deleted': true}");
 
     assertThat(flat.decoder(remembering).decode(flagged)).isEqualTo(Mutation.Delete.at(ID, 3));

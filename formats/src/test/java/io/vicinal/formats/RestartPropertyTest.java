@@ -97,6 +97,10 @@ class RestartPropertyTest {
     assertThat(Stream.of(5, 15, 25).map(time -> outcome(decoder(format, shared), keyChange(time))))
         .map(each -> each.contains("null in 'words'"))
         .containsExactly(false, false, true);
+    outcome(decoder(format, shared), update(ROW, 30));
+    assertThat(Stream.of(25, 35).map(time -> outcome(decoder(format, shared), keyChange(time))))
+        .map(each -> each.contains("null in 'words'"))
+        .containsExactly(true, false);
   }
 
   private static Message update(String before, int time) {

@@ -68,6 +68,11 @@ final class ShardedBatches implements BatchDatabase {
     }
 
     @Override
+    public void requireNamesOf(int schemaId) {
+      sharded.requireNamesOf(schemaId);
+    }
+
+    @Override
     public BatchCollection atSchema(int id) {
       return new Batches((ShardedCollection) sharded.atSchema(id), cluster);
     }

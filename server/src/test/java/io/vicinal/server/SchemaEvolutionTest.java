@@ -121,6 +121,19 @@ class SchemaEvolutionTest {
   }
 
   @Test
+  void anOldHandleReadsNoColumnThatItsWritesWouldMiss() {
+    RemoteCollection old = create("reused");
+    old.write(upsert(1));
+    database.updateSchema("reused", SWAP);
+
+    assertRefused(ErrorCode.UNKNOWN_FIELD, () -> attributes(old), "'a'", "another column");
+    assertRefused(
+        ErrorCode.UNKNOWN_FIELD,
+        () -> old.count(Optional.of(FilterParser.parse("a = 'A'"))),
+        "another column");
+  }
+
+  @Test
   void aWriteToAReplacedCollectionGoesByName() {
     create("replaced");
     RemoteCollection old = database.updateSchema("replaced", SWAP);

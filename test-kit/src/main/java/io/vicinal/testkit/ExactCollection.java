@@ -429,7 +429,7 @@ public final class ExactCollection implements VectorCollection {
   synchronized ExactCollection at(SnapshotAddress wanted) {
     LastWrite last = new LastWrite(Timestamps.micros(lastWrite), sequence, false);
     Optional<PresentAddress> present =
-        PresentAddress.meantBy(wanted, this::snapshots, schemaId(), () -> Optional.of(last));
+        PresentAddress.meantBy(wanted, this::snapshots, () -> Optional.of(last));
     if (present.isPresent()) {
       ExactCollection copy = new ExactCollection(spec, schemas, openScans);
       copy.records.putAll(records);

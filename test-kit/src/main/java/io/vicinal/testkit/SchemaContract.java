@@ -109,6 +109,18 @@ interface SchemaContract extends DatabaseUnderTest {
   }
 
   @Test
+  default void aSequenceNumberFromBeforeADropReadsTheSnapshotWithTheColumn() {
+    VectorCollection before = points();
+    before.upsert(List.of(point(1, 1, 0)));
+    long sequenceNumber = before.createSnapshot("monday", Optional.empty()).sequenceNumber();
+
+    alter(new Drop("number"));
+
+    assertThat(where(database().collection("points@" + sequenceNumber), "number > 0"))
+        .isEqualTo(ids(1));
+  }
+
+  @Test
   default void refusesALossyChangeAndMakesNoneOfItsCall() {
     create("points", POINTS.withVersionField("number"));
     Map.of(

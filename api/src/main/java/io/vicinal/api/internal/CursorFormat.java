@@ -109,8 +109,8 @@ public final class CursorFormat {
     long found = bytes.getLong();
     if (found != incarnation && found != ANY_INCARNATION && incarnation != ANY_INCARNATION) {
       throw refused(
-          ("has expired: collection '%s' was replaced since, a column of orderBy was changed, or another"
-                  + " snapshot is read; start again without a cursor")
+          ("has expired: collection '%s' was replaced since, a column of orderBy was changed,"
+                  + " or another snapshot is read; start again without a cursor")
               .formatted(collection));
     }
     byte[] position = new byte[bytes.remaining()];

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 
 /**
  * Names the present records of a collection for as long as it has no write after a bound: {@code
- * books@present:2026-12-01T00:00:00Z}. Such an address never falls back to a snapshot, so all tasks
- * of a job read the same state or fail.
+ * books@present:2026-12-01T00:00:00Z}. Such an address never falls back to a snapshot, so no task
+ * of a job reads an older state than another.
  *
  * @param bound a moment or a sequence number, as in a {@link SnapshotAddress}
  */
@@ -34,17 +34,15 @@ public record PresentAddress(String collection, String bound) {
 
   /**
    * The present, if an address means it. A snapshot with the same records is preferred, since later
-   * writes do not end it.
+   * writes do not end it, and it has the columns that were dropped since.
    *
    * @param snapshots those that can be read
-   * @param schemaId the collection's present one
    * @param last empty while some nodes log no times
    * @throws VicinalException as {@link #require} does, if the address is one of the present already
    */
   public static Optional<PresentAddress> meantBy(
       SnapshotAddress address,
       Supplier<List<Snapshot>> snapshots,
-      int schemaId,
       Supplier<Optional<LastWrite>> last) {
     boolean isResolved = address.snapshot().startsWith(PREFIX);
     PresentAddress present =
@@ -62,14 +60,12 @@ public record PresentAddress(String collection, String bound) {
         ? Optional.empty()
         : last.get()
             .filter(present::includes)
-            .filter(
-                write -> kept.stream().noneMatch(each -> present.prefers(each, write, schemaId)))
+            .filter(write -> kept.stream().noneMatch(each -> present.prefers(each, write)))
             .map(write -> present);
   }
 
-  private boolean prefers(Snapshot snapshot, LastWrite last, int schemaId) {
-    boolean isCurrent =
-        snapshot.sequenceNumber() == last.sequenceNumber() && snapshot.schemaId() == schemaId;
+  private boolean prefers(Snapshot snapshot, LastWrite last) {
+    boolean isCurrent = snapshot.sequenceNumber() == last.sequenceNumber();
     Optional<Instant> moment = moment();
     if (moment.isEmpty()) {
       // A larger number is from before a restore, and the bound may be so too.

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * When a replica saw each writer commit last, in nanoseconds of the monotonic clock. The log has no
- * times, so earlier commits count from the first observation. One thread observes; any may ask.
+ * When a replica saw each writer commit last, in nanoseconds of the monotonic clock. Earlier
+ * commits count from the first observation. One thread observes; any may ask.
  */
 final class CommitTimes {
   private record Seen(long number, long at) {}

@@ -8,9 +8,10 @@ import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.manifest.Manifest.ManifestSegment;
 import io.vicinal.core.segment.SegmentCopies;
 import io.vicinal.core.segment.SegmentDescriptor;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /** Verifies the copy of a state before anything depends on it. Thread safe. */
@@ -32,13 +33,13 @@ public final class StateVerifier {
         .transactions()
         .pieces()
         .forEach(piece -> piece.checksum().verifyFramed(state, piece.file()));
-    Set<ManifestSegment> segments = new LinkedHashSet<>(newest.segments());
+    List<Manifest> manifests = new ArrayList<>(List.of(newest));
     for (String file : state.list()) {
       if (SavedSnapshot.isName(file)) {
-        segments.addAll(SavedSnapshot.read(state, file).manifest().segments());
+        manifests.add(SavedSnapshot.read(state, file).manifest());
       }
     }
-    verifySegments(state, segments);
+    verifyRecords(state, manifests);
   }
 
   /**
@@ -57,8 +58,15 @@ public final class StateVerifier {
     }
   }
 
-  /** Reads every file of some segments, and their deletion files. */
-  public static void verifySegments(StorageDirectory state, Collection<ManifestSegment> segments) {
+  /**
+   * Reads every file of the segments of some manifests, their deletion files and their tombstones.
+   */
+  public static void verifyRecords(StorageDirectory state, List<Manifest> manifests) {
+    Set<ManifestSegment> segments = new LinkedHashSet<>();
+    for (Manifest manifest : manifests) {
+      segments.addAll(manifest.segments());
+      manifest.tombstones().ifPresent(each -> each.checksum().verifyFramed(state, each.file()));
+    }
     Set<Long> verified = new HashSet<>();
     for (ManifestSegment segment : segments) {
       StorageDirectory home = state.subdirectory(SegmentDescriptor.directory(segment.id()));

@@ -19,6 +19,8 @@ import java.util.Optional;
 public final class Tombstones {
   public static final Tombstones NONE = new Tombstones(List.of());
 
+  private static final long HEAP_BYTES_EACH = 150;
+
   /**
    * Keeps writes up to a version from inserting a record.
    *
@@ -89,6 +91,11 @@ public final class Tombstones {
     runs.forEach(run -> all.putAll(run.byId()));
     all.values().removeIf(each -> each.expiresAt() <= now);
     return all;
+  }
+
+  /** About the heap that they take. */
+  public long heapBytes() {
+    return HEAP_BYTES_EACH * size();
   }
 
   /** How many are in memory, expired or not. */

@@ -33,6 +33,11 @@ record GuardedBatches(BatchCollection inner, Caller caller) implements BatchColl
   }
 
   @Override
+  public void requireNamesOf(int schemaId) {
+    inner.requireNamesOf(schemaId);
+  }
+
+  @Override
   public BatchCollection atSchema(int id) {
     return new GuardedBatches(inner.atSchema(id), caller);
   }

@@ -513,7 +513,10 @@ final class VicinalFlightProducer implements FlightProducer {
 
   private BatchDatabase batches(CallContext context, String action) {
     BatchDatabase allowed = access.open(CallOrigin.request(context, action));
-    return CallOrigin.schema(context).map(allowed::inSchema).orElse(allowed);
+    return CallOrigin.schema(context)
+        .map(allowed::inSchema)
+        .or(() -> CallOrigin.names(context).map(allowed::byNamesOf))
+        .orElse(allowed);
   }
 
   private RunningCalls.Call begin(CallContext context, FlightMethod method) {

@@ -40,6 +40,11 @@ final class MeasuredBatches implements BatchCollection {
   }
 
   @Override
+  public void requireNamesOf(int schemaId) {
+    inner.requireNamesOf(schemaId);
+  }
+
+  @Override
   public BatchCollection atSchema(int id) {
     return new MeasuredBatches(inner.atSchema(id), metrics);
   }

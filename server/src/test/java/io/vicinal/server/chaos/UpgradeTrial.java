@@ -3,6 +3,12 @@ package io.vicinal.server.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.vicinal.api.RecordCursor;
+import io.vicinal.api.ScanRequest;
+import io.vicinal.api.SchemaChange;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorDatabase;
+import io.vicinal.api.VectorRecord;
 import io.vicinal.cluster.raft.entry.EntryHeader;
 import io.vicinal.protocol.cluster.ClusterDocument;
 import io.vicinal.protocol.json.Json;
@@ -14,7 +20,9 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -92,8 +100,43 @@ final class UpgradeTrial {
       }
       cluster.awaitReady();
       new Remains(clients).check(cluster.members());
+      dropColumn(cluster.members());
     }
     assertThat(problems.stream().distinct()).as("what clients were told").isEmpty();
+  }
+
+  /** What the older build wrote can lose a column, on every node. */
+  private static void dropColumn(List<Member> members) {
+    String name = Clients.COLLECTION.name();
+    String column = Clients.COLLECTION.schema().attributes().get(0).name();
+    List<VectorRecord> expected;
+    try (VectorDatabase database = members.get(0).connectPatiently()) {
+      expected =
+          records(database.collection(name)).stream()
+              .map(record -> record.withAttributes(Map.of()))
+              .toList();
+      VectorCollection altered =
+          database.updateSchema(name, List.of(new SchemaChange.Drop(column)));
+      altered.upsert(expected.subList(0, expected.size() / 2));
+      altered.flush();
+    }
+    for (Member member : members) {
+      try (VectorDatabase database = member.connectPatiently()) {
+        assertThat(records(database.collection(name)))
+            .as("records of " + member)
+            .isNotEmpty()
+            .containsExactlyInAnyOrderElementsOf(expected);
+      }
+    }
+  }
+
+  private static List<VectorRecord> records(VectorCollection collection) {
+    collection.awaitLatest();
+    List<VectorRecord> records = new ArrayList<>();
+    try (RecordCursor cursor = collection.scan(ScanRequest.ALL)) {
+      cursor.forEachRemaining(records::add);
+    }
+    return records;
   }
 
   private void replace(ProcessMember member, String build, Cluster cluster, Clients clients)

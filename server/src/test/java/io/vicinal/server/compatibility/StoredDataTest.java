@@ -8,20 +8,26 @@ import io.vicinal.api.CommitMode;
 import io.vicinal.api.PartOwner;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.ScanRequest;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.Staging;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.core.DatabaseOptions;
+import io.vicinal.core.EmbeddedCollection;
 import io.vicinal.core.EmbeddedDatabase;
 import io.vicinal.testkit.Release;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +61,18 @@ class StoredDataTest {
       }
       node.assertRespondsAsTheRelease();
       books = change(node, "books", node.recorded("books"));
+      node.post(
+          "/v1/collections/books/schema",
+          """
+      {"changes": [{"op": "drop", "path": ["one_string"]},
+                   {"op": "rename", "path": ["added"], "name": "one_string"}]}""");
+      for (JsonNode book : books.values()) {
+        ObjectNode attributes = (ObjectNode) book.get("attributes");
+        attributes.remove("one_string");
+        Optional.ofNullable(attributes.remove("added"))
+            .ifPresent(value -> attributes.set("one_string", value));
+      }
+      assertThat(node.scan("books")).isEqualTo(books);
     }
 
     try (ReleasedNode restarted = ReleasedNode.start(folder)) {
@@ -135,7 +153,32 @@ class StoredDataTest {
     }
     try (EmbeddedDatabase reopened = EmbeddedDatabase.open(embedded, DatabaseOptions.DEFAULT)) {
       assertThat(records(reopened.collection("books"))).isEqualTo(books);
+      assertDropsAColumnAndMerges(reopened, books);
     }
+    try (Stream<Path> files = Files.walk(embedded)) {
+      assertThat(files.filter(file -> file.endsWith("segment.json")))
+          .as("the segment that was sealed, and one that was merged")
+          .map(Files::readString)
+          .filteredOn(text -> text.contains("\"schemaId\" : 1"))
+          .hasSizeGreaterThan(1);
+    }
+  }
+
+  /** Each segment loses enough rows to be rewritten, and keeps some. */
+  private static void assertDropsAColumnAndMerges(
+      EmbeddedDatabase database, List<VectorRecord> books) {
+    database.collection("books").flush();
+    database.updateSchema("books", List.of(new SchemaChange.Drop("one_string")));
+    EmbeddedCollection altered = database.collection("books");
+    Set<String> fields = Set.copyOf(altered.schema().fieldNames());
+    List<VectorRecord> expected = books.stream().map(book -> book.only(fields)).toList();
+
+    altered.upsert(
+        IntStream.range(0, books.size()).filter(i -> i % 2 == 0).mapToObj(expected::get).toList());
+    altered.flush();
+    altered.compact();
+
+    assertThat(records(altered)).isEqualTo(expected).isNotEqualTo(books);
   }
 
   /** Deletes, inserts and patches a record, seals, and returns the records that are left. */

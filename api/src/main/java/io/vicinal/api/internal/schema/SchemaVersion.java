@@ -2,6 +2,7 @@ package io.vicinal.api.internal.schema;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.TableLayout;
@@ -101,6 +102,23 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
   /** Whether it has the columns of an earlier version unchanged, and perhaps new ones. */
   public boolean continues(SchemaVersion earlier) {
     return schema.continues(earlier.schema) && ids.continues(earlier.ids);
+  }
+
+  /**
+   * Refuses a reader who knows an earlier version, if one of its names is another column's in this.
+   *
+   * @throws VicinalException {@link ErrorCode#UNKNOWN_FIELD}
+   */
+  public void requireNamesOf(SchemaVersion earlier) {
+    for (List<String> path : ColumnIds.paths(earlier.schema)) {
+      Integer id = ids.byPath().get(path);
+      if (id != null && id != earlier.ids.of(path)) {
+        throw new VicinalException(
+            ErrorCode.UNKNOWN_FIELD,
+            "Cannot read column '%s': another column has its name now; open the collection again"
+                .formatted(String.join(".", path)));
+      }
+    }
   }
 
   /** Whether it equals another; see {@link CollectionSchema#isIdenticalTo}. */

@@ -88,7 +88,8 @@ public final class WriteAdmission {
   private void refuseNewRows(EntryBatch batch, VicinalException refusal) {
     ChangeColumn changes = ChangeColumn.of(batch.changes());
     boolean addsRows =
-        IntStream.range(0, batch.changes().getRowCount()).anyMatch(row -> !changes.isDelete(row));
+        IntStream.range(0, batch.changes().getRowCount())
+            .anyMatch(row -> !changes.isDelete(row) || changes.isVersionedDelete(row));
     if (addsRows
         && batch.transaction().filter(state.transactions().writers()::haveCommitted).isEmpty()) {
       throw refusal;

@@ -9,6 +9,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.engine.growing.GrowingSegment;
 import io.vicinal.core.engine.view.SegmentView;
+import io.vicinal.core.manifest.Tombstones;
 import io.vicinal.core.memory.Demand;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
@@ -62,10 +63,10 @@ public final class MemoryAccount {
     return demand;
   }
 
-  /** Tells the budget of the segments of a new view. */
-  public void count(List<SegmentView> segments) {
+  /** Tells the budget of the segments of a new view, and of the tombstones beside them. */
+  public void count(List<SegmentView> segments, Tombstones tombstones) {
     long bytes = 0;
-    Demand total = Demand.NONE;
+    Demand total = new Demand(tombstones.heapBytes(), 0);
     for (SegmentView view : segments) {
       if (view.segment() instanceof SealedSegment sealed) {
         total = total.plus(sealed.demand(view.liveRows()));
@@ -89,7 +90,7 @@ public final class MemoryAccount {
     long limit = budget.limit(MemoryPart.SEALED);
     if (all.floor() > limit) {
       return refusal(
-          "the checksums and norms of segments take " + share(all.floor(), limit),
+          "tombstones and the checksums and norms of segments take " + share(all.floor(), limit),
           "delete records or drop a collection, or " + budget.moreMemory());
     }
     List<VectorField> fields = inMemory;
@@ -127,7 +128,7 @@ public final class MemoryAccount {
 
   /** Gives back all that it has counted. */
   public void close() {
-    count(List.of());
+    count(List.of(), Tombstones.NONE);
     growing.close();
   }
 }

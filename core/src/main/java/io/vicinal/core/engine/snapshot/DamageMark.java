@@ -6,6 +6,7 @@ import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.manifest.Manifest;
 import io.vicinal.core.manifest.StateVerifier;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +43,7 @@ public final class DamageMark {
    */
   public static void verify(StorageDirectory directory, Manifest manifest) {
     if (directory.exists(FILE)) {
-      StateVerifier.verifySegments(directory, manifest.segments());
+      StateVerifier.verifyRecords(directory, List.of(manifest));
       directory.delete(FILE);
     }
   }

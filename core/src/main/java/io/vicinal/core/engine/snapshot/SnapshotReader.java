@@ -180,7 +180,7 @@ public final class SnapshotReader {
             new StateCopier(directory, manifests).copySnapshot(target, chosen, others);
             // Others are about to depend on these files alone; and some may have been deleted while
             // they were copied.
-            StateVerifier.verifySegments(target, chosen.manifest().segments());
+            StateVerifier.verifyRecords(target, List.of(chosen.manifest()));
           } catch (DamagedFileException e) {
             // The copy is about to go. If the original is damaged, the error must name that.
             verify(snapshot);

@@ -101,7 +101,7 @@ public final class EngineState {
             saved.position(), saved.transactions(), growing.schema(), segments, memory::release);
     indexer.follow(growing.indexes());
     this.account = new MemoryAccount(budget, schemas.history().current().schema());
-    account.count(segments);
+    account.count(segments, tombstones);
   }
 
   /**
@@ -169,7 +169,7 @@ public final class EngineState {
   public synchronized void followStorage() {
     if (ending == null) {
       watch(view.segments());
-      account.count(view.segments());
+      account.count(view.segments(), tombstones);
     }
   }
 
@@ -421,7 +421,7 @@ public final class EngineState {
     view = EngineView.of(position, transactions, growing.schema(), segments, memory::release);
     growingBytes = growing().mapToLong(GrowingSegment::bytes).sum();
     indexer.follow(growing().flatMap(segment -> segment.indexes().stream()).toList());
-    account.count(segments);
+    account.count(segments, tombstones);
     before.close();
   }
 

@@ -83,8 +83,15 @@ public final class CallOrigin implements FlightServerMiddleware {
   /** The schema that the caller names; none for the present one. */
   public static Optional<SchemaKey> schema(CallContext context) {
     return Optional.ofNullable(context.getMiddleware(KEY).schema)
-        .filter(text -> !text.equals(SchemaHeader.CURRENT))
+        .filter(text -> !text.equals(SchemaHeader.CURRENT) && !text.startsWith(SchemaHeader.NAMES))
         .map(SchemaKey::parse);
+  }
+
+  /** The schema whose names the caller uses in the present one; see {@link SchemaHeader#NAMES}. */
+  public static Optional<SchemaKey> names(CallContext context) {
+    return Optional.ofNullable(context.getMiddleware(KEY).schema)
+        .filter(text -> text.startsWith(SchemaHeader.NAMES))
+        .map(text -> SchemaKey.parse(text.substring(SchemaHeader.NAMES.length())));
   }
 
   /** How the caller wants to see the records of a collection. */

@@ -53,6 +53,14 @@ public interface BatchCollection {
     return new RecordBatchCollection(collection().atSchema(id));
   }
 
+  /**
+   * Refuses a reader that knows an earlier schema, one of whose names means another column now. Its
+   * writes would reach the former one.
+   *
+   * @throws VicinalException {@link ErrorCode#UNKNOWN_FIELD}
+   */
+  default void requireNamesOf(int schemaId) {}
+
   /** The identity of this handle's schema; none where there is no {@link #uuid}. */
   default Optional<SchemaKey> schemaKey() {
     return uuid().map(uuid -> new SchemaKey(uuid, collection().schemaId()));

@@ -26,7 +26,20 @@ public interface BatchDatabase {
 
   /** This database, where {@link #collection} and {@link #records} are in a caller's schema. */
   default BatchDatabase inSchema(SchemaKey key) {
-    return new NamedSchemaDatabase(this, key);
+    return new NamedSchemaDatabase(this, key, BatchCollection::atSchema);
+  }
+
+  /**
+   * This database, where a caller's collection must pass {@link BatchCollection#requireNamesOf}.
+   */
+  default BatchDatabase byNamesOf(SchemaKey key) {
+    return new NamedSchemaDatabase(
+        this,
+        key,
+        (found, id) -> {
+          found.requireNamesOf(id);
+          return found;
+        });
   }
 
   /** A name, or the address of a snapshot, with the collection in the place of an alias. */

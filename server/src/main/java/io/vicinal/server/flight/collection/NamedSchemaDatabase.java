@@ -4,12 +4,17 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.server.flight.call.CallPermit;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /**
  * Opens collections in the schema that a call names. A collection with another UUID has taken the
  * name since the caller learned that schema, and is opened in its present one.
+ *
+ * @param view makes of a collection and the id of that schema what the caller gets
  */
-record NamedSchemaDatabase(BatchDatabase inner, SchemaKey key) implements BatchDatabase {
+record NamedSchemaDatabase(
+    BatchDatabase inner, SchemaKey key, BiFunction<BatchCollection, Integer, BatchCollection> view)
+    implements BatchDatabase {
   @Override
   public VectorDatabase database() {
     return inner.database();
@@ -18,7 +23,7 @@ record NamedSchemaDatabase(BatchDatabase inner, SchemaKey key) implements BatchD
   @Override
   public BatchCollection collection(String name) {
     BatchCollection found = inner.collection(name);
-    return found.uuid().equals(Optional.of(key.uuid())) ? found.atSchema(key.id()) : found;
+    return found.uuid().equals(Optional.of(key.uuid())) ? view.apply(found, key.id()) : found;
   }
 
   @Override
