@@ -11,6 +11,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.TraceContext;
 import io.vicinal.arrow.ArrowMemory;
 import io.vicinal.client.RemoteErrors.Effect;
+import io.vicinal.protocol.collection.ReadColumns;
 import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.protocol.transport.LayoutHeader;
 import io.vicinal.protocol.transport.RateLimitHeaders;
@@ -93,9 +94,9 @@ final class Connection implements AutoCloseable {
     return new Connection(this, schema.toString());
   }
 
-  /** A view whose calls go by the present names, unless those of a schema have changed meaning. */
-  Connection byNamesOf(SchemaKey schema) {
-    return new Connection(this, SchemaHeader.NAMES + schema);
+  /** A view whose calls go by the present names, unless some have changed their meaning. */
+  Connection byNamesOf(ReadColumns columns) {
+    return new Connection(this, SchemaHeader.NAMES + columns);
   }
 
   /**

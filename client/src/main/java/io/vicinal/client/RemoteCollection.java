@@ -68,6 +68,7 @@ import io.vicinal.protocol.collection.CollectionUuid;
 import io.vicinal.protocol.collection.CompactionDocument;
 import io.vicinal.protocol.collection.FederationMemberDocument;
 import io.vicinal.protocol.collection.NewAttributes;
+import io.vicinal.protocol.collection.ReadColumns;
 import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.records.DeleteDocument;
@@ -148,10 +149,7 @@ public final class RemoteCollection implements VectorCollection {
       Connection connection, String name, Definition definition, @Nullable ReadDocument read) {
     this.connection = connection;
     this.writing = definition.key().map(connection::inSchema).orElse(connection);
-    this.reading =
-        definition.isReadIn()
-            ? writing
-            : definition.key().map(connection::byNamesOf).orElse(connection);
+    this.reading = definition.isReadIn() ? writing : connection;
     this.definition = definition;
     this.name = name;
     this.read = read;
@@ -223,6 +221,18 @@ public final class RemoteCollection implements VectorCollection {
     boolean isSnapshot = SnapshotAddress.parse(name).isPresent();
     Definition known = Definition.of(found.with(wanted), isSnapshot);
     return new RemoteCollection(connection, name, known, read);
+  }
+
+  /**
+   * The connection for reading records, which the caller may write back to the columns it knows.
+   */
+  private Connection returning(Projection projection) {
+    return definition
+        .key()
+        .filter(key -> !definition.isReadIn())
+        .map(
+            key -> reading.byNamesOf(ReadColumns.of(key, schema(), projection.allFields(schema()))))
+        .orElse(reading);
   }
 
   private CollectionDefinition definition(Connection via) {
@@ -301,7 +311,7 @@ public final class RemoteCollection implements VectorCollection {
         Effect.NONE,
         () -> {
           List<VectorRecord> records = new ArrayList<>();
-          try (BatchStream batches = BatchStream.open(reading, ticket, layout)) {
+          try (BatchStream batches = BatchStream.open(returning(projection), ticket, layout)) {
             while (batches.loadNext()) {
               for (int row = 0; row < batches.root().getRowCount(); row++) {
                 records.add(layout.read(batches.root(), row));
@@ -315,7 +325,7 @@ public final class RemoteCollection implements VectorCollection {
   @Override
   public SearchResult search(SearchRequest request) {
     request.check(schema());
-    return new SearchCall(reading, name(), schema(), request, read).run();
+    return new SearchCall(returning(request.projection()), name(), schema(), request, read).run();
   }
 
   /**
@@ -337,7 +347,8 @@ public final class RemoteCollection implements VectorCollection {
     }
     queries.forEach(query -> request.withQuery(query.vector()).check(schema()));
     SearchRequest first = request.withQuery(queries.get(0).vector());
-    return new SearchCall(reading, name(), schema(), first, read).runEach(queries);
+    return new SearchCall(returning(request.projection()), name(), schema(), first, read)
+        .runEach(queries);
   }
 
   @Override
@@ -350,7 +361,7 @@ public final class RemoteCollection implements VectorCollection {
         Effect.NONE,
         () -> {
           List<FusedNeighbor> neighbors = new ArrayList<>();
-          try (BatchStream batches = BatchStream.open(reading, ticket)) {
+          try (BatchStream batches = BatchStream.open(returning(request.projection()), ticket)) {
             layout.requireColumns(batches.schema());
             while (batches.loadNext()) {
               for (int row = 0; row < batches.root().getRowCount(); row++) {
@@ -380,7 +391,9 @@ public final class RemoteCollection implements VectorCollection {
   public RecordCursor scan(ScanRequest request) {
     RecordBatches layout = RecordBatches.of(schema(), request.projection());
     TicketDocument ticket = TicketDocument.of(ScanDocument.of(name(), request).reading(read));
-    return new BatchCursor(BatchStream.open(reading, Json.writeString(ticket), layout), layout);
+    return new BatchCursor(
+        BatchStream.open(returning(request.projection()), Json.writeString(ticket), layout),
+        layout);
   }
 
   /** {@inheritDoc} A node of release 0.1.0 sends all matches for each page. */
@@ -389,7 +402,7 @@ public final class RemoteCollection implements VectorCollection {
     RecordBatches layout = RecordBatches.of(schema(), request.projection());
     String ticket = Json.writeString(TicketDocument.of(PageDocument.of(name(), request, read)));
     try {
-      BatchStream batches = BatchStream.open(reading, ticket, layout);
+      BatchStream batches = BatchStream.open(returning(request.projection()), ticket, layout);
       String next = batches.schema().getCustomMetadata().get(PageDocument.NEXT);
       return new ForwardingPage(new BatchCursor(batches, layout), () -> Optional.ofNullable(next));
     } catch (VicinalException e) {

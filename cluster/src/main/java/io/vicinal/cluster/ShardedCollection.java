@@ -54,6 +54,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
@@ -177,10 +178,10 @@ public final class ShardedCollection implements VectorCollection {
   }
 
   /** See {@link SchemaVersion#requireNamesOf}. The names of a snapshot never change. */
-  public void requireNamesOf(int earlierId) {
+  public void requireNamesOf(int earlierId, IntPredicate isRead) {
     if (snapshot.isEmpty() && earlierId < schemaId) {
       SchemaHistory schemas = first.newest().schemas();
-      schemas.version(schemaId).requireNamesOf(schemas.version(earlierId));
+      schemas.version(schemaId).requireNamesOf(schemas.version(earlierId), isRead);
     }
   }
 

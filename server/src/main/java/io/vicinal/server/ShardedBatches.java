@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.IntPredicate;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
@@ -68,8 +69,8 @@ final class ShardedBatches implements BatchDatabase {
     }
 
     @Override
-    public void requireNamesOf(int schemaId) {
-      sharded.requireNamesOf(schemaId);
+    public void requireNamesOf(int schemaId, IntPredicate isRead) {
+      sharded.requireNamesOf(schemaId, isRead);
     }
 
     @Override

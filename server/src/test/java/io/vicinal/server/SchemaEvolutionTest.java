@@ -127,10 +127,7 @@ class SchemaEvolutionTest {
     database.updateSchema("reused", SWAP);
 
     assertRefused(ErrorCode.UNKNOWN_FIELD, () -> attributes(old), "'a'", "another column");
-    assertRefused(
-        ErrorCode.UNKNOWN_FIELD,
-        () -> old.count(Optional.of(FilterParser.parse("a = 'A'"))),
-        "another column");
+    assertThat(old.get(ONE, Projection.of("n"))).hasSize(1);
   }
 
   @Test

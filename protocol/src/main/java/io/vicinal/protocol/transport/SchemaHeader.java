@@ -1,5 +1,6 @@
 package io.vicinal.protocol.transport;
 
+import io.vicinal.protocol.collection.ReadColumns;
 import io.vicinal.protocol.collection.SchemaKey;
 
 /**
@@ -9,8 +10,8 @@ import io.vicinal.protocol.collection.SchemaKey;
  */
 public final class SchemaHeader {
   /**
-   * The name of the header. Its value is {@value #CURRENT}, or the text of a {@link SchemaKey},
-   * perhaps after {@value #NAMES}.
+   * The name of the header. Its value is {@value #CURRENT}, the text of a {@link SchemaKey}, or
+   * begins with {@value #NAMES}.
    */
   public static final String NAME = "x-vicinal-schema";
 
@@ -18,7 +19,8 @@ public final class SchemaHeader {
   public static final String CURRENT = "current";
 
   /**
-   * Begins the value for the current schema, if none of the key's names means another column in it.
+   * Before {@link ReadColumns}: as {@value #CURRENT}, unless one of their names is another's by
+   * now.
    */
   public static final String NAMES = "names:";
 

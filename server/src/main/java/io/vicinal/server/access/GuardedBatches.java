@@ -17,6 +17,7 @@ import io.vicinal.server.flight.scan.BatchSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.IntPredicate;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
@@ -33,8 +34,8 @@ record GuardedBatches(BatchCollection inner, Caller caller) implements BatchColl
   }
 
   @Override
-  public void requireNamesOf(int schemaId) {
-    inner.requireNamesOf(schemaId);
+  public void requireNamesOf(int schemaId, IntPredicate isRead) {
+    inner.requireNamesOf(schemaId, isRead);
   }
 
   @Override

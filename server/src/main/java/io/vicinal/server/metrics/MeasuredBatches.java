@@ -15,6 +15,7 @@ import io.vicinal.server.flight.scan.BatchSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -40,8 +41,8 @@ final class MeasuredBatches implements BatchCollection {
   }
 
   @Override
-  public void requireNamesOf(int schemaId) {
-    inner.requireNamesOf(schemaId);
+  public void requireNamesOf(int schemaId, IntPredicate isRead) {
+    inner.requireNamesOf(schemaId, isRead);
   }
 
   @Override

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntPredicate;
 
 /**
  * Holds one schema of a collection with the ids of its columns. Data names the version that it was
@@ -107,15 +108,18 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
   /**
    * Refuses a reader who knows an earlier version, if one of its names is another column's in this.
    *
+   * @param isRead which columns count, by their positions in that version's table
    * @throws VicinalException {@link ErrorCode#UNKNOWN_FIELD}
    */
-  public void requireNamesOf(SchemaVersion earlier) {
+  public void requireNamesOf(SchemaVersion earlier, IntPredicate isRead) {
+    List<String> order = earlier.schema.layout().order();
     for (List<String> path : ColumnIds.paths(earlier.schema)) {
       Integer id = ids.byPath().get(path);
-      if (id != null && id != earlier.ids.of(path)) {
+      if (id != null && id != earlier.ids.of(path) && isRead.test(order.indexOf(path.get(0)))) {
         throw new VicinalException(
             ErrorCode.UNKNOWN_FIELD,
-            "Cannot read column '%s': another column has its name now; open the collection again"
+            ("Cannot read column '%s': another column has its name now; ask the database for the"
+                    + " collection again")
                 .formatted(String.join(".", path)));
       }
     }

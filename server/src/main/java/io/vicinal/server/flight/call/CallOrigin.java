@@ -3,6 +3,7 @@ package io.vicinal.server.flight.call;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.internal.TraceContext;
 import io.vicinal.arrow.TableView;
+import io.vicinal.protocol.collection.ReadColumns;
 import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.protocol.transport.LayoutHeader;
 import io.vicinal.protocol.transport.RateLimitHeaders;
@@ -87,11 +88,11 @@ public final class CallOrigin implements FlightServerMiddleware {
         .map(SchemaKey::parse);
   }
 
-  /** The schema whose names the caller uses in the present one; see {@link SchemaHeader#NAMES}. */
-  public static Optional<SchemaKey> names(CallContext context) {
+  /** The columns that the caller expects under their names; see {@link SchemaHeader#NAMES}. */
+  public static Optional<ReadColumns> names(CallContext context) {
     return Optional.ofNullable(context.getMiddleware(KEY).schema)
         .filter(text -> text.startsWith(SchemaHeader.NAMES))
-        .map(text -> SchemaKey.parse(text.substring(SchemaHeader.NAMES.length())));
+        .map(text -> ReadColumns.parse(text.substring(SchemaHeader.NAMES.length())));
   }
 
   /** How the caller wants to see the records of a collection. */

@@ -19,6 +19,7 @@ import io.vicinal.server.flight.scan.BatchSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.IntPredicate;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
@@ -57,9 +58,10 @@ public interface BatchCollection {
    * Refuses a reader that knows an earlier schema, one of whose names means another column now. Its
    * writes would reach the former one.
    *
+   * @param isRead which columns count, by their positions in that schema
    * @throws VicinalException {@link ErrorCode#UNKNOWN_FIELD}
    */
-  default void requireNamesOf(int schemaId) {}
+  default void requireNamesOf(int schemaId, IntPredicate isRead) {}
 
   /** The identity of this handle's schema; none where there is no {@link #uuid}. */
   default Optional<SchemaKey> schemaKey() {

@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.protocol.collection.ReadColumns;
 import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.server.flight.call.CallPermit;
 
@@ -32,12 +33,12 @@ public interface BatchDatabase {
   /**
    * This database, where a caller's collection must pass {@link BatchCollection#requireNamesOf}.
    */
-  default BatchDatabase byNamesOf(SchemaKey key) {
+  default BatchDatabase byNamesOf(ReadColumns columns) {
     return new NamedSchemaDatabase(
         this,
-        key,
+        columns.key(),
         (found, id) -> {
-          found.requireNamesOf(id);
+          found.requireNamesOf(id, columns.mask()::testBit);
           return found;
         });
   }
