@@ -18,7 +18,7 @@ public record Link(long number, Optional<UUID> fingerprint) {
   private static final String PROPERTY = "flink.first-part";
   private static final int PACKED_FINGERPRINTS = 1_000_000;
 
-  /** Where the fingerprint of a transaction goes. The ordinals are a part of checkpoints. */
+  /** Where the fingerprint of a transaction goes. */
   public enum Form {
     /** Into its number, as in release 0.2.0 and on its nodes. */
     PACKED,

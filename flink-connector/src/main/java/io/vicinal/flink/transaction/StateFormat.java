@@ -17,13 +17,13 @@ import java.util.UUID;
  * <pre>
  * part        = id:uuid(16)
  * batch       = part changes:int32 bytes:int64 firstMillis:int64
- * transaction = writer:utf previous:link checkpoint:int64 count:int32 batch{count} form:int8
+ * transaction = writer:utf previous:link checkpoint:int64 count:int32 batch{count} inProperty:boolean
  * chain end   = writer:utf link
  * link        = number:int64 present:boolean [fingerprint:uuid(16)]
  * </pre>
  *
  * <p>Numbers are big-endian, and {@code utf} is that of {@link DataOutput#writeUTF}. Version 1 of
- * transactions and chain ends has a number for a link, and no form.
+ * transactions and chain ends has a number for a link, and is packed.
  */
 public final class StateFormat {
   private static final int VERSION = 1;
@@ -81,7 +81,7 @@ public final class StateFormat {
     for (StagedBatch batch : transaction.batches()) {
       write(batch, out);
     }
-    out.writeByte(transaction.form().ordinal());
+    out.writeBoolean(transaction.form() == Link.Form.PROPERTY);
   }
 
   private static Transaction readTransaction(DataInput in) throws IOException {
@@ -90,7 +90,7 @@ public final class StateFormat {
         readLink(in),
         in.readLong(),
         readBatches(in),
-        Link.Form.values()[in.readByte()]);
+        in.readBoolean() ? Link.Form.PROPERTY : Link.Form.PACKED);
   }
 
   private static Transaction readPackedTransaction(DataInput in) throws IOException {
