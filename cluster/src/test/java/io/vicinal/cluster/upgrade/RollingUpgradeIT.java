@@ -118,7 +118,7 @@ class RollingUpgradeIT {
           "a merge",
           "needs format version 16");
       assertCommitsHaveOnlyNumbers(points);
-      assertDeletesHaveNoVersion(database);
+
       assertAttributesWait(database);
       assertKeyLimitsWait(database.apiKeys());
       assertDeletesHaveRoomForVectors(database);
@@ -170,6 +170,8 @@ class RollingUpgradeIT {
           ErrorCode.INVALID_ARGUMENT,
           () -> database.renameCollection("points", "places"),
           "needs format version 16");
+      assertCommitsHaveOnlyNumbers(before);
+      assertDeletesHaveNoVersion(database);
     }
   }
 
