@@ -71,8 +71,7 @@ public final class TombstoneRules {
           id,
           version,
           ("the collection remembers no deletes; give it a version field and the"
-                  + " property '%s', such"
-                  + " as P7D, or delete without a version")
+                  + " property '%s', such as P7D, or delete without a version")
               .formatted(PROPERTY));
     }
     String field = schema.versionField().orElseThrow();

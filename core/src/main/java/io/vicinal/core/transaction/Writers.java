@@ -95,7 +95,8 @@ public record Writers(
         : Conflict.of(
             ErrorCode.TOO_LARGE,
             ("Cannot commit the properties of writer '%s': those of all writers would have %d"
-                    + " characters; expected at most %d. A commit without properties frees a writer's")
+                    + " characters; expected at most %d."
+                    + " A commit without properties frees a writer's")
                 .formatted(
                     transaction.writer(),
                     characters,

@@ -51,7 +51,8 @@ public record ChangeDocument(
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           place
-              + " has the key 'version'; expected it only beside 'delete': a record has its version among its attributes");
+              + " has the key 'version'; expected it only beside 'delete':"
+              + " a record has its version among its attributes");
     }
     Condition condition = condition(schema, place);
     if (upsert != null) {
