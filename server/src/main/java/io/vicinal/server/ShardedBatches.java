@@ -75,7 +75,7 @@ final class ShardedBatches implements BatchDatabase {
 
     @Override
     public BatchCollection atSchema(int id) {
-      return new Batches((ShardedCollection) sharded.atSchema(id), cluster);
+      return new Batches(sharded.atSchema(id), cluster);
     }
 
     @Override
