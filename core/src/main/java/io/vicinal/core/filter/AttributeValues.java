@@ -2,7 +2,8 @@ package io.vicinal.core.filter;
 
 import io.vicinal.api.Timestamps;
 import io.vicinal.api.filter.FilterBinding;
-import io.vicinal.core.attribute.KeyRanges;
+import io.vicinal.core.attribute.SortKeys;
+import io.vicinal.core.attribute.ValueKeys;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -21,19 +22,11 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import org.apache.arrow.memory.ArrowBuf;
 import org.apache.arrow.memory.util.ByteFunctionHelpers;
-import org.apache.arrow.vector.BaseFixedWidthVector;
-import org.apache.arrow.vector.BaseIntVector;
 import org.apache.arrow.vector.BaseVariableWidthVector;
-import org.apache.arrow.vector.BigIntVector;
-import org.apache.arrow.vector.BitVector;
-import org.apache.arrow.vector.DateDayVector;
 import org.apache.arrow.vector.DecimalVector;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.Float4Vector;
 import org.apache.arrow.vector.Float8Vector;
-import org.apache.arrow.vector.IntVector;
-import org.apache.arrow.vector.TimeMicroVector;
-import org.apache.arrow.vector.TimeStampVector;
 import org.apache.arrow.vector.complex.ListVector;
 
 /**
@@ -86,7 +79,8 @@ final class AttributeValues implements FieldValues {
     return row ->
         !texts.isNull(row)
             && test.test(
-                new String(valueBytes(texts, row, Integer.MAX_VALUE), StandardCharsets.UTF_8));
+                new String(
+                    ValueKeys.valueBytes(texts, row, Integer.MAX_VALUE), StandardCharsets.UTF_8));
   }
 
   @Override
@@ -118,21 +112,12 @@ final class AttributeValues implements FieldValues {
 
   @Override
   public byte[] sortKey(int row) {
-    return column.isNull(row) ? SortKeys.ofNull() : sortKey(column, row);
+    return ValueKeys.of(column, row);
   }
 
   @Override
   public void elementKeys(int row, Consumer<byte[]> keys) {
-    ListVector lists = (ListVector) column;
-    if (lists.isNull(row)) {
-      return;
-    }
-    FieldVector elements = lists.getDataVector();
-    for (int i = lists.getElementStartIndex(row); i < lists.getElementEndIndex(row); i++) {
-      if (!elements.isNull(i)) {
-        keys.accept(sortKey(elements, i));
-      }
-    }
+    ValueKeys.ofElements((ListVector) column, row, keys);
   }
 
   @Override
@@ -153,29 +138,14 @@ final class AttributeValues implements FieldValues {
     return Optional.of(SortKeys.ofUtf8(((ByteBuffer) key).array()));
   }
 
-  private static byte[] sortKey(FieldVector column, int row) {
-    if (column instanceof BaseVariableWidthVector texts) {
-      return SortKeys.ofUtf8(valueBytes(texts, row, KeyRanges.KEY_BYTES));
-    } else if (column instanceof Float4Vector || column instanceof Float8Vector) {
-      return SortKeys.ofFloat(asDouble(column, row));
-    } else if (column instanceof DecimalVector) {
-      ArrowBuf data = column.getDataBuffer();
-      long at = (long) row * DecimalVector.TYPE_WIDTH;
-      return SortKeys.of(data.getLong(at + Long.BYTES), data.getLong(at));
-    }
-    return column instanceof BaseFixedWidthVector
-        ? SortKeys.of(asLong(column, row))
-        : SortKeys.ofUnordered();
-  }
-
   /** How the value in a row is ordered relative to the literal. */
   private static IntUnaryOperator order(FieldVector column, Object literal) {
     Object key = key(literal);
     if (key instanceof Double number) {
-      return row -> Double.compare(asDouble(column, row), number);
+      return row -> Double.compare(ValueKeys.asDouble(column, row), number);
     }
     if (key instanceof Long integer) {
-      return row -> Long.compare(asLong(column, row), integer);
+      return row -> Long.compare(ValueKeys.asLong(column, row), integer);
     }
     if (key instanceof BigDecimal decimal) {
       return order((DecimalVector) column, decimal.unscaledValue());
@@ -221,40 +191,14 @@ final class AttributeValues implements FieldValues {
 
   private static Object key(FieldVector column, int row) {
     if (column instanceof BaseVariableWidthVector texts) {
-      return ByteBuffer.wrap(valueBytes(texts, row, Integer.MAX_VALUE));
+      return ByteBuffer.wrap(ValueKeys.valueBytes(texts, row, Integer.MAX_VALUE));
     }
     if (column instanceof DecimalVector decimals) {
       return decimals.getObject(row);
     }
     return column instanceof Float4Vector || column instanceof Float8Vector
-        ? (Object) asDouble(column, row)
-        : (Object) asLong(column, row);
-  }
-
-  private static double asDouble(FieldVector column, int row) {
-    double value =
-        column instanceof Float4Vector floats ? floats.get(row) : ((Float8Vector) column).get(row);
-    // Adding zero turns -0 into +0, which is as large.
-    return value + 0.0;
-  }
-
-  private static long asLong(FieldVector column, int row) {
-    if (column instanceof BigIntVector longs) {
-      return longs.get(row);
-    } else if (column instanceof IntVector ints) {
-      return ints.get(row);
-    } else if (column instanceof DateDayVector days) {
-      return days.get(row);
-    } else if (column instanceof TimeStampVector micros) {
-      return micros.get(row);
-    } else if (column instanceof BitVector bits) {
-      return bits.get(row);
-    } else if (column instanceof BaseIntVector narrow) {
-      return narrow.getValueAsLong(row);
-    } else if (column instanceof TimeMicroVector micros) {
-      return micros.get(row);
-    }
-    throw new IllegalStateException("no order on the column " + column.getField());
+        ? (Object) ValueKeys.asDouble(column, row)
+        : (Object) ValueKeys.asLong(column, row);
   }
 
   /** Compares the first bytes of a value with others, where they lie: a scan makes no garbage. */
@@ -262,12 +206,5 @@ final class AttributeValues implements FieldValues {
     int start = column.getStartOffset(row);
     return ByteFunctionHelpers.compare(
         column.getDataBuffer(), start, start + length, bytes, 0, bytes.length);
-  }
-
-  private static byte[] valueBytes(BaseVariableWidthVector column, int row, int most) {
-    long start = column.getStartOffset(row);
-    byte[] bytes = new byte[Math.min(most, column.getValueLength(row))];
-    column.getDataBuffer().getBytes(start, bytes);
-    return bytes;
   }
 }

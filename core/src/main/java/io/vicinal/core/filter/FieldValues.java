@@ -2,6 +2,7 @@ package io.vicinal.core.filter;
 
 import io.vicinal.api.filter.FieldReference;
 import io.vicinal.arrow.ArrowSchemas;
+import io.vicinal.core.attribute.SortKeys;
 import io.vicinal.core.segment.RowChunk;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.vicinal.core.filter;
 
+import io.vicinal.core.attribute.SortKeys;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

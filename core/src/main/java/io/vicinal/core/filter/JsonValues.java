@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vicinal.api.filter.DecimalLiteral;
 import io.vicinal.api.filter.JsonStrings;
+import io.vicinal.core.attribute.SortKeys;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

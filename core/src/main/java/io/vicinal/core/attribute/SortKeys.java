@@ -1,16 +1,15 @@
-package io.vicinal.core.filter;
+package io.vicinal.core.attribute;
 
-import io.vicinal.core.attribute.KeyRanges;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * Values as keys of an index: bytes whose unsigned order is that in which filters compare them.
+ * Encodes values as keys: bytes whose unsigned order is that in which filters compare them.
  *
  * <p>The first byte is the type. Values of different types are not comparable, which happens within
  * a field of JSON documents.
  */
-final class SortKeys {
+public final class SortKeys {
   private static final byte NULL = 0;
   private static final byte UNORDERED = 1;
   private static final byte BOOLEAN = 2;
@@ -24,45 +23,50 @@ final class SortKeys {
 
   private SortKeys() {}
 
-  static byte[] ofNull() {
+  /** Of an absent value. */
+  public static byte[] ofNull() {
     return new byte[] {NULL};
   }
 
   /** Of a value of which a filter can only ask whether it is null, such as a list. */
-  static byte[] ofUnordered() {
+  public static byte[] ofUnordered() {
     return new byte[] {UNORDERED};
   }
 
-  static byte[] of(boolean truth) {
+  /** Of a boolean in a document. */
+  public static byte[] of(boolean truth) {
     return new byte[] {BOOLEAN, (byte) (truth ? 1 : 0)};
   }
 
-  static byte[] of(long integer) {
+  /** Of an integer, or of a boolean, date or time of a column. */
+  public static byte[] of(long integer) {
     return key(NUMBER, Long.BYTES).putLong(integer ^ Long.MIN_VALUE).array();
   }
 
   /** Of an integer of 128 bits. */
-  static byte[] of(long high, long low) {
+  public static byte[] of(long high, long low) {
     return key(NUMBER, 2 * Long.BYTES).putLong(high ^ Long.MIN_VALUE).putLong(low).array();
   }
 
   /** NaN is above all numbers, and zero has one sign. */
-  static byte[] ofFloat(double number) {
+  public static byte[] ofFloat(double number) {
     return key(NUMBER, Long.BYTES).putLong(ordered(number)).array();
   }
 
-  static byte[] ofUtf8(byte[] text) {
+  /** Of the text of a column. */
+  public static byte[] ofUtf8(byte[] text) {
     return key(TEXT, text.length).put(text).array();
   }
 
   /** Integers and floats of documents have one order: the nearest float64, then what is left. */
-  static byte[] ofJsonNumber(long integer) {
+  public static byte[] ofJsonNumber(long integer) {
     double nearest = (double) integer;
     // 2⁶³ is cast to the long before it.
     return ofJsonNumber(nearest, integer - (long) nearest - (nearest >= 0x1p63 ? 1 : 0));
   }
 
-  static byte[] ofJsonFloat(double number) {
+  /** In the order of {@link #ofJsonNumber}. */
+  public static byte[] ofJsonFloat(double number) {
     return ofJsonNumber(number, 0);
   }
 
@@ -74,7 +78,7 @@ final class SortKeys {
   }
 
   /** In the order of code points. Not UTF-8: an escape can put a lone surrogate in a document. */
-  static byte[] ofJsonText(String text) {
+  public static byte[] ofJsonText(String text) {
     ByteArrayOutputStream key = new ByteArrayOutputStream();
     key.write(TEXT);
     for (int i = 0; i < Math.min(text.length(), KeyRanges.KEY_BYTES); i++) {
@@ -89,7 +93,7 @@ final class SortKeys {
   }
 
   /** The keys of all values that can be compared with that of a key. */
-  static KeyRanges comparableWith(byte[] key) {
+  public static KeyRanges comparableWith(byte[] key) {
     return KeyRanges.startingWith(new byte[] {key[0]});
   }
 
