@@ -15,16 +15,13 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>Sorting rows costs as much as testing them several times, so it waits until {@value #PATIENCE}
  * filters have had to test them; the last of these sorts. A new run takes in the runs before it
  * that are not twice as long, so a segment that grows has a logarithmic number of runs, and each
- * row is sorted as often. Writers do nothing for an index.
+ * row is sorted as often. Writers do nothing for such an index.
  *
  * <p>Thread safe. One thread builds at a time; the others use the runs that there are.
  */
 final class AttributeIndex {
   /** Fewer rows are tested in about the time of a lookup. */
   static final int LEAST_ROWS = 128;
-
-  /** A run has no more, so that the filter which builds it is not held up for long. */
-  private static final int MOST_ROWS = 1 << 20;
 
   /** Sorting a run takes no more memory, nor more than a quarter of that for indexes. */
   private static final long MOST_SORTING_BYTES = 64L << 20;
@@ -62,7 +59,8 @@ final class AttributeIndex {
 
   SortedRows from(byte[] key, RowKeys source) {
     List<SortedRun> present = use(source);
-    return new SortedRows(present.stream().map(run -> run.from(key)).toList(), endRow(present));
+    return new SortedRows(
+        present.stream().map(run -> new SortedRows.Run(run, key)).toList(), endRow(present));
   }
 
   private List<SortedRun> use(RowKeys source) {
@@ -106,21 +104,16 @@ final class AttributeIndex {
   /** Sorts one more run; says whether there was room. */
   private boolean extend(RowKeys source) {
     List<SortedRun> kept = keptRuns(source.rows());
-    int first = endRow(kept);
-    int most = first + Math.min(MOST_ROWS, source.rows() - first);
     long held = bytes(runs);
     long mostBytes = Math.min(MOST_SORTING_BYTES, budget.limit(MemoryPart.ATTRIBUTES) / 4);
-    KeySorter sorter = new KeySorter(bytes -> lease.tryResize(held + bytes));
-    int end = first;
-    while (end < most && sorter.bytes() <= mostBytes && !sorter.isRefused()) {
-      int row = end++;
-      source.forEach(row, key -> sorter.add(row, key));
-    }
-    if (sorter.isRefused()) {
+    Optional<SortedRun> run =
+        RunBuilder.sort(
+            source, endRow(kept), source.rows(), mostBytes, bytes -> lease.tryResize(held + bytes));
+    if (run.isEmpty()) {
       return false;
     }
-    sorter.sort();
-    kept.add(new SortedRun(first, end, sorter));
+    kept.add(run.get());
+    int end = run.get().endRow();
     fullRows = end < source.rows() ? end : fullRows;
     runs = List.copyOf(kept);
     return true;

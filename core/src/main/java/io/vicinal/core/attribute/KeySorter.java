@@ -9,8 +9,8 @@ import java.util.function.LongPredicate;
  *
  * <p>An <em>entry</em> is a key with its row. The sort is a radix sort from the most significant
  * end: four bytes of each key and the number of its entry make a long, the longs are sorted, and
- * entries that tie go on with their next four bytes. It makes no object for an entry, and entries
- * with equal keys stay in the order of their rows.
+ * entries that tie go on with the next four bytes in which any of them differ. It makes no object
+ * for an entry, and entries with equal keys stay in the order of their rows.
  */
 final class KeySorter {
   private static final int ENTRY_BITS = 28;
@@ -23,9 +23,14 @@ final class KeySorter {
   private static final int CONTINUED = Integer.BYTES + 1;
 
   /** Its row, the end of its key, and its long with as much again that sorting may take. */
-  private static final int ENTRY_BYTES = 2 * Integer.BYTES + 2 * Long.BYTES;
+  static final int ENTRY_BYTES = 2 * Integer.BYTES + 2 * Long.BYTES;
 
   private static final int LEAST_GROWTH = 256;
+
+  /** Many longs are sorted by counting, so many bits at a time. */
+  private static final int RADIX_BITS = 11;
+
+  private static final int LEAST_COUNTED = 512;
 
   private final LongPredicate room;
   private final BitSet firsts = new BitSet();
@@ -33,6 +38,7 @@ final class KeySorter {
   private int[] starts = {0};
   private int[] rows = {};
   private long[] order = {};
+  private long[] spare = {};
   private int size;
   private boolean refused;
 
@@ -95,16 +101,24 @@ final class KeySorter {
   void sort() {
     order = new long[size];
     Arrays.setAll(order, entry -> entry);
-    sort(0, size, 0);
+    spare = new long[size];
+    if (size > 0) {
+      sort(0, size, 0);
+    }
   }
 
-  /** Sorts entries whose keys have the same first bytes. */
-  private void sort(int from, int to, int sameBytes) {
+  /** Sorts entries, which are in the order of their rows, and whose keys begin alike. */
+  private void sort(int from, int to, int knownSame) {
+    int sameBytes = knownSame + commonPrefix(from, to, knownSame);
+    long first = digit(entry(from), sameBytes);
+    long differing = 0;
     for (int i = from; i < to; i++) {
       int entry = entry(i);
-      order[i] = digit(entry, sameBytes) << ENTRY_BITS | entry;
+      long digit = digit(entry, sameBytes);
+      differing |= digit ^ first;
+      order[i] = digit << ENTRY_BITS | entry;
     }
-    Arrays.sort(order, from, to);
+    sortByDigit(from, to, differing << ENTRY_BITS);
     int start = from;
     while (start < to) {
       long digit = order[start] >>> ENTRY_BITS;
@@ -118,6 +132,45 @@ final class KeySorter {
         firsts.set(start);
       }
       start = end;
+    }
+  }
+
+  /** How many bytes from an offset on the keys of some places have in common. */
+  private int commonPrefix(int from, int to, int offset) {
+    int first = starts[entry(from)] + offset;
+    int common = starts[entry(from) + 1] - first;
+    for (int i = from + 1; i < to && common > 0; i++) {
+      int start = starts[entry(i)] + offset;
+      int most = Math.min(common, starts[entry(i) + 1] - start);
+      common = 0;
+      while (common < most && keys[first + common] == keys[start + common]) {
+        common++;
+      }
+    }
+    return common;
+  }
+
+  /** Sorts longs whose digits differ in some bits only. Each pass keeps the order of ties. */
+  private void sortByDigit(int from, int to, long differing) {
+    if (to - from < LEAST_COUNTED) {
+      Arrays.sort(order, from, to);
+      return;
+    }
+    int mask = (1 << RADIX_BITS) - 1;
+    for (long left = differing; left != 0; ) {
+      int shift = Long.numberOfTrailingZeros(left);
+      left &= ~((long) mask << shift);
+      int[] places = new int[mask + 2];
+      for (int i = from; i < to; i++) {
+        places[((int) (order[i] >>> shift) & mask) + 1]++;
+      }
+      for (int value = 0; value < mask; value++) {
+        places[value + 1] += places[value];
+      }
+      for (int i = from; i < to; i++) {
+        spare[places[(int) (order[i] >>> shift) & mask]++] = order[i];
+      }
+      System.arraycopy(spare, 0, order, from, to - from);
     }
   }
 

@@ -6,20 +6,21 @@ import java.util.List;
 import org.roaringbitmap.BitSetUtil;
 import org.roaringbitmap.RoaringBitmap;
 
-/** Parts of an index's arrays of rows, which are counted without being read. For one thread. */
+/** Collects ranges of the entries of runs, and counts them without reading them. For one thread. */
 final class RowLists {
   /** Where no more than one row in so many is listed, sorting beats a bit for each row. */
   private static final int SPARSE = 512;
 
+  private static final int ROWS_AT_ONCE = 1024;
+
   private final List<Part> parts = new ArrayList<>();
   private long size;
 
-  @SuppressWarnings("ArrayRecordComponent") // Parts are neither changed nor compared.
-  private record Part(int[] rows, int from, int to) {}
+  private record Part(SortedRun run, int from, int to) {}
 
-  void add(int[] rows, int from, int to) {
+  void add(SortedRun run, int from, int to) {
     if (from < to) {
-      parts.add(new Part(rows, from, to));
+      parts.add(new Part(run, from, to));
       size += to - from;
     }
   }
@@ -38,13 +39,13 @@ final class RowLists {
     int[] rows = new int[(int) size];
     int count = 0;
     for (Part part : parts) {
-      for (int i = part.from(); i < part.to(); i++) {
-        if (part.rows()[i] < end) {
-          rows[count++] = part.rows()[i];
-        }
-      }
+      part.run().rows(part.from(), rows, count, part.to() - part.from());
+      count += part.to() - part.from();
     }
-    Arrays.sort(rows, 0, count);
+    Arrays.sort(rows);
+    while (count > 0 && rows[count - 1] >= end) {
+      count--;
+    }
     RoaringBitmap bitmap = new RoaringBitmap();
     bitmap.addN(rows, 0, count);
     return bitmap;
@@ -52,14 +53,22 @@ final class RowLists {
 
   private RoaringBitmap byMarking(int end) {
     long[] words = new long[end / Long.SIZE + 1];
+    int[] rows = new int[(int) Math.min(ROWS_AT_ONCE, size)];
     for (Part part : parts) {
-      int[] rows = part.rows();
-      for (int i = part.from(); i < part.to(); i++) {
-        if (rows[i] < end) {
-          words[rows[i] / Long.SIZE] |= 1L << rows[i];
-        }
+      for (int from = part.from(); from < part.to(); from += rows.length) {
+        int count = Math.min(rows.length, part.to() - from);
+        part.run().rows(from, rows, 0, count);
+        mark(rows, count, end, words);
       }
     }
     return BitSetUtil.bitmapOf(words);
+  }
+
+  private static void mark(int[] rows, int count, int end, long[] words) {
+    for (int i = 0; i < count; i++) {
+      if (rows[i] < end) {
+        words[rows[i] / Long.SIZE] |= 1L << rows[i];
+      }
+    }
   }
 }

@@ -1,13 +1,11 @@
 package io.vicinal.core.attribute;
 
-import java.io.ByteArrayOutputStream;
-import java.nio.IntBuffer;
+import io.vicinal.core.io.ChecksummedOutput;
+import io.vicinal.core.io.RandomInput;
 import java.util.Arrays;
-import java.util.BitSet;
-import java.util.stream.IntStream;
 
 /**
- * Consecutive rows of a segment in the order of their keys. Immutable.
+ * Finds consecutive rows of a segment by their keys, in bytes on the heap or in a file. Immutable.
  *
  * <p>The order is cut into blocks, and only a <em>separator</em> is kept of the keys of a block:
  * none of them is below it, and all of the block before are. A frequent key has a block to itself,
@@ -16,110 +14,113 @@ import java.util.stream.IntStream;
  * most, one at each end.
  */
 final class SortedRun {
-  /** A key with so many rows has a block to itself. */
-  private static final int FREQUENT = 8;
+  /** The run and its buffers, without their contents. */
+  private static final int OBJECT_BYTES = 208;
 
-  /** A shared block ends with the key at which it has so many rows. */
-  private static final int SHARED_ROWS = 16;
+  private static final int COPY_BYTES = 1 << 14;
 
-  /** The run and its arrays, without their contents. */
-  private static final int OBJECT_BYTES = 160;
+  private final RunLayout layout;
+  private final RandomInput input;
+  private final long start;
 
-  private final int firstRow;
-  private final int endRow;
-  private final int[] rows;
-
-  /** Where each block begins in {@link #rows}, and where the last one ends. */
-  private final int[] blockStarts;
-
-  private final byte[] separators;
-  private final int[] separatorStarts;
-
-  /** The blocks with more than one key. */
-  private final BitSet shared = new BitSet();
-
-  /** A run of the rows from one on, up to but without another, whose keys are sorted. */
-  SortedRun(int firstRow, int endRow, KeySorter sorted) {
-    this.firstRow = firstRow;
-    this.endRow = endRow;
-    this.rows = new int[sorted.size()];
-    Arrays.setAll(rows, sorted::row);
-    this.blockStarts = blockStarts(sorted);
-    this.separatorStarts = new int[blockStarts.length];
-    ByteArrayOutputStream all = new ByteArrayOutputStream();
-    for (int block = 0; block < blocks(); block++) {
-      int start = blockStarts[block];
-      shared.set(block, sorted.nextKey(start) < blockStarts[block + 1]);
-      byte[] key = sorted.key(start);
-      boolean isCut = shared.get(block) && start > 0;
-      all.write(key, 0, isCut ? Arrays.mismatch(sorted.key(start - 1), key) + 1 : key.length);
-      separatorStarts[block + 1] = all.size();
-    }
-    this.separators = all.toByteArray();
+  /** A run whose bytes begin at a multiple of 8. */
+  SortedRun(RunLayout layout, RandomInput input, long start) {
+    this.layout = layout;
+    this.input = input;
+    this.start = start;
   }
 
-  private static int[] blockStarts(KeySorter sorted) {
-    IntStream.Builder starts = IntStream.builder();
-    int room = 0;
-    for (int place = 0; place < sorted.size(); ) {
-      int rows = sorted.nextKey(place) - place;
-      if (rows >= FREQUENT || room <= 0) {
-        starts.add(place);
-        room = rows >= FREQUENT ? 0 : SHARED_ROWS;
-      }
-      room -= rows;
-      place += rows;
-    }
-    return starts.add(sorted.size()).build().toArray();
+  RunLayout layout() {
+    return layout;
   }
 
   int firstRow() {
-    return firstRow;
+    return layout.firstRow();
   }
 
   int endRow() {
-    return endRow;
+    return layout.endRow();
   }
 
+  /** What it takes if it is on the heap. */
   long memoryBytes() {
-    long ints = (long) rows.length + blockStarts.length + separatorStarts.length;
-    return OBJECT_BYTES + ints * Integer.BYTES + separators.length + shared.size() / Byte.SIZE;
+    return OBJECT_BYTES + layout.bytes();
   }
 
   /** Adds the rows that have one of some keys, and those that may. */
   void find(KeyRanges keys, RowLists certain, RowLists doubtful) {
     int doubted = -1;
     for (KeyRanges.Range range : keys.ranges()) {
-      int first = blocksBelow(range.from(), 0);
-      int end = blocksBelow(range.to(), first);
+      int first = blocksBelow(range.from(), 0, layout.blocks());
+      int end = blocksBelowNear(range.to(), first);
       // The block before may reach into the range, and the last one out of it.
-      if (first - 1 > doubted && shared.get(first - 1)) {
+      if (first - 1 > doubted && RunLayout.isShared(block(first - 1))) {
         doubted = first - 1;
-        doubtful.add(rows, blockStarts[doubted], blockStarts[first]);
+        doubtful.add(this, firstEntry(doubted), firstEntry(first));
       }
-      if (end > first && shared.get(end - 1)) {
+      if (end > first && RunLayout.isShared(block(end - 1))) {
         doubted = --end;
-        doubtful.add(rows, blockStarts[doubted], blockStarts[doubted + 1]);
+        doubtful.add(this, firstEntry(doubted), firstEntry(doubted + 1));
       }
-      certain.add(rows, blockStarts[first], blockStarts[end]);
+      certain.add(this, firstEntry(first), firstEntry(end));
     }
   }
 
-  /** The rows in order, from the block on in which a key would be. */
-  IntBuffer from(byte[] key) {
-    int start = blockStarts[Math.max(0, blocksBelow(KeyRanges.cut(key), 0) - 1)];
-    return IntBuffer.wrap(rows, start, rows.length - start).asReadOnlyBuffer();
+  /** The first entry of the block in which a key would be. */
+  int seek(byte[] key) {
+    return firstEntry(Math.max(0, blocksBelow(KeyRanges.cut(key), 0, layout.blocks()) - 1));
   }
 
-  /** The number of blocks whose separator is below a key, known to be so many at least. */
-  private int blocksBelow(byte[] key, int least) {
+  int row(int entry) {
+    return input.getInt(start + layout.entryOffset(entry));
+  }
+
+  /** Copies the rows of {@code count} entries to {@code into}, from {@code at} on. */
+  void rows(int entry, int[] into, int at, int count) {
+    input.getInts(start + layout.entryOffset(entry), into, at, count);
+  }
+
+  void writeTo(ChecksummedOutput output) {
+    byte[] part = new byte[COPY_BYTES];
+    for (long done = 0; done < layout.bytes(); done += part.length) {
+      int count = (int) Math.min(part.length, layout.bytes() - done);
+      input.getBytes(start + done, part, count);
+      output.putBytes(part, 0, count);
+    }
+  }
+
+  boolean hasTheBytesOf(SortedRun other) {
+    boolean isSame = layout.equals(other.layout);
+    for (long at = 0; isSame && at < layout.bytes(); at += Long.BYTES) {
+      isSame = input.getLong(start + at) == other.input.getLong(other.start + at);
+    }
+    return isSame;
+  }
+
+  /** As {@link #blocksBelow}, by growing steps: a selective range ends near its start. */
+  private int blocksBelowNear(byte[] key, int least) {
     int low = least;
-    int high = blocks();
+    for (int step = 1; ; step *= 4) {
+      int high = low + Math.min(step, layout.blocks() - low);
+      if (high == low || blocksBelow(key, high - 1, high) < high) {
+        return blocksBelow(key, low, Math.max(low, high - 1));
+      }
+      low = high;
+    }
+  }
+
+  /** The number of blocks whose separator is below a key, known to be between two numbers. */
+  private int blocksBelow(byte[] key, int least, int most) {
+    // No more of a separator than the key has decides whether it is below.
+    byte[] separator = new byte[key.length];
+    int low = least;
+    int high = most;
     while (low < high) {
       int middle = (low + high) >>> 1;
-      int start = separatorStarts[middle];
-      int end = separatorStarts[middle + 1];
-      if (Arrays.compareUnsigned(separators, start, end, key, 0, key.length) < 0) {
+      int from = RunLayout.separatorStart(block(middle));
+      int length = Math.min(key.length, RunLayout.separatorStart(block(middle + 1)) - from);
+      input.getBytes(start + layout.separatorsOffset() + from, separator, length);
+      if (Arrays.compareUnsigned(separator, 0, length, key, 0, key.length) < 0) {
         low = middle + 1;
       } else {
         high = middle;
@@ -128,7 +129,11 @@ final class SortedRun {
     return low;
   }
 
-  private int blocks() {
-    return blockStarts.length - 1;
+  private int firstEntry(int block) {
+    return RunLayout.firstEntry(block(block));
+  }
+
+  private long block(int block) {
+    return input.getLong(start + RunLayout.blockOffset(block));
   }
 }
