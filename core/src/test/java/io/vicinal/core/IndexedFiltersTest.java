@@ -15,6 +15,7 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.VectorRecord;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.memory.MemoryBudget;
@@ -32,12 +33,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract's collections are too small for indexes of attributes; these are not. */
 class IndexedFiltersTest {
   private static final int IDS = 400;
+  private static final int STORED_ROWS = 4100;
   private static final int FILTERS = Sample.of(30, 200);
 
   private final Path folder;
@@ -56,6 +59,34 @@ class IndexedFiltersTest {
                 compare(SchemaGenerator.any(random), "random-" + i, random);
               }
             });
+  }
+
+  @Test
+  void storedIndexesOfEveryTypeFindWhatTheExactDatabaseFinds() {
+    Seed.ofRun().run(this::compareSealed);
+  }
+
+  private void compareSealed(SplittableRandom random) {
+    CollectionSpec spec = CollectionSpec.of("c", SchemaGenerator.everyColumn());
+    try (EmbeddedDatabase database = EmbeddedDatabase.open(folder, DatabaseOptions.DEFAULT);
+        ExactDatabase oracle = new ExactDatabase()) {
+      EmbeddedCollection actual = database.createCollection(spec);
+      VectorCollection expected = oracle.createCollection(spec);
+      List<VectorRecord> records =
+          IntStream.range(0, STORED_ROWS)
+              .mapToObj(i -> RecordGenerator.id(spec.schema(), i))
+              .map(id -> RecordGenerator.any(spec.schema(), id, random))
+              .toList();
+      actual.upsert(records);
+      expected.upsert(records);
+      actual.flush();
+      assertThat(folder.resolve("collection-1/data/segment-1/attributes.idx")).exists();
+      for (int i = 0; i < FILTERS; i++) {
+        Filter filter = FilterGenerator.any(spec.schema(), random);
+        ScanRequest scan = ScanRequest.ALL.where(filter).returning(Projection.ID_ONLY);
+        assertThat(scanned(actual, scan)).as("%s", filter).isEqualTo(scanned(expected, scan));
+      }
+    }
   }
 
   private void compare(CollectionSchema schema, String name, SplittableRandom random) {

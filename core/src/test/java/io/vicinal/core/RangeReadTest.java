@@ -124,6 +124,7 @@ class RangeReadTest {
           .contains(
               "rows.arrow.crc",
               "keys.idx.crc",
+              "attributes.idx.crc",
               "v.hnsw.crc",
               "v.codes.crc",
               "v.norms.crc",

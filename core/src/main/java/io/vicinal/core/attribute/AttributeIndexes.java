@@ -1,16 +1,19 @@
 package io.vicinal.core.attribute;
 
+import io.vicinal.api.filter.FieldReference;
 import io.vicinal.api.internal.RecordOrder;
 import io.vicinal.core.memory.MemoryBudget;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The indexes of the attributes of one segment. They know nothing of deletions, and a segment's
- * rows never change, so the same indexes serve all views of it.
+ * Holds the attribute indexes of one segment: those that it stores, and those that filters build.
+ * They know nothing of deletions, and a segment's rows never change, so they serve all its views.
  *
  * <p>Thread safe. The monitor is for adding and removing indexes; a lookup takes no lock.
  */
@@ -31,33 +34,83 @@ public final class AttributeIndexes {
 
   private final Predicate<String> isShared;
 
-  /** Indexes that nothing has built yet. */
+  private final Supplier<StoredAttributes> opener;
+  private volatile @Nullable StoredAttributes stored;
+
+  /** The name under which the segment has the keys of a column, if it has them. */
+  private final Function<String, Optional<String>> storedName;
+
+  /** Indexes that nothing has built yet, of a segment that stores none. */
   public AttributeIndexes() {
+    this(() -> StoredAttributes.NONE);
+  }
+
+  /** As above, beside stored ones that the first filter opens. */
+  public AttributeIndexes(Supplier<StoredAttributes> opener) {
     this.base = this;
     this.isShared = column -> true;
+    this.opener = opener;
+    this.storedName = Optional::of;
   }
 
-  private AttributeIndexes(AttributeIndexes base, Predicate<String> isShared) {
+  private AttributeIndexes(
+      AttributeIndexes base,
+      Predicate<String> isShared,
+      Function<String, Optional<String>> storedName) {
     this.base = base;
     this.isShared = isShared;
-  }
-
-  /** Indexes of the same rows in another schema, which uses these for its unchanged columns. */
-  public AttributeIndexes sharing(Predicate<String> isUnchanged) {
-    return new AttributeIndexes(this, isUnchanged);
+    this.opener = base::stored;
+    this.storedName = storedName;
   }
 
   /**
-   * The rows that have one of some keys in a field; empty while the field has no index. The call
-   * counts towards one, and may build it.
+   * Indexes of the same rows in another schema.
+   *
+   * @param isUnchanged the columns for which it uses the indexes that filters build here
+   * @param storedName what this schema calls a column whose values have the same keys in both
+   */
+  public AttributeIndexes sharing(
+      Predicate<String> isUnchanged, Function<String, Optional<String>> storedName) {
+    return new AttributeIndexes(this, isUnchanged, storedName);
+  }
+
+  /**
+   * The rows that have one of some keys in a field; empty while the field has no index. Unless one
+   * is stored, the call counts towards one, and may build it. The caller is a user of the segment's
+   * rows until it has read the result.
    *
    * @param source the keys of the field, in the rows that the caller sees
    * @param budget what the index is charged to; the same in all calls
    */
   public Optional<Postings> find(
       IndexedField field, KeyRanges keys, RowKeys source, MemoryBudget budget) {
+    Optional<Postings> found = findStored(field, keys, source.rows());
+    if (found.isPresent()) {
+      return found;
+    }
     AttributeIndexes owner = isShared.test(field.reference().name()) ? base : this;
     return owner.index(field, budget).flatMap(index -> index.find(keys, source));
+  }
+
+  private Optional<Postings> findStored(IndexedField field, KeyRanges keys, int rows) {
+    FieldReference reference = field.reference();
+    if (!reference.path().isEmpty()) {
+      return Optional.empty();
+    }
+    return storedName
+        .apply(reference.name())
+        .map(name -> name.equals(reference.name()) ? field : IndexedField.of(name, field.kind()))
+        .flatMap(column -> stored().find(column, keys, rows));
+  }
+
+  /** Threads that come at once each read the directory of the file; any of theirs will do. */
+  private StoredAttributes stored() {
+    StoredAttributes known = stored;
+    if (known == null) {
+      known = opener.get();
+      stored = known;
+    }
+    return known;
   }
 
   /** As {@link #find}, for the rows in an order from a sort key on. */

@@ -9,6 +9,11 @@ import io.vicinal.api.filter.FieldReference;
  * @param kind which of its values
  */
 public record IndexedField(FieldReference reference, Kind kind) {
+  /** A whole column. */
+  public static IndexedField of(String column, Kind kind) {
+    return new IndexedField(FieldReference.of(column), kind);
+  }
+
   /** Which values of a field are indexed. */
   public enum Kind {
     /** The value itself: each row has one key, also where it is null. */

@@ -11,6 +11,9 @@ final class RowLists {
   /** Where no more than one row in so many is listed, sorting beats a bit for each row. */
   private static final int SPARSE = 512;
 
+  /** The same for rows that ascend already, as those of one key do. */
+  private static final int SPARSE_IF_SORTED = 64;
+
   private static final int ROWS_AT_ONCE = 1024;
 
   private final List<Part> parts = new ArrayList<>();
@@ -32,23 +35,36 @@ final class RowLists {
 
   /** Those below a row, in a bitmap that is the caller's. */
   RoaringBitmap below(int end) {
-    return size <= end / SPARSE ? bySorting(end) : byMarking(end);
-  }
-
-  private RoaringBitmap bySorting(int end) {
+    if (size > end / SPARSE_IF_SORTED) {
+      return byMarking(end);
+    }
     int[] rows = new int[(int) size];
     int count = 0;
     for (Part part : parts) {
       part.run().rows(part.from(), rows, count, part.to() - part.from());
       count += part.to() - part.from();
     }
-    Arrays.sort(rows);
+    if (!isSorted(rows)) {
+      if (size > end / SPARSE) {
+        return byMarking(end);
+      }
+      Arrays.sort(rows);
+    }
     while (count > 0 && rows[count - 1] >= end) {
       count--;
     }
     RoaringBitmap bitmap = new RoaringBitmap();
     bitmap.addN(rows, 0, count);
     return bitmap;
+  }
+
+  private static boolean isSorted(int[] rows) {
+    for (int i = 1; i < rows.length; i++) {
+      if (rows[i - 1] > rows[i]) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private RoaringBitmap byMarking(int end) {

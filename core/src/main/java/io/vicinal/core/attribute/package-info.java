@@ -1,6 +1,6 @@
 /**
- * Indexes of the attributes of a segment: its rows in the order of their values. They are built in
- * memory once filters ask for a field, and are never stored.
+ * Indexes of the attributes of a segment: its rows in the order of their values. A sealed segment
+ * stores some, and the others are built in memory once filters ask for a field.
  *
  * <p>A value is known here only as a <em>key</em>: bytes whose unsigned order is that of the
  * values. So equality, ranges, prefixes and nulls are all {@link KeyRanges}. {@code

@@ -21,6 +21,8 @@ public enum FileKind {
   POSTINGS("POST"),
   /** The rows of a sealed segment by primary key. */
   KEYS("KEYS"),
+  /** The rows of a sealed segment by the values of its attributes. */
+  ATTRIBUTES("ATTR"),
   /** The factors that scale the vectors of one field of a sealed segment to length 1. */
   NORMS("NORM"),
   /** The checksums of the blocks of another file of a sealed segment. */

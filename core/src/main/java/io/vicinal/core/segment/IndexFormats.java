@@ -2,6 +2,9 @@ package io.vicinal.core.segment;
 
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
+import io.vicinal.core.attribute.AttributeColumns;
+import io.vicinal.core.attribute.AttributeFormat;
+import io.vicinal.core.attribute.StoredAttributes;
 import io.vicinal.core.flat.FlatFormat;
 import io.vicinal.core.hnsw.HnswFormat;
 import io.vicinal.core.index.IndexFormat;
@@ -26,6 +29,7 @@ public final class IndexFormats {
   static final VectorIndexFormat FLAT = new FlatFormat();
   static final IndexFormat<SparseRows, SealedPostings> POSTINGS = new InvertedFormat();
   static final IndexFormat<KeyColumn, KeyIndex> KEYS = new KeyFormat();
+  static final IndexFormat<AttributeColumns, StoredAttributes> ATTRIBUTES = new AttributeFormat();
 
   /** The index of a sparse field that was added after a segment was written. */
   static final SparseIndex NO_POSTINGS = new GrowingPostings();
@@ -39,7 +43,7 @@ public final class IndexFormats {
 
   /** Every format that this release reads. */
   public static List<IndexFormat<?, ?>> all() {
-    return List.of(HNSW, FLAT, POSTINGS, KEYS);
+    return List.of(HNSW, FLAT, POSTINGS, KEYS, ATTRIBUTES);
   }
 
   /** The format in which new segments index a field. */

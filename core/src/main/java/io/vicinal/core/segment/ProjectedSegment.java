@@ -35,7 +35,7 @@ public final class ProjectedSegment implements Segment {
     this.stored = stored;
     this.names = new SchemaMapping(stored.schema(), version);
     this.rows = RowMapping.of(names);
-    this.attributeIndexes = stored.attributeIndexes().sharing(rows::isUnchanged);
+    this.attributeIndexes = stored.attributeIndexes().sharing(rows::isUnchanged, rows::unconverted);
     for (String name : version.schema().layout().order()) {
       names.sourceName(List.of(name)).ifPresent(source -> fields.put(name, source));
     }

@@ -4,6 +4,7 @@ import io.vicinal.api.internal.schema.SchemaMapping;
 import io.vicinal.api.internal.schema.SchemaRef;
 import io.vicinal.arrow.ColumnMapping;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -27,5 +28,15 @@ record RowMapping(SchemaRef target, List<ColumnMapping> columns) {
   boolean isUnchanged(String column) {
     return columns.stream()
         .anyMatch(each -> each.isUnchanged() && each.field().getName().equals(column));
+  }
+
+  /** The name under which the segment stores a column, unless it lacks it or it was widened. */
+  Optional<String> unconverted(String column) {
+    for (ColumnMapping each : columns) {
+      if (each.field().getName().equals(column)) {
+        return each.readsValues() ? Optional.empty() : each.source();
+      }
+    }
+    return Optional.empty();
   }
 }

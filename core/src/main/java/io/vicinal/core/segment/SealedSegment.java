@@ -10,6 +10,7 @@ import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaMapping;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.attribute.AttributeIndexes;
+import io.vicinal.core.attribute.StoredAttributes;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.FileChecksum;
@@ -30,9 +31,9 @@ import org.apache.arrow.memory.BufferAllocator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves a segment from files that never change. Rows are mapped, keys and postings are read
- * through the block cache, and vectors, graphs and codes are where their field's storage and the
- * memory budget say. Safe for use by several threads.
+ * Serves a segment from files that never change. Rows are mapped; keys, postings and attribute
+ * indexes are read through the block cache, and vectors, graphs and codes are where their field's
+ * storage and the memory budget say. Safe for use by several threads.
  *
  * <p>An index whose vectors are mapped reads them from {@link #rows}, which are unmapped after
  * their last user has released them. So whoever searches an index is a user of the rows from before
@@ -47,7 +48,7 @@ public final class SealedSegment implements Segment {
   private final Rows rows;
   private final Map<String, FieldIndex> indexes = new LinkedHashMap<>();
   private final Map<String, SealedPostings> sparseIndexes = new LinkedHashMap<>();
-  private final AttributeIndexes attributeIndexes = new AttributeIndexes();
+  private final AttributeIndexes attributeIndexes;
   private final ProjectedSegment.Cache projections = new ProjectedSegment.Cache();
   private final KeyIndex keys;
   private volatile @Nullable SchemaVersion followed;
@@ -68,6 +69,13 @@ public final class SealedSegment implements Segment {
     for (SparseField field : files.schema().sparseFields()) {
       sparseIndexes.put(field.name(), files.postings(field, rows, inputs).open());
     }
+    this.attributeIndexes =
+        new AttributeIndexes(
+            () ->
+                files
+                    .attributes(rows, inputs)
+                    .map(StoredIndex::open)
+                    .orElse(StoredAttributes.NONE));
     rows.beforeFreed(attributeIndexes::close);
     rows.beforeFreed(projections::close);
   }
@@ -257,10 +265,14 @@ public final class SealedSegment implements Segment {
             .flatMap(field -> files.names(field).stream())
             .mapToLong(name -> inputs.file(name).cachedBytes())
             .sum();
+    long attributes =
+        descriptor.files().containsKey(SegmentFiles.ATTRIBUTES)
+            ? inputs.file(SegmentFiles.ATTRIBUTES).cachedBytes()
+            : 0;
     return new SegmentMemory(
         indexes.values().stream().mapToLong(FieldIndex::bytes).sum(),
         postings,
-        inputs.file(KeyIndex.FILE).cachedBytes() + inputs.fixedBytes());
+        inputs.file(KeyIndex.FILE).cachedBytes() + attributes + inputs.fixedBytes());
   }
 
   @Override

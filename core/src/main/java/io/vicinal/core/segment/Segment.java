@@ -44,7 +44,7 @@ public interface Segment {
   /** The index of a sparse field, by rows. */
   SparseIndex sparseIndex(String sparseField);
 
-  /** The indexes of its attributes, as far as filters have built them. */
+  /** The indexes of its attributes: those that it stores, and those that filters have built. */
   AttributeIndexes attributeIndexes();
 
   /** The last of {@code rows} that holds that id, or -1; it may be deleted. */

@@ -3,6 +3,7 @@ package io.vicinal.core.segment;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.schema.SchemaVersion;
+import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.io.ChecksummedOutput;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.FileChecksum;
@@ -68,7 +69,7 @@ public final class SegmentAssembly implements AutoCloseable {
       SegmentFiles files = new SegmentFiles(directory, descriptor, schema);
       Rows rows = files.rows(allocator);
       try {
-        descriptor = upgrade.apply(files, rows);
+        descriptor = upgrade.apply(files, rows, BuildOptions.onCaller(() -> {}));
       } finally {
         rows.release();
       }

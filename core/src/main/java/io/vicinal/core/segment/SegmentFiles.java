@@ -8,6 +8,8 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaVersion;
+import io.vicinal.core.attribute.AttributeColumns;
+import io.vicinal.core.attribute.StoredAttributes;
 import io.vicinal.core.index.DenseColumn;
 import io.vicinal.core.index.IndexFormat;
 import io.vicinal.core.index.IndexInput;
@@ -32,6 +34,13 @@ import org.apache.arrow.memory.BufferAllocator;
 public final class SegmentFiles {
   /** The name of the file with the rows. */
   public static final String ROWS = RowsFile.FILE;
+
+  static final String ATTRIBUTES_STEM = "attributes";
+
+  /**
+   * The name of the file with the attribute indexes, which only some segments of version 2 have.
+   */
+  static final String ATTRIBUTES = IndexFormats.ATTRIBUTES.files(ATTRIBUTES_STEM, Set.of()).get(0);
 
   private final StorageDirectory directory;
   private final SegmentDescriptor descriptor;
@@ -81,6 +90,9 @@ public final class SegmentFiles {
           .map(NormsFile::name)
           .filter(found::contains)
           .forEach(expected::add);
+      if (found.contains(ATTRIBUTES)) {
+        expected.add(ATTRIBUTES);
+      }
       List.copyOf(expected).stream()
           .map(SegmentDescriptor::checksumsFile)
           .filter(found::contains)
@@ -218,7 +230,22 @@ public final class SegmentFiles {
           new StoredIndex<>(format(field), column, input(column, inputs), vectors.ordinals()::row));
     }
     schema.sparseFields().forEach(field -> indexes.add(postings(field, rows, inputs)));
+    attributes(rows, inputs).ifPresent(indexes::add);
     return indexes;
+  }
+
+  /** The indexes of attributes, if the segment stores any. */
+  Optional<StoredIndex<AttributeColumns, StoredAttributes>> attributes(
+      Rows rows, SegmentInputs inputs) {
+    if (!descriptor.files().containsKey(ATTRIBUTES)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new StoredIndex<>(
+            IndexFormats.ATTRIBUTES,
+            AttributeKeys.of(rows, AttributeChoice.possible(schema)),
+            input(ATTRIBUTES_STEM, Optional.empty(), inputs),
+            row -> row));
   }
 
   StoredIndex<KeyColumn, KeyIndex> keys(Rows rows, SegmentInputs inputs) {

@@ -5,7 +5,7 @@ package io.vicinal.core.segment;
  *
  * @param indexes bytes of the indexes of vector fields
  * @param postings cached bytes of those of sparse fields
- * @param keys cached bytes of the rows by key, and the checksums of blocks
+ * @param keys cached bytes of the rows by key and by attribute, and the checksums of blocks
  */
 public record SegmentMemory(long indexes, long postings, long keys) {
   /** That of no segment. */

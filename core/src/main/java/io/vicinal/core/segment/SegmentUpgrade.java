@@ -2,19 +2,23 @@ package io.vicinal.core.segment;
 
 import io.vicinal.api.VectorField;
 import io.vicinal.api.internal.schema.SchemaVersion;
+import io.vicinal.core.attribute.IndexedField;
+import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.DenseColumn;
+import io.vicinal.core.index.IndexOutput;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.StorageDirectory;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
  * Turns a large segment of version 1 into one of version 2, which is opened without reading its
- * rows and indexes. It adds the checksums of their blocks and the norms of cosine fields, and
- * changes no file. A small segment stays as it is, since reading it whole costs as much as reading
- * a range. Only version 2 can name a schema, so every segment of a later schema than the first gets
- * it.
+ * rows and indexes. It adds the checksums of their blocks, the norms of cosine fields and the
+ * indexes of attributes, and changes no file. A small segment stays as it is, since reading it
+ * whole costs as much as reading a range. Only version 2 can name a schema, so every segment of a
+ * later schema than the first gets it.
  *
  * @param isAllowed whether every node that may get the segment reads version 2
  */
@@ -41,7 +45,7 @@ public record SegmentUpgrade(BooleanSupplier isAllowed) {
    * @param rows those of the segment
    * @return the descriptor that lists them, which the caller writes
    */
-  SegmentDescriptor apply(SegmentFiles segment, Rows rows) {
+  SegmentDescriptor apply(SegmentFiles segment, Rows rows, BuildOptions options) {
     SegmentDescriptor before = segment.descriptor();
     StorageDirectory directory = segment.directory();
     Map<String, FileChecksum> files = new TreeMap<>(before.files());
@@ -57,15 +61,18 @@ public record SegmentUpgrade(BooleanSupplier isAllowed) {
         .schema()
         .sparseFields()
         .forEach(field -> formats.put(field.name(), IndexFormats.POSTINGS.name()));
+    files.putAll(writeAttributes(segment, rows, options));
     SegmentDescriptor.Layout layout =
         new SegmentDescriptor.Layout(
             formats,
             rows.chunks().stream().map(RowChunk::rowCount).toList(),
             segment.version().id());
-    // After the norms, so that damage which went into them is found.
+    // After the norms and attributes, so that damage which went into them is found.
     SegmentDescriptor unchecked = before.with(files, layout);
     for (String name : unchecked.files().keySet().stream().sorted().toList()) {
-      if (unchecked.checksum(name).length() >= LEAST_BYTES) {
+      // Attribute indexes of any size are left unread until a filter needs them.
+      if (unchecked.checksum(name).length() >= LEAST_BYTES
+          || name.equals(SegmentFiles.ATTRIBUTES)) {
         String beside = SegmentDescriptor.checksumsFile(name);
         files.put(
             beside,
@@ -73,5 +80,17 @@ public record SegmentUpgrade(BooleanSupplier isAllowed) {
       }
     }
     return before.with(files, layout);
+  }
+
+  private static Map<String, FileChecksum> writeAttributes(
+      SegmentFiles segment, Rows rows, BuildOptions options) {
+    SegmentDescriptor descriptor = segment.descriptor();
+    IndexOutput output =
+        new IndexOutput(segment.directory(), descriptor.uuid(), SegmentFiles.ATTRIBUTES_STEM);
+    List<IndexedField> fields = AttributeChoice.of(segment.schema(), rows, descriptor.bytes());
+    if (!fields.isEmpty()) {
+      IndexFormats.ATTRIBUTES.write(AttributeKeys.of(rows, fields), options, output);
+    }
+    return output.files();
   }
 }

@@ -117,7 +117,7 @@ public final class SegmentWriter {
       int keys = IndexFormats.KEYS.write(ids, options, outputs.keys).size();
       descriptor = outputs.describe(rows.count(), keys, SequenceRange.of(rows));
       if (upgrade.isDue(descriptor, version)) {
-        descriptor = upgrade.apply(new SegmentFiles(directory, descriptor, version), rows);
+        descriptor = upgrade.apply(new SegmentFiles(directory, descriptor, version), rows, options);
       }
     } finally {
       rows.release();

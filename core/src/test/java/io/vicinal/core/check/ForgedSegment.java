@@ -16,11 +16,11 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /** A segment as a program with a defect would have written it: right by every checksum. */
-final class ForgedSegment {
+public final class ForgedSegment {
   private ForgedSegment() {}
 
   /** Changes a file of segment 1, and every checksum on the way to it from the manifests. */
-  static void forge(Path data, String name, Consumer<ByteBuffer> change) throws IOException {
+  public static void forge(Path data, String name, Consumer<ByteBuffer> change) throws IOException {
     Path segment = data.resolve("segment-1");
     FileChecksum descriptorBefore = whole(segment, "segment.json");
     Path file = segment.resolve(name);

@@ -11,6 +11,12 @@ import io.vicinal.api.SearchEffort;
 import io.vicinal.api.SparseVector;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.core.attribute.AttributeColumns;
+import io.vicinal.core.attribute.IndexedField;
+import io.vicinal.core.attribute.KeyRanges;
+import io.vicinal.core.attribute.ListedKeys;
+import io.vicinal.core.attribute.SortKeys;
+import io.vicinal.core.attribute.StoredAttributes;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.index.IndexFormat;
 import io.vicinal.core.index.VectorIndex;
@@ -19,6 +25,7 @@ import io.vicinal.core.sparse.SealedPostings;
 import io.vicinal.core.sparse.SparseRows;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -139,6 +146,38 @@ class IndexFormatsTest {
     @Override
     int find(KeyIndex index, int value) {
       return index.row(index.first(value));
+    }
+
+    @Test
+    void verifyFindsTheKeysOfOtherRows() {
+      assertVerifyFindsOtherValues(COUNT);
+    }
+  }
+
+  @Nested
+  class Attributes extends IndexFormatContract<AttributeColumns, StoredAttributes> {
+    /** A key that a list has so often gets a block to itself, which leaves no row in doubt. */
+    private static final int REPEATS = 8;
+
+    private final IndexedField field = IndexedField.of("a", IndexedField.Kind.ELEMENTS);
+
+    @Override
+    IndexFormat<AttributeColumns, StoredAttributes> format() {
+      return IndexFormats.ATTRIBUTES;
+    }
+
+    @Override
+    AttributeColumns column(int[] values) {
+      ListedKeys keys =
+          new ListedKeys(
+              values.length, row -> Collections.nCopies(REPEATS, SortKeys.of(values[row])));
+      return new AttributeColumns(values.length, List.of(field), each -> keys);
+    }
+
+    @Override
+    int find(StoredAttributes index, int value) {
+      KeyRanges key = KeyRanges.equalTo(SortKeys.of(value));
+      return index.find(field, key, Integer.MAX_VALUE).orElseThrow().certain().first();
     }
 
     @Test
