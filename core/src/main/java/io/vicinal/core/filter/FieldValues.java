@@ -2,12 +2,19 @@ package io.vicinal.core.filter;
 
 import io.vicinal.api.filter.FieldReference;
 import io.vicinal.arrow.ArrowSchemas;
+import io.vicinal.core.attribute.IndexedField;
+import io.vicinal.core.attribute.RowKeys;
 import io.vicinal.core.attribute.SortKeys;
+import io.vicinal.core.segment.ColumnKeys;
 import io.vicinal.core.segment.RowChunk;
+import io.vicinal.core.segment.RowVerifier;
+import io.vicinal.core.segment.Rows;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 import org.apache.arrow.vector.FieldVector;
 
@@ -24,6 +31,23 @@ interface FieldValues {
       return new JsonValues(column, path);
     }
     return path.isEmpty() ? new AttributeValues(column) : InnerValues.of(column, path);
+  }
+
+  /** The keys of a field in some rows, each of which is verified when it is read. */
+  static RowKeys keys(Rows rows, IndexedField field) {
+    return new ColumnKeys(rows, chunk -> keys(chunk, field));
+  }
+
+  private static ObjIntConsumer<Consumer<byte[]>> keys(RowChunk chunk, IndexedField field) {
+    FieldValues values = of(field.reference(), chunk);
+    IntConsumer verify = new RowVerifier().ofColumns(chunk, List.of(field.reference().name()));
+    return (keys, row) -> {
+      verify.accept(row);
+      switch (field.kind()) {
+        case VALUE -> keys.accept(values.sortKey(row));
+        case ELEMENTS -> values.elementKeys(row, keys);
+      }
+    };
   }
 
   /** Whether there is no value. */

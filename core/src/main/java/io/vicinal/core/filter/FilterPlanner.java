@@ -106,7 +106,7 @@ public final class FilterPlanner {
       // A lookup may sort the rows first.
       RequestMeter.current().requireWanted();
       return indexes
-          .find(lookup.field(), lookup.keys(), new ColumnKeys(rows, lookup.field()), budget)
+          .find(lookup.field(), lookup.keys(), FieldValues.keys(rows, lookup.field()), budget)
           .map(postings -> read(lookup, postings, rows));
     }
     if (part instanceof Clause.All all) {
@@ -169,7 +169,7 @@ public final class FilterPlanner {
       return Optional.empty();
     }
     IndexedField field = lookup.field();
-    return indexes.find(field, lookup.keys().complement(), new ColumnKeys(rows, field), budget);
+    return indexes.find(field, lookup.keys().complement(), FieldValues.keys(rows, field), budget);
   }
 
   private Plan ledBy(Plan lead, List<Operand> others, Rows rows) {

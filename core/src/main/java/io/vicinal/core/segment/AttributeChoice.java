@@ -66,8 +66,7 @@ final class AttributeChoice {
         Comparator.comparing(
             each -> !schema.partitionKey().equals(Optional.of(each.field().reference().name())));
     List<Weight> candidates =
-        possible(schema).stream()
-            .map(field -> weigh(field, rows))
+        weigh(possible(schema), rows).stream()
             .filter(each -> each.values() > 0 && each.bytes() <= MOST_MEAN_BYTES * each.values())
             .sorted(order.thenComparingLong(Weight::sortingBytes))
             .toList();
@@ -82,27 +81,31 @@ final class AttributeChoice {
     return chosen;
   }
 
-  /** Reads only the nulls and the last offsets. */
-  private static Weight weigh(IndexedField field, Rows rows) {
-    long slots = 0;
-    long values = 0;
-    long bytes = 0;
+  private static List<Weight> weigh(List<IndexedField> fields, Rows rows) {
+    List<Weight> weights = new ArrayList<>();
+    fields.forEach(field -> weights.add(new Weight(field, 0, 0, 0)));
     for (RowChunk chunk : rows.chunks()) {
-      FieldVector column = chunk.column(field.reference().name());
-      column = column instanceof ListVector lists ? lists.getDataVector() : column;
-      long present = column.getValueCount() - column.getNullCount();
-      slots += column.getValueCount();
-      values += present;
-      bytes +=
-          column instanceof BaseVariableWidthVector texts
-              ? texts.sizeOfValueBuffer()
-              : present * (column instanceof DecimalVector ? DecimalVector.TYPE_WIDTH : Long.BYTES);
+      try (RowChunk open = chunk.open()) {
+        weights.replaceAll(each -> each.plus(open.column(each.field().reference().name())));
+      }
     }
-    return new Weight(field, slots, values, bytes);
+    return weights;
   }
 
   /** A field has so many keys, of which some are of values, and these have so many bytes. */
   private record Weight(IndexedField field, long keys, long values, long bytes) {
+    Weight plus(FieldVector column) {
+      if (column instanceof ListVector lists) {
+        return plus(lists.getDataVector());
+      }
+      long present = (long) column.getValueCount() - column.getNullCount();
+      long more =
+          column instanceof BaseVariableWidthVector texts
+              ? texts.sizeOfValueBuffer()
+              : present * (column instanceof DecimalVector ? DecimalVector.TYPE_WIDTH : Long.BYTES);
+      return new Weight(field, keys + column.getValueCount(), values + present, bytes + more);
+    }
+
     long sortingBytes() {
       return keys * AttributeColumns.SORTING_BYTES + bytes;
     }

@@ -243,7 +243,7 @@ public final class SegmentFiles {
     return Optional.of(
         new StoredIndex<>(
             IndexFormats.ATTRIBUTES,
-            AttributeKeys.of(rows, AttributeChoice.possible(schema)),
+            ColumnKeys.ofAttributes(rows, AttributeChoice.possible(schema)),
             input(ATTRIBUTES_STEM, Optional.empty(), inputs),
             row -> row));
   }

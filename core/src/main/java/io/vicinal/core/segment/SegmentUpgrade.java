@@ -89,7 +89,7 @@ public record SegmentUpgrade(BooleanSupplier isAllowed) {
         new IndexOutput(segment.directory(), descriptor.uuid(), SegmentFiles.ATTRIBUTES_STEM);
     List<IndexedField> fields = AttributeChoice.of(segment.schema(), rows, descriptor.bytes());
     if (!fields.isEmpty()) {
-      IndexFormats.ATTRIBUTES.write(AttributeKeys.of(rows, fields), options, output);
+      IndexFormats.ATTRIBUTES.write(ColumnKeys.ofAttributes(rows, fields), options, output);
     }
     return output.files();
   }
