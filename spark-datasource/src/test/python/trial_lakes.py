@@ -211,7 +211,7 @@ def test_delta_restore_and_replacement(lakes: Lakes) -> None:
     lake.sql("RESTORE TABLE $ TO VERSION AS OF 1")
     assert lake.sync("update").upserted == 6
     lake.sql("ALTER TABLE $ DROP COLUMN s")
-    lake.sync("reload")
+    lake.sync("update", "reload")  # Delta's feed may refuse to span it.
     lake.sql("RESTORE TABLE $ TO VERSION AS OF 1")
     assert "new column 's'" in lake.sync("reload").reason
     lake.sql("DROP TABLE $")
@@ -257,13 +257,21 @@ def test_duplicate_keys_and_reused_column_names(lakes: Lakes, kind: str) -> None
         lake.sync()
     lake.sql("DELETE FROM $ WHERE s = 'twin'")
     assert lake.sync("update").deleted == 0
-    lake.sql("ALTER TABLE $ DROP COLUMN s", "ALTER TABLE $ ADD COLUMNS (s STRING)")
-    lake.sync("reload")
 
+    before = lake.rows(lake.collection)
     lake.sql(f"SELECT * FROM vicinal_call('vec.system.create_snapshot', '{lake.collection}', 's')")
-    lake.sql("ALTER TABLE $ DROP COLUMN p")
+    # Delta's feed may refuse to span a drop or a rename.
+    actions = ["update", "reload"] if kind == "delta_dv" else ["update"]
+    lake.sql("ALTER TABLE $ DROP COLUMN s", "ALTER TABLE $ ADD COLUMNS (s STRING)")
+    lake.sync(*actions)
+    lake.sql("UPDATE $ SET s = 'b' WHERE id = 1", "ALTER TABLE $ RENAME COLUMN v TO w")
+    lake.sql("ALTER TABLE $ RENAME COLUMN p TO v", "DELETE FROM $ WHERE id = 2")
+    lake.sync(*actions)
+    then = lake.spark.sql(f"SELECT * FROM {lake.collection} VERSION AS OF 's'").collect()
+    assert {row.id: row.asDict() for row in then} == before
+
     with pytest.warns(UserWarning, match="without its snapshots"):
-        lake.sync("reload")
+        lake.module.sync(lake.spark, lake.table, lake.collection, reload=True, shards=2)
 
 
 def test_syncs_continuously_and_reports_its_lag(lakes: Lakes) -> None:

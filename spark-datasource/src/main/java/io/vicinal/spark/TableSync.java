@@ -3,12 +3,14 @@ package io.vicinal.spark;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
+import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.sync.LakeTables;
 import io.vicinal.spark.sync.SyncMetrics;
 import io.vicinal.spark.sync.SyncOptions;
 import io.vicinal.spark.sync.SyncOutcome;
 import io.vicinal.spark.sync.SyncRun;
+import io.vicinal.spark.table.SyncedFields;
 import io.vicinal.spark.table.SystemProcedure;
 import io.vicinal.spark.table.TableProperties;
 import java.util.ArrayList;
@@ -196,9 +198,20 @@ public final class TableSync {
     }
   }
 
+  /** The same without the names of columns, which may be outdated, if the collection has them. */
+  private TableSync withRememberedColumns() {
+    Map<String, String> rest = new HashMap<>(options);
+    boolean isRemembered =
+        rest.keySet().removeIf(SyncOptions::namesColumns)
+            && CollectionHandle.lookUp(catalog.connection(), collection)
+                .filter(found -> SyncedFields.in(found.schema().layout().properties()).isPresent())
+                .isPresent();
+    return isRemembered ? new TableSync(session, source, catalog, collection, rest) : this;
+  }
+
   private void runOrPostpone() {
     try {
-      run();
+      withRememberedColumns().run();
     } catch (Exception e) {
       if (Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
           .noneMatch(

@@ -243,11 +243,23 @@ public final class VicinalCatalog extends Spark42Catalog
     return dropTable(table);
   }
 
-  /** Refused: a collection keeps its name. */
+  /** The collection keeps its records, snapshots and aliases. */
   @Override
-  public void renameTable(Identifier from, Identifier to) {
-    throw unsupported(
-        "ALTER TABLE " + from.name() + " RENAME TO " + to.name() + ": a collection keeps its name");
+  public void renameTable(Identifier from, Identifier to)
+      throws NoSuchTableException, TableAlreadyExistsException {
+    String former = find(from).collection().name();
+    // Spark leaves the catalog in the new name.
+    String[] parts = to.namespace();
+    int first = parts.length > 0 && parts[0].equalsIgnoreCase(name()) ? 1 : 0;
+    if (!isNamespace(Arrays.copyOfRange(parts, first, parts.length))) {
+      throw oneNamespace("RENAME TO " + to);
+    }
+    Identifier wanted = Identifier.of(defaultNamespace(), to.name());
+    if (tableExists(wanted) && !names().resolve(to.name()).equals(former)) {
+      throw new TableAlreadyExistsException(wanted);
+    }
+    Connections.to(connection()).renameCollection(former, to.name());
+    CachedReads.refresh(connection(), former);
   }
 
   @Override

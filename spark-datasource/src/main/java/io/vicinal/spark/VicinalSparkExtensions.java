@@ -1,6 +1,7 @@
 package io.vicinal.spark;
 
 import io.vicinal.spark.connection.CachedReads;
+import io.vicinal.spark.directory.DirectoryTable;
 import io.vicinal.spark.interop.Functions;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.join.HintRule;
@@ -11,6 +12,7 @@ import io.vicinal.spark.join.NearestStrategy;
 import io.vicinal.spark.join.PushIntoJoin;
 import io.vicinal.spark.join.VectorSearchFunction;
 import io.vicinal.spark.join.VectorSearchRule;
+import io.vicinal.spark.table.FormatAlterations;
 import io.vicinal.spark.table.ProcedureCall;
 import io.vicinal.spark.table.RankingLabels;
 import io.vicinal.spark.table.WriteRules;
@@ -46,6 +48,8 @@ public final class VicinalSparkExtensions implements SparkSessionExtensionsProvi
     inject(extensions, CallFunction.NAME, CallFunction::call);
     inject(extensions, ChangesFunction.NAME, ChangesFunction::call);
     extensions.injectPlanNormalizationRule(Functions.of(session -> new CachedReads()));
+    extensions.injectPostHocResolutionRule(
+        Functions.of(session -> new FormatAlterations(VicinalCatalog.class, DirectoryTable.class)));
     NearestBy.inject(extensions);
     extensions.injectPostHocResolutionRule(Functions.of(VectorSearchRule::new));
     extensions.injectPostHocResolutionRule(Functions.of(session -> new HintRule()));

@@ -3,9 +3,13 @@ package io.vicinal.spark;
 import io.vicinal.spark.sync.LakeTable;
 import io.vicinal.spark.sync.SyncPosition;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -17,6 +21,10 @@ import org.apache.spark.sql.types.StructType;
 final class MemoryLake {
   private final SparkSession session;
   private final List<Dataset<Row>> versions = new ArrayList<>();
+
+  /** The field ids of the columns that were renamed; the others have their names as ids. */
+  private final Map<String, String> ids = new HashMap<>();
+
   private String id = "first";
   private long oldest;
 
@@ -27,6 +35,13 @@ final class MemoryLake {
   /** Adds a version, as in {@code commit("id, n", "(1, 2), (3, 4)")}. */
   void commit(String columns, String values) {
     versions.add(session.sql("SELECT * FROM VALUES " + values + " AS t(" + columns + ")"));
+  }
+
+  /** Renames a column in all versions, as they are read in the present schema. */
+  void rename(String column, String name) {
+    ids.put(name, ids.getOrDefault(column, column));
+    ids.put(column, column + " after " + ids.size());
+    versions.replaceAll(rows -> rows.drop(name).withColumnRenamed(column, name));
   }
 
   Dataset<Row> latest() {
@@ -60,8 +75,16 @@ final class MemoryLake {
     }
 
     @Override
+    public Map<List<String>, String> fieldIds() {
+      return Arrays.stream(rows.columns())
+          .collect(Collectors.toMap(List::of, name -> lake.ids.getOrDefault(name, name)));
+    }
+
+    @Override
     public String columnIdentity(String column) {
-      return columns().apply(column).dataType().catalogString();
+      return fieldIds().get(List.of(column))
+          + " "
+          + columns().apply(column).dataType().catalogString();
     }
 
     @Override
@@ -75,18 +98,28 @@ final class MemoryLake {
     }
 
     @Override
-    public boolean startsAsNull(String column, long since) {
+    public boolean startsAsNull(List<String> path, long since) {
       return true;
     }
 
     @Override
     public Changes changes(long since) {
-      Dataset<Row> removed = lake.versions.get((int) since).withColumn(SIGN, functions.lit(-1));
+      Dataset<Row> removed =
+          present(lake.versions.get((int) since)).withColumn(SIGN, functions.lit(-1));
       Dataset<Row> all = removed.unionByName(rows.withColumn(SIGN, functions.lit(1)), true);
       // By turns, equal rows cancel before the shuffle and after it.
       return version % 2 == 1
           ? new Changes(all.limit(0), List.of(all), Optional.empty())
           : new Changes(all, List.of(), Optional.empty());
+    }
+
+    /** Earlier rows without the columns that were dropped since. */
+    private Dataset<Row> present(Dataset<Row> earlier) {
+      List<String> kept = List.of(rows.columns());
+      return earlier.drop(
+          Arrays.stream(earlier.columns())
+              .filter(name -> !kept.contains(name))
+              .toArray(String[]::new));
     }
 
     @Override

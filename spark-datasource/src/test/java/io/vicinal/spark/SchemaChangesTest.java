@@ -76,13 +76,24 @@ final class SchemaChangesTest {
     NumberedRows table = NumberedRows.create(spark, "unaltered");
     CollectionSpec before = spark.database().collection(table.collection()).spec();
     Map.of(
-            "DROP COLUMN n", "DELETE COLUMN n; expected",
-            "RENAME COLUMN n TO m", "RENAME COLUMN n; expected",
-            "ADD COLUMNS (a INT, b INT NOT NULL)", "'b' cannot be added as NOT NULL",
-            "SET TBLPROPERTIES ('vector.v.metric' = 'dot')", "stay as they were created",
-            "SET TBLPROPERTIES ('vector.vv.metric' = 'dot')", "fit no column",
-            "SET TBLPROPERTIES ('api-key' = 'k')", "does not store",
-            "UNSET TBLPROPERTIES ('shards')", "stay as they were created")
+            "DROP COLUMNS (n, id)",
+            "'id': it is in the primary key",
+            "DROP COLUMN v",
+            "'v': it is the last vector",
+            "ALTER COLUMN n TYPE STRING",
+            "'n' from int64 to string",
+            "ALTER COLUMN v.element TYPE STRING",
+            "a vector cannot hold STRING",
+            "ADD COLUMNS (a INT, b INT NOT NULL)",
+            "'b' cannot be added as NOT NULL",
+            "SET TBLPROPERTIES ('vector.v.metric' = 'dot')",
+            "stay as they were created",
+            "SET TBLPROPERTIES ('vector.vv.metric' = 'dot')",
+            "fit no column",
+            "SET TBLPROPERTIES ('api-key' = 'k')",
+            "does not store",
+            "UNSET TBLPROPERTIES ('shards')",
+            "stay as they were created")
         .forEach(
             (change, message) ->
                 assertThatThrownBy(() -> spark.sql("ALTER TABLE " + table + " " + change))

@@ -10,6 +10,7 @@ import io.vicinal.api.PartOwner;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.WriterClaim;
 import io.vicinal.client.RemoteCollection;
+import io.vicinal.core.segment.Keys;
 import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.sync.LakeTable;
 import io.vicinal.spark.sync.SyncMetrics;
@@ -17,12 +18,15 @@ import io.vicinal.spark.sync.SyncOptions;
 import io.vicinal.spark.sync.SyncOutcome;
 import io.vicinal.spark.sync.SyncRun;
 import io.vicinal.spark.table.SystemProcedures;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -102,7 +106,7 @@ final class SyncTest {
 
     commit("id, v, n", "(5, array(1f), 'five')");
     assertThat(sync())
-        .startsWith("reload +1 -0: a column was dropped, renamed or redefined: 'n'")
+        .startsWith("reload +1 -0: column 'n' was redefined as STRING")
         .endsWith("without its snapshots");
     assertEqualToLake();
     assertThat(spark.database().collection(name).schema().vectorField("v").metric())
@@ -111,6 +115,74 @@ final class SyncTest {
     assertThat(sync()).isEqualTo("reload +1 -0: the collection is empty");
     commit("id, renamed", "(5, V)");
     assertThatThrownBy(this::sync).hasMessageContaining("would lose its properties [vector.v.*]");
+  }
+
+  @Test
+  void followsRenamesDropsAndWideningsAndKeepsItsSnapshots() {
+    commit("id, v, a, b, gone", "(1, V, 1, 2, 3), (2, V, 1, 2, 3)");
+    sync(Map.of("vector.v.metric", "dot", "columns", "id, v, A, b, gone"));
+    spark.database().collection(name).createSnapshot("monday", Optional.empty());
+
+    for (String rename : List.of("a x", "b a", "x b", "id key", "v w")) {
+      lake.rename(
+          rename.substring(0, rename.indexOf(' ')), rename.substring(rename.indexOf(' ') + 1));
+    }
+    commit("key, w, b, a", "(1L, V, 1L, 2), (5000000000, V, 7L, 8)");
+
+    assertThat(sync()).isEqualTo("update +1 -1");
+    assertEqualToLake();
+    assertThat(session.table("vec." + name).schema().catalogString())
+        .isEqualTo(lake.latest().schema().catalogString());
+    assertThat(spark.database().collection(name).schema().vectorField("w").metric())
+        .isEqualTo(Metric.DOT);
+    assertThat(spark.rows("SELECT a, gone FROM vec." + name + " VERSION AS OF 'monday'"))
+        .hasToString("[[1,3], [1,3]]");
+    assertThat(sync()).isEqualTo("none +0 -0");
+  }
+
+  @Test
+  void reloadsIfAColumnThatWasLeftOutTakesAListedName() {
+    commit("id, v, a, b", "(1, V, 1, 2)");
+    sync(Map.of("columns", "id, v, a"));
+    commit("id, v, b", "(1, V, 2)");
+    lake.rename("b", "a");
+
+    assertThat(sync())
+        .isEqualTo("reload +1 -0: the new column 'a' may have values in unchanged rows");
+    assertEqualToLake();
+  }
+
+  @Test
+  void undoesTheRenamesAndDropsOfAStatement() {
+    commit("id, v, a, b", "(1, V, 1, 2)");
+    sync();
+
+    spark.sql("ALTER TABLE vec." + name + " RENAME COLUMN a TO x");
+    assertThat(sync()).isEqualTo("update +0 -0");
+    spark.sql("ALTER TABLE vec." + name + " DROP COLUMN b");
+    spark.sql("ALTER TABLE vec." + name + " ADD COLUMN b INT");
+    assertThat(sync())
+        .isEqualTo("reload +1 -0: the new column 'b' may have values in unchanged rows");
+    assertThat(session.table("vec." + name).columns()).containsExactly("id", "v", "a", "b");
+    assertEqualToLake();
+  }
+
+  @Test
+  void followsARenameFromTheHashesOfRelease020() {
+    commit("id, v, a", "(1, V, 1)");
+    sync();
+    String hashes =
+        Stream.of("`id`id int", "`v`v array<float>", "`a`a int")
+            .map(column -> Long.toHexString(Keys.hash(column.getBytes(StandardCharsets.UTF_8))))
+            .collect(Collectors.joining(","));
+    spark.sql("ALTER TABLE vec." + name + " UNSET TBLPROPERTIES ('sync.field-ids')");
+    spark.sql(
+        "ALTER TABLE vec." + name + " SET TBLPROPERTIES ('sync.column-ids' = '" + hashes + "')");
+    assertThat(sync()).isEqualTo("none +0 -0");
+
+    lake.rename("a", "b");
+    assertThat(sync()).isEqualTo("update +0 -0");
+    assertThat(spark.rows("SELECT b FROM vec." + name)).hasToString("[[1]]");
   }
 
   @Test
@@ -201,6 +273,12 @@ final class SyncTest {
     Dataset<Row> stored = session.table("vec." + name);
     assertThat(stored.columns()).containsExactly("id", "body", "n", "embedding");
     assertThat(stored.where("embedding = vec.embed(body)").collectAsList()).hasSize(3);
+
+    lake.rename("body", "text");
+    spark.sql("ALTER TABLE vec." + name + " RENAME COLUMN embedding TO e");
+    commit("id, text, n, secret", "(1, 'a cat', 8, 0), (2, 'a boat', 2, 0), (3, 'rain', 3, 1)");
+    assertThat(run(lake::open, Map.of())).isEqualTo(new SyncOutcome("update", null, 3, 2, 0, 1, 0));
+    assertThat(spark.rows("SELECT id FROM vec." + name + " WHERE e = vec.embed(text)")).hasSize(3);
   }
 
   @ParameterizedTest

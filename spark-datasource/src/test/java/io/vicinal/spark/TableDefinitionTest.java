@@ -207,11 +207,6 @@ final class TableDefinitionTest {
                         + "PARTITIONED BY (bucket(4, t)) TBLPROPERTIES "
                         + VECTOR))
         .hasMessageContaining("expected one column without a function");
-    spark.sql("CREATE TABLE vec.default.fixed" + columns + "TBLPROPERTIES " + VECTOR);
-
-    assertThatThrownBy(() -> spark.sql("ALTER TABLE vec.default.fixed RENAME TO moved"))
-        .hasMessageContaining("a collection keeps its name");
-    spark.sql("DROP TABLE vec.default.fixed");
   }
 
   @Test

@@ -30,9 +30,10 @@ public record ChangeTasks(
 
   /** One task for each part from {@code first} up to but without {@code end}, of so many. */
   InputPartition[] of(ChangeRange range, int first, int end, int parts) {
-    RemoteChanges changes = collection.open().changes();
+    RemoteChanges changes = collection.pinned().openToRead().changes();
     return IntStream.range(first, end)
         .mapToObj(part -> changes.endpoint(range, selection.inPart(part, parts)))
+        .map(collection.pinned()::pin)
         .map(partition)
         .toArray(InputPartition[]::new);
   }

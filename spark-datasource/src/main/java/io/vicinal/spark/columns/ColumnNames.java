@@ -3,6 +3,7 @@ package io.vicinal.spark.columns;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.catalyst.util.QuotingUtils;
 import org.apache.spark.sql.functions;
@@ -20,6 +21,11 @@ public final class ColumnNames {
     List<StructField> alike =
         Arrays.stream(columns.fields()).filter(each -> each.name().equalsIgnoreCase(name)).toList();
     return alike.stream().filter(each -> alike.size() == 1 || each.name().equals(name)).findFirst();
+  }
+
+  /** The path of a field in a struct, or of a column if the parent is empty. */
+  public static List<String> child(List<String> parent, String name) {
+    return Stream.concat(parent.stream(), Stream.of(name)).toList();
   }
 
   /** The columns of some names, in which dots and backquotes mean nothing. */

@@ -125,6 +125,7 @@ public final class CachedReads extends Rule<LogicalPlan> {
             () ->
                 now.spec().shards() == read.spec().shards()
                     && now.schema().key().equals(read.schema().key())
-                    && now.schema().columns().containsAll(read.schema().columns()));
+                    && now.schema().columns().containsAll(read.schema().columns())
+                    && read.pinned().changedColumn(now.open()).isEmpty());
   }
 }

@@ -7,19 +7,22 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.SparseField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteCollection;
+import io.vicinal.client.ScanEndpoint;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * A collection at a node, as the driver has found it.
  *
- * @param connection where it is
- * @param name of the collection or of the snapshot
- * @param spec what it was when it was looked up; it may have more attributes by now
+ * @param pinned where it is, and which of its schemas was found
+ * @param spec what it was when it was looked up; it may have other columns by now
  */
-public record CollectionHandle(ConnectionSettings connection, String name, CollectionSpec spec) {
+public record CollectionHandle(PinnedCollection pinned, CollectionSpec spec) {
   private static final Logger logger = LoggerFactory.getLogger(CollectionHandle.class);
 
   /**
@@ -28,8 +31,24 @@ public record CollectionHandle(ConnectionSettings connection, String name, Colle
    * @throws io.vicinal.api.VicinalException if there is none, or the node cannot be asked
    */
   public static CollectionHandle find(ConnectionSettings connection, String name) {
+    return of(connection, name, Connections.to(connection).collection(name));
+  }
+
+  /** A collection that a node has described under a name. */
+  public static CollectionHandle of(
+      ConnectionSettings connection, String name, RemoteCollection found) {
     return new CollectionHandle(
-        connection, name, Connections.to(connection).collection(name).spec());
+        new PinnedCollection(connection, name, found.knownUuid().orElse(null), found.schemaId()),
+        found.spec());
+  }
+
+  public ConnectionSettings connection() {
+    return pinned.connection();
+  }
+
+  /** The name of the collection or of the snapshot. */
+  public String name() {
+    return pinned.name();
   }
 
   /** As {@link #find}, but empty if no collection or alias has the name. */
@@ -52,7 +71,7 @@ public record CollectionHandle(ConnectionSettings connection, String name, Colle
           "Spark cannot write the sparse fields {} of collection '{}': each record that this write"
               + " replaces loses those vectors. To keep them, patch the records with a client",
           Printable.of(sparse.toString()),
-          name);
+          name());
     }
   }
 
@@ -63,12 +82,31 @@ public record CollectionHandle(ConnectionSettings connection, String name, Colle
 
   /** The collection, over this JVM's connection. */
   public RemoteCollection open() {
-    return Connections.to(connection).collection(name);
+    return pinned.open();
+  }
+
+  /** Plans a scan that reads the columns of {@link #schema}, or fails. */
+  public List<ScanEndpoint> plan(Function<RemoteCollection, List<ScanEndpoint>> scan) {
+    return scan.apply(pinned.openToRead()).stream().map(pinned::pin).toList();
+  }
+
+  /** Without the ids, so that Spark's cache outlives a replacement by the same columns. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof CollectionHandle handle
+        && connection().equals(handle.connection())
+        && name().equals(handle.name())
+        && spec.equals(handle.spec);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(connection(), name(), spec);
   }
 
   /** How plans name it. */
   @Override
   public String toString() {
-    return "Vicinal collection " + name + " at " + connection.uri();
+    return "Vicinal collection " + name() + " at " + connection().uri();
   }
 }

@@ -149,7 +149,7 @@ public final class DirectoryLoad {
 
     @Override
     public UUID call(ShippedSegment segment) {
-      Staging staging = parts.staging(parts.open());
+      Staging staging = parts.staging(parts.collection().openToWrite());
       return source.fetch(segment, file -> true, copy -> stage(copy, staging)).id();
     }
 

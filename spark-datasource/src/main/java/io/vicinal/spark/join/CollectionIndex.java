@@ -54,14 +54,14 @@ record CollectionIndex(VicinalScan scan) implements TargetIndex {
   public Placement place(JoinStrategy strategy, int tasks) {
     List<ConnectionSettings> nodes = nodes();
     return new Placement(
-        new NodeIndex(scan.collection().name(), nodes),
+        new NodeIndex(scan.collection().pinned(), nodes),
         NearestSettings.streams(options()).map(streams -> streams * nodes.size()));
   }
 
   /** Those that a scan would read from: they have shards, and can answer for all. */
   private List<ConnectionSettings> nodes() {
     ConnectionSettings known = scan.collection().connection();
-    RemoteCollection collection = scan.collection().open();
+    RemoteCollection collection = scan.collection().pinned().openToRead();
     if (!collection.members().isEmpty()) {
       return List.of(known);
     }

@@ -13,6 +13,7 @@ import io.vicinal.protocol.NearestColumns;
 import io.vicinal.protocol.NearestQuery;
 import io.vicinal.protocol.SearchOptions;
 import io.vicinal.spark.columns.VectorWriter;
+import io.vicinal.spark.connection.PinnedCollection;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -36,6 +37,7 @@ import org.slf4j.LoggerFactory;
 final class NodeChannel implements SearchChannel {
   private static final Logger LOG = LoggerFactory.getLogger(NodeChannel.class);
 
+  private final PinnedCollection pinned;
   private final RemoteCollection collection;
   private final RetryPolicy retry;
   private final SplittableRandom jitter = new SplittableRandom(System.nanoTime());
@@ -48,9 +50,13 @@ final class NodeChannel implements SearchChannel {
   /** The number of the query that the present stream counts as its first. */
   private long first;
 
-  NodeChannel(RemoteCollection collection, RetryPolicy retry) {
-    this.collection = collection;
-    this.retry = retry;
+  /** Whether the present stream is known to search the columns that the join was planned with. */
+  private boolean isChecked;
+
+  NodeChannel(PinnedCollection pinned) {
+    this.pinned = pinned;
+    this.collection = pinned.openToRead();
+    this.retry = pinned.connection().retry();
   }
 
   @Override
@@ -132,6 +138,7 @@ final class NodeChannel implements SearchChannel {
   private void reopen() {
     stream = Objects.requireNonNull(opening).get();
     first = answered;
+    isChecked = false;
     unanswered.forEach(this::write);
     if (finished) {
       stream().finishSending();
@@ -147,6 +154,10 @@ final class NodeChannel implements SearchChannel {
               + open.answered()
               + " answers; expected "
               + open.sent());
+    }
+    if (!isChecked) {
+      pinned.requireColumns();
+      isChecked = true;
     }
     VectorSchemaRoot neighbors = open.root();
     if (first > 0) {
@@ -172,7 +183,9 @@ final class NodeChannel implements SearchChannel {
 
   @Override
   public SearchResult search(SearchRequest request) {
-    return collection.search(request);
+    SearchResult result = collection.search(request);
+    pinned.requireColumns();
+    return result;
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.vicinal.spark.neighbors;
 
 import io.vicinal.spark.connection.ConnectionSettings;
-import io.vicinal.spark.connection.Connections;
+import io.vicinal.spark.connection.PinnedCollection;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.apache.spark.TaskContext;
@@ -9,10 +9,10 @@ import org.apache.spark.TaskContext;
 /**
  * The index of a collection that nodes serve.
  *
- * @param collection its name
+ * @param collection with the schema that the join was planned in
  * @param nodes one or more; tasks take turns at them
  */
-public record NodeIndex(String collection, List<ConnectionSettings> nodes)
+public record NodeIndex(PinnedCollection collection, List<ConnectionSettings> nodes)
     implements IndexLocation {
   private static final long serialVersionUID = 1L;
 
@@ -31,7 +31,7 @@ public record NodeIndex(String collection, List<ConnectionSettings> nodes)
     // Another attempt goes to another node: that of the last may be down.
     int turn = cell.queryPart() + TaskContext.get().attemptNumber();
     ConnectionSettings node = nodes.get(turn % nodes.size());
-    return new NodeChannel(Connections.to(node).collection(collection), node.retry());
+    return new NodeChannel(collection.at(node));
   }
 
   /** Each replica has its own graphs and breaks ties its own way, and the records may change. */
@@ -43,7 +43,7 @@ public record NodeIndex(String collection, List<ConnectionSettings> nodes)
   @Override
   public String toString() {
     return "collection "
-        + collection
+        + collection.name()
         + " at "
         + nodes.stream().map(ConnectionSettings::uri).collect(Collectors.joining(" and "));
   }

@@ -82,7 +82,7 @@ record AggregateScan(VicinalScan records, List<AggregateDocument> aggregates) im
   @Override
   public InputPartition[] planInputPartitions() {
     return ShardPartition.of(
-        records.collection().open().planAggregates(records.filter(), aggregates));
+        records.collection().plan(remote -> remote.planAggregates(records.filter(), aggregates)));
   }
 
   @Override

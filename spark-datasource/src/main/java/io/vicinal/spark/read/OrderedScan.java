@@ -52,7 +52,8 @@ record OrderedScan(VicinalScan records, List<SortKey> order)
 
   @Override
   public InputPartition[] planInputPartitions() {
-    return ShardPartition.of(records.collection().open().planScan(records.request(), order));
+    return ShardPartition.of(
+        records.collection().plan(remote -> remote.planScan(records.request(), order)));
   }
 
   @Override

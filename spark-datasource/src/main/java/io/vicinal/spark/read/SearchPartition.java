@@ -9,7 +9,7 @@ import io.vicinal.client.RemoteCollection;
 import io.vicinal.protocol.SearchOptions;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.spark.connection.ConnectionSettings;
-import io.vicinal.spark.connection.Connections;
+import io.vicinal.spark.connection.PinnedCollection;
 import java.util.Iterator;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -19,11 +19,11 @@ final class SearchPartition implements ScanPartition {
   private static final long serialVersionUID = 1L;
   private static final int BATCH_ROWS = 1024;
 
-  private final String collection;
+  private final PinnedCollection collection;
   private final String options;
   private final float[] query;
 
-  SearchPartition(String collection, SearchRequest search) {
+  SearchPartition(PinnedCollection collection, SearchRequest search) {
     this.collection = collection;
     this.options = Json.writeString(SearchOptions.of(search));
     this.query = search.vector().toArray();
@@ -31,14 +31,14 @@ final class SearchPartition implements ScanPartition {
 
   @Override
   public Batches open(ConnectionSettings connection) {
-    RemoteCollection searched = Connections.to(connection).collection(collection);
+    RemoteCollection searched = collection.openToRead();
     SearchRequest search =
         Json.read(options, SearchOptions.class, "search")
             .toRequest(searched.schema(), DenseVector.of(query));
+    SearchResult result = searched.search(search);
+    collection.requireColumns();
     return new Found(
-        searched.search(search),
-        RecordBatches.of(searched.schema(), search.projection()),
-        searched.allocator());
+        result, RecordBatches.of(searched.schema(), search.projection()), searched.allocator());
   }
 
   private static final class Found implements Batches {

@@ -106,10 +106,12 @@ record SearchScan(VicinalScan records, VectorField field, DenseVector query)
   @Override
   public InputPartition[] planInputPartitions() {
     List<InputPartition> parts = new ArrayList<>();
-    parts.add(new SearchPartition(records.collection().name(), search()));
+    parts.add(new SearchPartition(records.collection().pinned(), search()));
     withoutVector()
         .map(filter -> new ScanRequest(Optional.of(filter), records.projection(), records.limit()))
-        .map(request -> ShardPartition.of(records.collection().open().planScan(request)))
+        .map(
+            request ->
+                ShardPartition.of(records.collection().plan(remote -> remote.planScan(request))))
         .ifPresent(shards -> parts.addAll(List.of(shards)));
     return parts.toArray(InputPartition[]::new);
   }

@@ -70,7 +70,7 @@ public record VicinalScan(
   public InputPartition[] planInputPartitions() {
     DistanceColumn.of(collection.schema())
         .refuseIn(columns, "collection '" + collection.name() + "'");
-    return ShardPartition.of(collection.open().planScan(request()));
+    return ShardPartition.of(collection.plan(remote -> remote.planScan(request())));
   }
 
   ScanRequest request() {

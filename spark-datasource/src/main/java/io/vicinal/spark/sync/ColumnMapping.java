@@ -6,7 +6,9 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.columns.StoredTypes;
+import io.vicinal.spark.table.ColumnProperties;
 import java.io.Serializable;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,27 +29,51 @@ import org.apache.spark.sql.types.StructType;
 record ColumnMapping(String columns, String text, String vector, String model)
     implements Serializable {
   private static final long serialVersionUID = 1L;
-  private static final String PREFIX = "sync.";
-  private static final String MODEL = PREFIX + "model";
+  private static final String MODEL = "sync.model";
 
   static ColumnMapping in(Map<String, String> properties) {
     return new ColumnMapping(
-        properties.getOrDefault(PREFIX + SyncOptions.COLUMNS, ""),
-        properties.getOrDefault(PREFIX + SyncOptions.EMBED, ""),
-        properties.getOrDefault(PREFIX + SyncOptions.EMBED_INTO, "embedding"),
+        properties.getOrDefault(ColumnProperties.SYNC_COLUMNS, ""),
+        properties.getOrDefault(ColumnProperties.SYNC_TEXT, ""),
+        properties.getOrDefault(ColumnProperties.SYNC_VECTOR, "embedding"),
         properties.getOrDefault(MODEL, ""));
   }
 
   Map<String, String> properties() {
     return Map.of(
-        PREFIX + SyncOptions.COLUMNS,
+        ColumnProperties.SYNC_COLUMNS,
         columns,
-        PREFIX + SyncOptions.EMBED,
+        ColumnProperties.SYNC_TEXT,
         text,
-        PREFIX + SyncOptions.EMBED_INTO,
+        ColumnProperties.SYNC_VECTOR,
         vector,
         MODEL,
         model);
+  }
+
+  /**
+   * The same after the source has renamed or dropped columns.
+   *
+   * @param sourceNames see {@link SyncedColumns#sourceNames}
+   */
+  ColumnMapping following(Map<String, String> sourceNames, StructType present) {
+    List<String> chosen =
+        Arrays.stream(columns.split(",", -1))
+            .map(name -> renamed(name, sourceNames))
+            .filter(name -> ColumnNames.find(present, name.strip()).isPresent())
+            .toList();
+    // An empty list would mean all columns.
+    return new ColumnMapping(
+        chosen.isEmpty() ? columns : String.join(",", chosen).strip(),
+        renamed(text, sourceNames),
+        vector,
+        model);
+  }
+
+  /** A name that still fits keeps the user's spelling. */
+  private static String renamed(String name, Map<String, String> sourceNames) {
+    String now = sourceNames.getOrDefault(name.strip(), name.strip());
+    return now.equalsIgnoreCase(name.strip()) ? name : now;
   }
 
   /** The same with what a call sets, and the model on the class path. */

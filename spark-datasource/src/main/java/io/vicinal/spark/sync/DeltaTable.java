@@ -4,10 +4,15 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
+import io.vicinal.spark.columns.ColumnNames;
 import java.io.FileNotFoundException;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 import org.apache.hadoop.fs.Path;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
@@ -16,6 +21,9 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.connector.catalog.Table;
 import org.apache.spark.sql.connector.catalog.TableCatalog;
 import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.ArrayType;
+import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.MapType;
 import org.apache.spark.sql.types.Metadata;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
@@ -84,16 +92,54 @@ record DeltaTable(
     return (StructType) snapshot.call("schema").value();
   }
 
-  /** The feed reads old files by the present partitioning, so that is a part of the identity. */
+  /** The paths of physical names, which are the names themselves without column mapping. */
+  @Override
+  public Map<List<String>, String> fieldIds() {
+    Map<List<String>, String> ids = new HashMap<>();
+    collect(List.of(), "", columns(), ids);
+    return ids;
+  }
+
+  private static void collect(
+      List<String> path, String prefix, DataType type, Map<List<String>, String> ids) {
+    if (type instanceof ArrayType array) {
+      collect(path, prefix, array.elementType(), ids);
+    } else if (type instanceof MapType map) {
+      collect(path, prefix, map.valueType(), ids);
+    } else if (type instanceof StructType struct) {
+      for (StructField field : struct.fields()) {
+        List<String> child = ColumnNames.child(path, field.name());
+        String id = prefix + ColumnNames.quoted(physicalName(field));
+        ids.put(child, id);
+        collect(child, id + ".", field.dataType(), ids);
+      }
+    }
+  }
+
+  private static String physicalName(StructField field) {
+    Metadata mapping = field.metadata();
+    return mapping.contains(PHYSICAL_NAME) ? mapping.getString(PHYSICAL_NAME) : field.name();
+  }
+
+  /** The feed reads old files by the present partitioning. */
+  @Override
+  public String partitioning() {
+    return Arrays.stream(columns().fields())
+        .filter(column -> isPartition(column.name()))
+        .map(DeltaTable::physicalName)
+        .sorted()
+        .collect(Collectors.joining(","));
+  }
+
+  private boolean isPartition(String column) {
+    return (Boolean)
+        snapshot.call("metadata").call("partitionColumns").call("contains", column).value();
+  }
+
   @Override
   public String columnIdentity(String column) {
     StructField field = columns().apply(column);
-    Metadata mapping = field.metadata();
-    return String.join(
-        " ",
-        mapping.contains(PHYSICAL_NAME) ? mapping.getString(PHYSICAL_NAME) : column,
-        field.dataType().json(),
-        snapshot.call("metadata").call("partitionColumns").call("contains", column).toString());
+    return physicalName(field) + " " + field.dataType().json() + " " + isPartition(column);
   }
 
   @Override
@@ -134,8 +180,8 @@ record DeltaTable(
 
   /** RESTORE brings a dropped column back with its values, and the feed shows no change. */
   @Override
-  public boolean startsAsNull(String column, long since) {
-    return !columns().apply(column).metadata().contains(PHYSICAL_NAME)
+  public boolean startsAsNull(List<String> path, long since) {
+    return !columns().apply(path.get(0)).metadata().contains(PHYSICAL_NAME)
         || session
             .sql("DESCRIBE HISTORY " + name)
             .where("version > " + since + " AND operation IN ('RESTORE', 'CLONE')")

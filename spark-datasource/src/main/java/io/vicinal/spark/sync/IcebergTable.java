@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -80,6 +81,33 @@ final class IcebergTable implements LakeTable {
   }
 
   @Override
+  public Map<List<String>, String> fieldIds() {
+    Map<List<String>, String> ids = new HashMap<>();
+    fields().forEach((path, field) -> ids.put(path, field.call("fieldId").toString()));
+    return ids;
+  }
+
+  private Map<List<String>, Reflected> fields() {
+    Map<List<String>, Reflected> fields = new HashMap<>();
+    collect(List.of(), schema.call("asStruct"), fields);
+    return fields;
+  }
+
+  private static void collect(
+      List<String> path, Reflected type, Map<List<String>, Reflected> fields) {
+    String kind = type.call("typeId").toString();
+    if (kind.equals("LIST") || kind.equals("MAP")) {
+      collect(path, type.call(kind.equals("LIST") ? "elementType" : "valueType"), fields);
+    } else if (kind.equals("STRUCT")) {
+      for (Reflected field : type.call("fields").elements()) {
+        List<String> child = ColumnNames.child(path, field.call("name").toString());
+        fields.put(child, field);
+        collect(child, field.call("type"), fields);
+      }
+    }
+  }
+
+  @Override
   public String columnIdentity(String column) {
     return field(column).call("fieldId") + " " + field(column).call("type");
   }
@@ -116,8 +144,9 @@ final class IcebergTable implements LakeTable {
   }
 
   @Override
-  public boolean startsAsNull(String column, long since) {
-    return !field(column).has("initialDefault") || field(column).find("initialDefault").isEmpty();
+  public boolean startsAsNull(List<String> path, long since) {
+    Reflected field = Objects.requireNonNull(fields().get(path));
+    return !field.has("initialDefault") || field.find("initialDefault").isEmpty();
   }
 
   @Override

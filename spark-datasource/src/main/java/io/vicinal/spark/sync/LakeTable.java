@@ -1,6 +1,7 @@
 package io.vicinal.spark.sync;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.spark.sql.Dataset;
@@ -45,7 +46,18 @@ public interface LakeTable extends AutoCloseable {
 
   StructType columns();
 
-  /** Changes when the stored values of a column may be read differently, as after DROP and ADD. */
+  /**
+   * The ids of the columns and fields, by the paths of {@link SchemaChange}. A field keeps its id
+   * when it is renamed or widened, and gets another when it is dropped and added again.
+   */
+  Map<List<String>, String> fieldIds();
+
+  /** Changes when the rows of earlier versions can no longer be read as they were. */
+  default String partitioning() {
+    return "";
+  }
+
+  /** What release 0.2.0 has hashed of a column; see {@link SyncedColumns}. */
   String columnIdentity(String column);
 
   /** The key that the table declares, in the form of the property {@code primary-key}. */
@@ -56,8 +68,8 @@ public interface LakeTable extends AutoCloseable {
   /** The version of the commit that a position names, if the table still has it. */
   OptionalLong find(SyncPosition position);
 
-  /** Whether a column that was added after a version is null in all rows of that version. */
-  boolean startsAsNull(String column, long since);
+  /** Whether a column or field that was added after a version is null in that version. */
+  boolean startsAsNull(List<String> path, long since);
 
   /** What has changed after an earlier version. */
   Changes changes(long since);

@@ -42,15 +42,24 @@ record SourceRows(
     List<String> vectors) {
   /** The key is that of the options, of the collection, of the source, or else {@code id}. */
   static SourceRows of(LakeTable table, Optional<SyncTarget> target, SyncOptions options) {
+    Map<String, String> sourceNames =
+        target.map(found -> found.sourceNames(table)).orElse(Map.of());
     ColumnMapping mapping =
-        target.map(SyncTarget::mapping).orElse(ColumnMapping.in(Map.of())).with(options);
+        target
+            .map(found -> found.mappingIn(table))
+            .orElse(ColumnMapping.in(Map.of()))
+            .with(options);
     StructType copied = mapping.copied(table);
     Predicate<String> isCopied = name -> ColumnNames.find(copied, name).isPresent();
     Optional<String> kept =
         target
-            .map(found -> found.collection().schema().key())
-            .filter(key -> key.names().stream().allMatch(isCopied))
-            .map(PrimaryKey::toProperty);
+            .map(
+                found ->
+                    found.collection().schema().key().names().stream()
+                        .map(name -> sourceNames.getOrDefault(name, name))
+                        .toList())
+            .filter(key -> key.stream().allMatch(isCopied))
+            .map(SourceRows::keyProperty);
     Optional<String> key =
         WantedTable.keyIn(TableProperties.inOptions(options.given()))
             .or(() -> kept)
@@ -76,6 +85,10 @@ record SourceRows(
           .ifPresent(column -> vectors.add(column.name()));
     }
     return new SourceRows(table, mapping, copied, PrimaryKey.resolve(key, names), vectors);
+  }
+
+  private static String keyProperty(List<String> key) {
+    return key.stream().map(ColumnNames::quoted).collect(Collectors.joining(","));
   }
 
   private static Optional<StructField> onlyArray(StructType columns) {
@@ -124,9 +137,7 @@ record SourceRows(
   WantedTable wanted(String collection, SyncOptions options) {
     Map<String, String> properties = TableProperties.inOptions(options.given());
     if (WantedTable.keyIn(properties).isEmpty()) {
-      properties.put(
-          PrimaryKey.PROPERTY,
-          key.stream().map(ColumnNames::quoted).collect(Collectors.joining(",")));
+      properties.put(PrimaryKey.PROPERTY, keyProperty(key));
     }
     vectors.stream()
         .map(column -> "vector." + column + ".nullable")
@@ -143,7 +154,8 @@ record SourceRows(
   /** A schema whose properties say that it follows this source from a commit on. */
   CollectionSchema describedIn(CollectionSchema schema, String writer, long firstCommit) {
     Map<String, String> properties = new HashMap<>(schema.layout().properties());
-    properties.putAll(SyncState.of(table, names(), writer, firstCommit).properties());
+    properties.putAll(SyncState.of(table, writer, firstCommit).properties());
+    SyncedColumns.store(table, names(), properties);
     properties.putAll(mapping.properties());
     properties
         .entrySet()

@@ -8,6 +8,7 @@ import io.vicinal.spark.table.TableProperties;
 import io.vicinal.spark.write.WriteSettings;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /**
@@ -58,6 +59,11 @@ public record SyncOptions(CaseInsensitiveStringMap given, WriteSettings write) {
           "option 'reload' is '" + Printable.of(reload) + "'; expected true or false");
     }
     return new SyncOptions(given, WriteSettings.of(TableOption.merge(catalog, given)));
+  }
+
+  /** Whether an option names columns, which the collection remembers through their renames. */
+  public static boolean namesColumns(String option) {
+    return Stream.of(COLUMNS, EMBED, EMBED_INTO).anyMatch(option::equalsIgnoreCase);
   }
 
   /** Whether {@value #RELOAD} is set. */

@@ -15,6 +15,7 @@ import io.vicinal.spark.connection.CachedReads;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.connection.Connections;
+import io.vicinal.spark.table.SchemaPlan;
 import io.vicinal.spark.table.WantedTable;
 import io.vicinal.spark.write.NumberedJob;
 import io.vicinal.spark.write.OnError;
@@ -171,7 +172,7 @@ public final class SyncRun {
     if (!state.sourceId().equals(table.id())) {
       return Optional.of("the source was replaced by another table");
     }
-    if (!target.mapping().equals(source.mapping())) {
+    if (!target.mappingIn(table).equals(source.mapping())) {
       return Optional.of(
           "the model, or the option 'columns', 'embed' or 'embed-into', has changed");
     }
@@ -181,19 +182,16 @@ public final class SyncRun {
     if (target.isEmpty() && !table.rows().isEmpty()) {
       return Optional.of("the collection is empty");
     }
-    List<String> added =
-        source.names().stream()
-            .filter(name -> !state.columns().contains(SyncState.fingerprint(table, name)))
-            .toList();
-    if (source.names().size() - added.size() < state.columns().size()) {
-      List<String> former = target.collection().schema().layout().order();
-      return Optional.of(
-          ChangedColumns.reason(former, List.of(source.stored().fieldNames()), added));
+    ColumnChanges columns = ColumnChanges.of(target, source);
+    if (source.mapping().embeds() && !columns.keepsEmbeddings(target.mapping())) {
+      return Optional.of("the embedded column or that of the embeddings was replaced");
     }
-    return added.stream()
-        .filter(name -> !table.startsAsNull(name, since.getAsLong()))
-        .findFirst()
-        .map(name -> "the new column '" + name + "' may have values in unchanged rows");
+    return columns.obstacle(since.getAsLong());
+  }
+
+  /** The drops, renames and widenings of the source since the last sync. */
+  private SchemaPlan followed(SyncTarget target) {
+    return ColumnChanges.of(target, source).plan();
   }
 
   private SyncOutcome update(SyncTarget target, long since) {
@@ -201,7 +199,7 @@ public final class SyncRun {
     CollectionSchema schema =
         source.describedIn(extended(target), state.writer(), state.firstCommit());
     if (since == table.version()) {
-      boolean isSame = schema.isIdenticalTo(target.collection().schema());
+      boolean isSame = followed(target).continuedAs(schema).changesNothing();
       if (!isSame) {
         claim(target, schema);
       }
@@ -223,7 +221,7 @@ public final class SyncRun {
                 next.properties(),
                 CommitMode.APPEND,
                 rows -> {
-                  target.requireDimensionsOf(source, rows);
+                  target.requireDimensionsOf(source, schema, rows);
                   skipped = rows;
                 });
     return new SyncOutcome(
@@ -236,20 +234,21 @@ public final class SyncRun {
         skipped);
   }
 
-  /** The collection's schema with the source's new columns, in the source's order. */
+  /** The collection's schema with the source's columns, in the source's order. */
   private CollectionSchema extended(SyncTarget target) {
     WantedTable wanted = source.wanted(collection, options);
-    List<String> conflicts = wanted.conflicts(target.collection().spec());
+    CollectionSpec present = target.collection().spec().withSchema(followed(target).result());
+    List<String> conflicts = wanted.conflicts(present);
     if (!conflicts.isEmpty()) {
       throw target.refusal(
           "differs in " + conflicts + "; to rebuild it, set the option 'reload' to true once");
     }
-    CollectionSchema schema = wanted.extend(target.collection().spec());
+    CollectionSchema schema = wanted.extend(present);
     List<String> order =
         Stream.concat(Stream.of(source.stored().fieldNames()), schema.layout().order().stream())
             .distinct()
             .toList();
-    warnOfArrays(schema, target.collection().schema().layout().order());
+    warnOfArrays(schema, present.schema().layout().order());
     return schema.withLayout(schema.layout().withOrder(order));
   }
 
@@ -290,14 +289,14 @@ public final class SyncRun {
   /** Keeps the collection, with its snapshots and change streams, unless its schema has to go. */
   private SyncOutcome replaceAll(SyncTarget target, @Nullable String reason) {
     WantedTable wanted = source.wanted(collection, options);
-    CollectionSpec present = target.collection().spec();
+    CollectionSpec present = target.collection().spec().withSchema(followed(target).result());
     boolean mayGrow =
         List.of(source.stored().fieldNames()).containsAll(present.schema().layout().order())
             && wanted.conflicts(present).isEmpty();
     CollectionSpec kept = mayGrow ? present.withSchema(extended(target)) : present;
     CollectionSpec spec = wanted.replace(kept);
     if (!options.reloads()) {
-      target.requireSettingsIn(spec.schema());
+      target.requireSettingsIn(present.schema(), spec.schema());
     }
     warnOfRounding(spec.schema());
     source.requireUniqueKeys();
@@ -340,7 +339,7 @@ public final class SyncRun {
   }
 
   private NumberedJob claim(SyncTarget target, CollectionSchema schema) {
-    return target.claim(schema, source.stored(), options.write());
+    return target.claim(followed(target).continuedAs(schema), source.stored(), options.write());
   }
 
   /** Whether a reload can take the vectors of unchanged texts from the collection. */
@@ -348,6 +347,7 @@ public final class SyncRun {
     ColumnMapping mapping = source.mapping();
     CollectionSchema present = target.collection().schema();
     return mapping.embedsLike(target.mapping())
+        && ColumnChanges.of(target, source).keepsEmbeddings(target.mapping())
         && !options.reloads()
         && target.state().holdsAt(target.position())
         && present.layout().order().contains(mapping.textColumn(source.copied()).name())
@@ -368,7 +368,10 @@ public final class SyncRun {
       WriteResult result =
           load(job, replaced, SyncPosition.NONE.next(1, table.commitId(), handle.open()), tasks);
       // Fails if another sync has committed meanwhile, and fences those that have not.
-      replaced.ifPresent(target -> claim(target, target.collection().schema()));
+      replaced.ifPresent(
+          target ->
+              target.claim(
+                  SchemaPlan.of(target.collection().schema()), source.stored(), options.write()));
       database.publishCollection(
           staged, collection, replaced.isPresent() ? Existing.REPLACED : Existing.KEPT);
       return result;

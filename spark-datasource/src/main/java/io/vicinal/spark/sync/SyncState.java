@@ -1,15 +1,8 @@
 package io.vicinal.spark.sync;
 
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.core.segment.Keys;
-import io.vicinal.spark.columns.ColumnNames;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
  * What a collection's properties say of its source. They cannot change in the same commit as the
@@ -17,15 +10,12 @@ import java.util.stream.Collectors;
  *
  * @param source the table's name
  * @param sourceId see {@link LakeTable#id}
- * @param columns the {@link #fingerprint} of each column that is synced
  * @param writer whose last transaction has the {@link SyncPosition}
  * @param firstCommit a position before it is of another source, or of other columns
  */
-record SyncState(
-    String source, String sourceId, Set<String> columns, String writer, long firstCommit) {
+record SyncState(String source, String sourceId, String writer, long firstCommit) {
   private static final String SOURCE = "sync.source";
   private static final String SOURCE_ID = "sync.source-id";
-  private static final String COLUMNS = "sync.column-ids";
   private static final String WRITER = "sync.writer";
   private static final String FIRST_COMMIT = "sync.first-commit";
 
@@ -35,20 +25,12 @@ record SyncState(
     return new SyncState(
         properties.getOrDefault(SOURCE, ""),
         properties.getOrDefault(SOURCE_ID, ""),
-        Set.copyOf(List.of(properties.getOrDefault(COLUMNS, "").split(",", -1))),
         properties.getOrDefault(WRITER, "spark-sync"),
         first.matches("\\d{1,18}") ? Long.parseLong(first) : 1);
   }
 
-  static SyncState of(LakeTable source, List<String> columns, String writer, long firstCommit) {
-    Set<String> fingerprints =
-        columns.stream().map(column -> fingerprint(source, column)).collect(Collectors.toSet());
-    return new SyncState(source.name(), source.id(), fingerprints, writer, firstCommit);
-  }
-
-  static String fingerprint(LakeTable source, String column) {
-    String identity = ColumnNames.quoted(column) + source.columnIdentity(column);
-    return Long.toHexString(Keys.hash(identity.getBytes(StandardCharsets.UTF_8)));
+  static SyncState of(LakeTable source, String writer, long firstCommit) {
+    return new SyncState(source.name(), source.id(), writer, firstCommit);
   }
 
   /** Whether the records at a position are those that this state describes. */
@@ -67,7 +49,6 @@ record SyncState(
     return Map.of(
         SOURCE, source,
         SOURCE_ID, sourceId,
-        COLUMNS, String.join(",", new TreeSet<>(columns)),
         WRITER, writer,
         FIRST_COMMIT, Long.toString(firstCommit));
   }

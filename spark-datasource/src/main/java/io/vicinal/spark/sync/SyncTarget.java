@@ -11,8 +11,8 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.connection.ConnectionSettings;
-import io.vicinal.spark.connection.Connections;
 import io.vicinal.spark.table.Dimensions;
+import io.vicinal.spark.table.SchemaPlan;
 import io.vicinal.spark.write.NumberedJob;
 import io.vicinal.spark.write.WriteSettings;
 import java.util.ArrayList;
@@ -61,13 +61,23 @@ record SyncTarget(
     return state.sourceId().equals(source.id()) || state.source().equalsIgnoreCase(source.name());
   }
 
+  /** See {@link SyncedColumns#sourceNames}. */
+  Map<String, String> sourceNames(LakeTable source) {
+    return SyncedColumns.of(this, source).map(known -> known.sourceNames(source)).orElse(Map.of());
+  }
+
+  /** Its mapping in the present names of the source. */
+  ColumnMapping mappingIn(LakeTable source) {
+    Map<String, String> names = sourceNames(source);
+    return names.isEmpty() ? mapping : mapping.following(names, source.columns());
+  }
+
   boolean isEmpty() {
     return collection.open().statistics().records() == 0;
   }
 
-  /** Settings go by the names of columns, so a rename would silently bring the defaults back. */
-  void requireSettingsIn(CollectionSchema next) {
-    CollectionSchema present = collection.schema();
+  /** Settings go by the names of columns, so a new table would silently get the defaults. */
+  void requireSettingsIn(CollectionSchema present, CollectionSchema next) {
     List<String> lost = new ArrayList<>();
     for (VectorField field : present.vectorFields()) {
       if (next.vectorFields().stream()
@@ -91,9 +101,9 @@ record SyncTarget(
   }
 
   /** Refuses an update that would skip, and so delete, most records for a new embedding model. */
-  void requireDimensionsOf(SourceRows source, long skipped) {
+  void requireDimensionsOf(SourceRows source, CollectionSchema schema, long skipped) {
     if (skipped > 0 && skipped > halfOfRecords()) {
-      requireDimensionsOf(source, collection.schema().vectorFields());
+      requireDimensionsOf(source, schema.vectorFields());
     }
   }
 
@@ -146,10 +156,7 @@ record SyncTarget(
   SyncTarget after(CollectionSchema schema, SyncPosition committed) {
     CollectionSpec spec = collection.spec().withSchema(schema);
     return new SyncTarget(
-        new CollectionHandle(collection.connection(), collection.name(), spec),
-        state,
-        mapping,
-        committed);
+        new CollectionHandle(collection.pinned(), spec), state, mapping, committed);
   }
 
   VicinalException refusal(String fault) {
@@ -157,20 +164,17 @@ record SyncTarget(
         ErrorCode.INVALID_ARGUMENT, "collection '" + collection.name() + "' " + fault);
   }
 
-  /** Fences other syncs, and then gives the collection a schema. */
-  NumberedJob claim(CollectionSchema schema, StructType columns, WriteSettings settings) {
+  /** Fences other syncs, and then alters the collection. */
+  NumberedJob claim(SchemaPlan plan, StructType columns, WriteSettings settings) {
     NumberedJob job = NumberedJob.claim(collection, settings, columns, state.writer());
     requireUnchanged(collection.open().schema());
-    if (!schema.isIdenticalTo(collection.schema())) {
-      Connections.to(collection.connection())
-          .alterCollection(
-              collection.name(),
-              present -> {
-                requireUnchanged(present);
-                return schema;
-              });
-    }
-    return job;
+    return job.in(
+        plan.send(
+            collection,
+            present -> {
+              requireUnchanged(present);
+              return plan;
+            }));
   }
 
   private void requireUnchanged(CollectionSchema present) {

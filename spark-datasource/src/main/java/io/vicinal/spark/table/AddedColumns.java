@@ -6,6 +6,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.connection.Connections;
 import io.vicinal.spark.write.Evolution;
+import io.vicinal.spark.write.WriteDestination;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -15,6 +16,7 @@ import org.slf4j.LoggerFactory;
 final class AddedColumns implements Evolution {
   private static final Logger logger = LoggerFactory.getLogger(AddedColumns.class);
 
+  private final WriteDestination destination;
   private final CollectionHandle collection;
   private final Function<CollectionSpec, Alteration> merge;
   private final Alteration planned;
@@ -22,7 +24,11 @@ final class AddedColumns implements Evolution {
 
   /** For a planned alteration, and how it is found anew if somebody else alters the table first. */
   AddedColumns(
-      CollectionHandle collection, Alteration planned, Function<CollectionSpec, Alteration> merge) {
+      WriteDestination destination,
+      CollectionHandle collection,
+      Alteration planned,
+      Function<CollectionSpec, Alteration> merge) {
+    this.destination = destination;
     this.collection = collection;
     this.planned = planned;
     this.merge = merge;
@@ -30,7 +36,9 @@ final class AddedColumns implements Evolution {
 
   @Override
   public void apply() {
-    sent = planned.send(collection, merge);
+    Alteration.Sent done = planned.send(collection, merge);
+    sent = done.alteration();
+    destination.advance(done.collection());
   }
 
   @Override

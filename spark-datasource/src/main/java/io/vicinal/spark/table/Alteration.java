@@ -1,5 +1,6 @@
 package io.vicinal.spark.table;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ElementType;
@@ -7,15 +8,14 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Metric;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.Printable;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.TableColumn;
-import io.vicinal.api.TableLayout;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.columns.StoredTypes;
 import io.vicinal.spark.connection.CollectionHandle;
-import io.vicinal.spark.connection.Connections;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -54,14 +54,29 @@ public final class Alteration {
           + " 'vector.…' and 'attribute.…' as SHOW TBLPROPERTIES lists them";
 
   private final CollectionSpec spec;
-  private CollectionSchema schema;
+  private SchemaPlan plan;
 
   /** The new attributes that could have been vector fields. */
   private final List<String> addedArrays = new ArrayList<>();
 
   Alteration(CollectionSpec spec) {
     this.spec = spec;
-    this.schema = spec.schema();
+    this.plan = SchemaPlan.of(spec.schema());
+  }
+
+  /** The alteration that was made, and the collection after it. */
+  record Sent(Alteration alteration, CollectionHandle collection) {}
+
+  private CollectionSchema schema() {
+    return plan.result();
+  }
+
+  private void edit(SchemaChange change) {
+    plan = plan.then(change);
+  }
+
+  private void continueAs(CollectionSchema next) {
+    plan = plan.continuedAs(next);
   }
 
   /**
@@ -105,7 +120,7 @@ public final class Alteration {
 
   /** The collection with the changes so far. */
   CollectionSpec result() {
-    return new CollectionSpec(spec.name(), schema, spec.shards());
+    return new CollectionSpec(spec.name(), schema(), spec.shards());
   }
 
   CollectionSchema before() {
@@ -113,29 +128,27 @@ public final class Alteration {
   }
 
   boolean changesNothing() {
-    return schema.equals(before());
+    return plan.changesNothing();
   }
 
   /**
-   * Alters the collection, and returns the alteration that was made.
+   * Alters the collection.
    *
    * @param again the same changes for another schema, if somebody else has altered it meanwhile
    */
-  Alteration send(CollectionHandle collection, Function<CollectionSpec, Alteration> again) {
+  Sent send(CollectionHandle collection, Function<CollectionSpec, Alteration> again) {
     AtomicReference<Alteration> last = new AtomicReference<>(this);
-    if (!changesNothing()) {
-      Connections.to(collection.connection())
-          .alterCollection(
-              collection.name(),
-              present -> {
-                last.set(
-                    present.isIdenticalTo(before()) ? this : again.apply(spec.withSchema(present)));
-                return Objects.requireNonNull(last.get()).schema;
-              });
-    }
+    CollectionHandle altered =
+        plan.send(
+            collection,
+            present -> {
+              last.set(
+                  present.isIdenticalTo(before()) ? this : again.apply(spec.withSchema(present)));
+              return Objects.requireNonNull(last.get()).plan;
+            });
     Alteration sent = Objects.requireNonNull(last.get());
     sent.warnOfArrays();
-    return sent;
+    return new Sent(sent, altered);
   }
 
   private void warnOfArrays() {
@@ -154,7 +167,7 @@ public final class Alteration {
    *     them
    */
   void merge(StructType columns, Map<String, String> declared, Dimensions dimensions) {
-    StructType table = SparkTypes.table(schema);
+    StructType table = SparkTypes.table(schema());
     List<StructField> added =
         Arrays.stream(columns.fields())
             .filter(column -> ColumnNames.find(table, column.name()).isEmpty())
@@ -168,41 +181,73 @@ public final class Alteration {
   }
 
   private void apply(TableChange change) {
-    TableLayout layout = schema.layout();
-    if (change instanceof TableChange.AddColumn column && column.fieldNames().length == 1) {
-      add(column);
-    } else if (change instanceof TableChange.UpdateColumnComment column
-        && column.fieldNames().length == 1) {
-      Map<String, String> comments = new HashMap<>(layout.comments());
-      comments.put(column.fieldNames()[0], column.newComment());
-      schema = schema.withLayout(layout.withComments(comments));
-    } else if (change instanceof TableChange.UpdateColumnPosition column
-        && column.fieldNames().length == 1) {
-      move(column.fieldNames()[0], column.position());
-    } else if (change instanceof TableChange.RemoveProperty property) {
+    if (change instanceof TableChange.RemoveProperty property) {
       unset(property.property());
+    } else if (change instanceof TableChange.AddColumn column) {
+      add(column);
+    } else if (change instanceof TableChange.DeleteColumn column) {
+      if (!Boolean.TRUE.equals(column.ifExists())
+          || ColumnPath.find(schema(), List.of(column.fieldNames())).isPresent()) {
+        edit(new SchemaChange.Drop(path(column).field()));
+      }
+    } else if (change instanceof TableChange.RenameColumn column) {
+      edit(new SchemaChange.Rename(path(column).field(), column.newName()));
+    } else if (change instanceof TableChange.UpdateColumnType column) {
+      edit(path(column).widenedTo(column.newDataType()));
+    } else if (change instanceof TableChange.UpdateColumnNullability column) {
+      setNullable(column);
+    } else if (change instanceof TableChange.UpdateColumnComment column) {
+      edit(
+          new SchemaChange.SetComment(
+              path(column).field(), Optional.ofNullable(column.newComment())));
+    } else if (change instanceof TableChange.UpdateColumnPosition column) {
+      move(path(column).field(), column.position());
     } else {
       throw unsupported(change);
     }
   }
 
-  private void add(TableChange.AddColumn change) {
-    String name = change.fieldNames()[0];
-    StructField column = DataTypes.createStructField(name, change.dataType(), change.isNullable());
-    if (change.comment() != null) {
-      column = column.withComment(change.comment());
+  private ColumnPath path(TableChange.ColumnChange change) {
+    return ColumnPath.of(schema(), List.of(change.fieldNames()));
+  }
+
+  private void setNullable(TableChange.UpdateColumnNullability change) {
+    ColumnPath path = path(change);
+    if (!change.nullable()) {
+      throw path.refusal("SET NOT NULL would have to check every record; use " + REPLACE);
     }
-    Settings settings = new Settings(Map.of());
-    add(DataTypes.createStructType(List.of(column)), settings, Dimensions.NONE);
-    settings.check();
+    edit(path.madeNullable());
+  }
+
+  private void add(TableChange.AddColumn change) {
+    List<String> parts = List.of(change.fieldNames());
+    String name = parts.get(parts.size() - 1);
+    List<String> parent =
+        parts.size() == 1
+            ? List.of()
+            : ColumnPath.of(schema(), parts.subList(0, parts.size() - 1)).names();
+    StructField column = DataTypes.createStructField(name, change.dataType(), change.isNullable());
+    if (parent.isEmpty()) {
+      Settings settings = new Settings(Map.of());
+      add(DataTypes.createStructType(List.of(column)), settings, Dimensions.NONE);
+      settings.check();
+    } else {
+      edit(
+          new SchemaChange.Add(
+              parent, new Attribute(name, TableDefinition.stored(column), column.nullable())));
+    }
+    List<String> path = ColumnNames.child(parent, name);
+    if (change.comment() != null) {
+      edit(new SchemaChange.SetComment(path, Optional.of(change.comment())));
+    }
     if (change.position() != null) {
-      move(name, change.position());
+      move(path, change.position());
     }
   }
 
   private void add(StructType columns, Settings settings, Dimensions dimensions) {
-    Map<String, String> properties = new HashMap<>(schema.layout().properties());
-    for (String key : schema.layout().properties().keySet()) {
+    Map<String, String> properties = new HashMap<>(schema().layout().properties());
+    for (String key : schema().layout().properties().keySet()) {
       if (TableProperties.columnOf(key)
           .flatMap(name -> ColumnNames.find(columns, name))
           .isPresent()) {
@@ -224,14 +269,15 @@ public final class Alteration {
       }
     }
     settings.check();
-    schema = schema.withColumns(added);
-    schema = schema.withLayout(definition.describe(schema.layout().withProperties(properties)));
+    continueAs(schema().withColumns(added));
+    continueAs(
+        schema().withLayout(definition.describe(schema().layout().withProperties(properties))));
   }
 
   /** An attribute never becomes a vector field, so a misspelt property must not make one. */
   private void checkAddedArrays() {
     List<String> pending =
-        schema.layout().properties().keySet().stream()
+        schema().layout().properties().keySet().stream()
             .filter(key -> VectorProperties.columnOf(key).isPresent())
             .sorted()
             .toList();
@@ -247,56 +293,53 @@ public final class Alteration {
     }
   }
 
-  private void move(String column, ColumnPosition position) {
-    List<String> order = new ArrayList<>(schema.layout().order());
-    if (position instanceof TableChange.After after && after.column().equals(column)) {
-      return;
-    }
-    order.remove(column);
-    order.add(
-        position instanceof TableChange.After after ? order.indexOf(after.column()) + 1 : 0,
-        column);
-    schema = schema.withLayout(schema.layout().withOrder(order));
+  private void move(List<String> path, ColumnPosition position) {
+    edit(
+        new SchemaChange.Move(
+            path,
+            position instanceof TableChange.After after
+                ? Optional.of(after.column())
+                : Optional.empty()));
   }
 
   private void set(Map<String, String> given) {
     Settings settings = new Settings(given);
     changeVectorFields(field -> VectorProperties.withSearchDefaults(field, settings));
     takeUnchanged(settings);
-    Map<String, String> properties = new HashMap<>(schema.layout().properties());
+    Map<String, String> properties = new HashMap<>(schema().layout().properties());
     for (String key : List.copyOf(settings.unread().keySet())) {
       if (TableProperties.columnOf(key).isPresent()) {
         properties.put(key, settings.unread().remove(key));
       }
     }
-    properties.putAll(TableProperties.takeForeign(settings, SparkTypes.table(schema)));
+    properties.putAll(TableProperties.takeForeign(settings, SparkTypes.table(schema())));
     settings.check();
-    schema = schema.withLayout(schema.layout().withProperties(properties));
+    continueAs(schema().withLayout(schema().layout().withProperties(properties)));
   }
 
   private void changeVectorFields(UnaryOperator<VectorField> change) {
-    schema =
+    continueAs(
         new CollectionSchema(
-            schema.idType(),
-            schema.vectorFields().stream().map(change).toList(),
-            schema.sparseFields(),
-            schema.attributes(),
-            schema.versionField(),
-            schema.layout());
+            schema().idType(),
+            schema().vectorFields().stream().map(change).toList(),
+            schema().sparseFields(),
+            schema().attributes(),
+            schema().versionField(),
+            schema().layout()));
   }
 
   private void unset(String key) {
-    if (schema.vectorFields().stream()
+    if (schema().vectorFields().stream()
         .anyMatch(field -> VectorProperties.withoutSearchDefault(field, key).isPresent())) {
       changeVectorFields(field -> VectorProperties.withoutSearchDefault(field, key).orElse(field));
       return;
     }
-    Map<String, String> properties = new HashMap<>(schema.layout().properties());
+    Map<String, String> properties = new HashMap<>(schema().layout().properties());
     if (properties.remove(key) == null && TableProperties.isDefining(key)) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT, fixed("UNSET of property '" + key + "'"));
     }
-    schema = schema.withLayout(schema.layout().withProperties(properties));
+    continueAs(schema().withLayout(schema().layout().withProperties(properties)));
   }
 
   /** Whether a property is of what the table has already, and says something else. */
@@ -308,15 +351,15 @@ public final class Alteration {
 
   /** Takes the properties of what the table has already, which may only repeat what they are. */
   private void takeUnchanged(Settings settings) {
-    List<String> names = schema.layout().order();
+    List<String> names = schema().layout().order();
     TableProperties.takeKey(settings)
-        .filter(key -> !PrimaryKey.resolve(Optional.of(key), names).equals(schema.key().names()))
+        .filter(key -> !PrimaryKey.resolve(Optional.of(key), names).equals(schema().key().names()))
         .ifPresent(key -> settings.fault(fixed("the primary key '" + key + "'")));
     Partitioning.take(settings)
-        .filter(key -> schema.partitionKey().filter(key::equalsIgnoreCase).isEmpty())
+        .filter(key -> schema().partitionKey().filter(key::equalsIgnoreCase).isEmpty())
         .ifPresent(key -> settings.fault(fixed("the partition key '" + key + "'")));
     Map<String, String> present = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-    for (VectorField field : schema.vectorFields()) {
+    for (VectorField field : schema().vectorFields()) {
       present.put(new VectorProperties(field.name()).key(VectorProperties.NULLABLE), "false");
     }
     present.putAll(TableProperties.defining(result()));
@@ -342,8 +385,8 @@ public final class Alteration {
 
   /** Pending properties are whole, or else a misspelt name of a column would pass for a new one. */
   private void checkPending() {
-    Settings settings = new Settings(schema.layout().properties());
-    schema.layout().properties().keySet().stream()
+    Settings settings = new Settings(schema().layout().properties());
+    schema().layout().properties().keySet().stream()
         .flatMap(key -> VectorProperties.columnOf(key).stream())
         .collect(Collectors.toCollection(() -> new TreeSet<>(String.CASE_INSENSITIVE_ORDER)))
         .forEach(
@@ -354,7 +397,7 @@ public final class Alteration {
                 settings.fault(
                     ("the properties 'vector.%s.…' fit no column of %s; for a column"
                             + " that is yet to be added, expected '%s' too")
-                        .formatted(column, schema.layout().order(), dimension));
+                        .formatted(column, schema().layout().order(), dimension));
               } else {
                 pending.read(settings, ElementType.FLOAT32, OptionalInt::empty);
               }
@@ -382,8 +425,8 @@ public final class Alteration {
             : "";
     return new UnsupportedOperationException(
         Printable.of(
-            ("ALTER TABLE %s %s%s; expected to add, move or comment a top-level column, or to set"
-                    + " properties. For other changes use %s")
+            ("ALTER TABLE %s %s%s; expected to add, drop, rename, widen, move or comment a column,"
+                    + " or to set properties. For other changes use %s")
                 .formatted(spec.name(), what, column, REPLACE)));
   }
 }

@@ -75,13 +75,18 @@ final class DraftCatalog implements TableCatalog {
                     stored.name(),
                     column.newDataType().sql()));
       }
+      // A job that fails could not take a field back.
+      if (change instanceof TableChange.AddColumn field && field.fieldNames().length > 1) {
+        throw new UnsupportedOperationException(
+            ("MERGE WITH SCHEMA EVOLUTION would add the field '%s' to %s, and adds only whole"
+                    + " columns; add the field first with ALTER TABLE … ADD COLUMN")
+                .formatted(String.join(".", field.fieldNames()), stored.name()));
+      }
     }
     CollectionHandle before = draft.collection();
     CollectionHandle after =
         new CollectionHandle(
-            before.connection(),
-            before.name(),
-            Alteration.of(before.spec(), List.of(changes)).result());
+            before.pinned(), Alteration.of(before.spec(), List.of(changes)).result());
     draft = new VicinalTable(stored.name(), after, stored.defaults()).forWrite();
     return draft;
   }

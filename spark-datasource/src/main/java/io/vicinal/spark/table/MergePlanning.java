@@ -8,13 +8,14 @@ import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.interop.Spark40;
 import io.vicinal.spark.write.Evolution;
 import io.vicinal.spark.write.Replacement;
+import io.vicinal.spark.write.WriteDestination;
 import io.vicinal.spark.write.WriteSettings;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -112,11 +113,14 @@ final class MergePlanning extends ResolvedWriteRule {
         .select(columns);
   }
 
-  private static Supplier<Evolution> evolution(DraftCatalog catalog, Dataset<Row> rows) {
+  private static Function<WriteDestination, Evolution> evolution(
+      DraftCatalog catalog, Dataset<Row> rows) {
     VicinalTable table = catalog.stored();
-    return () ->
-        new PlannedWrite(Replacement.NONE, Optional.of(rows))
-            .evolve(
-                table.collection(), rows.schema(), Map.of(), WriteSettings.of(table.defaults()));
+    return destination -> {
+      // Spark has made the write for the draft.
+      destination.advance(table.collection());
+      return new PlannedWrite(Replacement.NONE, Optional.of(rows))
+          .evolve(destination, rows.schema(), Map.of(), WriteSettings.of(table.defaults()));
+    };
   }
 }

@@ -4,12 +4,14 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.connection.CollectionHandle;
+import io.vicinal.spark.connection.KeptColumns;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.write.Evolution;
 import io.vicinal.spark.write.OnError;
 import io.vicinal.spark.write.Rehearsal;
 import io.vicinal.spark.write.Replacement;
 import io.vicinal.spark.write.VicinalWriteBuilder;
+import io.vicinal.spark.write.WriteDestination;
 import io.vicinal.spark.write.WriteSettings;
 import java.util.Arrays;
 import java.util.Map;
@@ -34,7 +36,7 @@ record PlannedWrite(Replacement overwritten, Optional<Dataset<Row>> merged) {
 
   /** The builder of the write; refuses options that no rule has put into effect. */
   WriteBuilder builder(
-      CollectionHandle collection,
+      WriteDestination destination,
       LogicalWriteInfo info,
       CaseInsensitiveStringMap options,
       WriteSettings settings) {
@@ -47,15 +49,16 @@ record PlannedWrite(Replacement overwritten, Optional<Dataset<Row>> merged) {
               + " that started with the connector's jar");
     }
     boolean merges = merged.isPresent() || TableOption.MERGE_SCHEMA.isTrue(options);
-    StructType columns = merges ? info.schema() : SparkTypes.table(collection.schema());
+    StructType columns =
+        merges ? info.schema() : SparkTypes.table(destination.collection().schema());
     Map<String, String> declared = TableProperties.inOptions(info.options());
     return new VicinalWriteBuilder(
-        collection,
+        destination,
         info,
         options,
         settings,
         overwritten,
-        () -> evolve(collection, columns, declared, settings));
+        () -> evolve(destination, columns, declared, settings));
   }
 
   /**
@@ -63,20 +66,32 @@ record PlannedWrite(Replacement overwritten, Optional<Dataset<Row>> merged) {
    * job are checked first, and one that would fail the job never alters the table.
    */
   Evolution evolve(
-      CollectionHandle planned,
+      WriteDestination destination,
       StructType columns,
       Map<String, String> declared,
       WriteSettings settings) {
+    CollectionHandle planned = destination.collection();
     StructType known = SparkTypes.table(planned.schema());
-    if (declared.isEmpty()
-        && Arrays.stream(columns.fieldNames())
-            .allMatch(name -> ColumnNames.find(known, name).isPresent())) {
+    if (Arrays.stream(columns.fieldNames())
+        .allMatch(name -> ColumnNames.find(known, name).isPresent())) {
+      if (!declared.isEmpty()) {
+        // Refuses those that contradict the table.
+        new Alteration(planned.spec()).merge(columns, declared, Dimensions.NONE);
+        Rehearsal.checkColumns(columns, planned.spec());
+      }
       return Evolution.NONE;
     }
-    CollectionHandle collection = CollectionHandle.find(planned.connection(), planned.name());
+    CollectionHandle collection =
+        CollectionHandle.of(planned.connection(), planned.name(), planned.pinned().openToRead());
     Dimensions dimensions = merged.map(Dimensions::in).orElse(Dimensions.NONE);
     Function<CollectionSpec, Alteration> merge =
         present -> {
+          // The rows have the names of before.
+          Optional<String> changed =
+              KeptColumns.firstChanged(collection.schema(), present.schema());
+          if (changed.isPresent()) {
+            throw KeptColumns.changed(collection.name(), changed.get());
+          }
           Alteration wider = new Alteration(present);
           wider.merge(columns, declared, dimensions);
           return wider;
@@ -91,6 +106,6 @@ record PlannedWrite(Replacement overwritten, Optional<Dataset<Row>> merged) {
         Rehearsal.runQuery(rows);
       }
     }
-    return new AddedColumns(collection, alteration, merge);
+    return new AddedColumns(destination, collection, alteration, merge);
   }
 }

@@ -8,8 +8,9 @@ import io.vicinal.spark.write.AtomicWrite;
 import io.vicinal.spark.write.Evolution;
 import io.vicinal.spark.write.PreparedWrite;
 import io.vicinal.spark.write.Replacement;
+import io.vicinal.spark.write.WriteDestination;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.apache.spark.sql.connector.expressions.Expressions;
 import org.apache.spark.sql.connector.expressions.NamedReference;
 import org.apache.spark.sql.connector.read.ScanBuilder;
@@ -26,7 +27,8 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  *
  * @param preparation see {@link PreparedWrite}
  */
-record RowChanges(VicinalTable table, Command command, Supplier<Evolution> preparation)
+record RowChanges(
+    VicinalTable table, Command command, Function<WriteDestination, Evolution> preparation)
     implements SupportsDelta {
   RowChanges {
     List<String> sparse =
@@ -60,14 +62,11 @@ record RowChanges(VicinalTable table, Command command, Supplier<Evolution> prepa
     return new DeltaWriteBuilder() {
       @Override
       public DeltaWrite build() {
+        WriteDestination destination = new WriteDestination(table.collection());
         return PreparedWrite.ofChanges(
-            preparation,
+            () -> preparation.apply(destination),
             AtomicWrite.of(
-                table.collection(),
-                table.writeSettings(info),
-                info,
-                table.defaults(),
-                Replacement.NONE));
+                destination, table.writeSettings(info), info, table.defaults(), Replacement.NONE));
       }
     };
   }

@@ -157,8 +157,8 @@ public final class SystemProcedures {
     if (opened.schema().layout().properties().keySet().stream()
         .anyMatch(TableProperties::isOfSync)) {
       logger.warn(
-          "A sync deletes snapshot '{}' of collection '{}' if a column of its source is dropped,"
-              + " renamed or retyped. To keep it, back it up or restore it as a new collection",
+          "A sync deletes snapshot '{}' of collection '{}' if its source loses its key or gets a"
+              + " type that is no wider. To keep it, back it up or restore it as a new collection",
           made.name(),
           collection);
     }

@@ -155,7 +155,7 @@ public final class TableDefinition {
         found -> settings.attempt(() -> new Attribute(column.name(), found, column.nullable())));
   }
 
-  private static AttributeType stored(StructField column) {
+  static AttributeType stored(StructField column) {
     return StoredTypes.attribute(column.dataType())
         .orElseThrow(
             () ->

@@ -1,5 +1,6 @@
 package io.vicinal.spark.table;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
@@ -7,8 +8,10 @@ import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.PresentAddress;
 import io.vicinal.client.RemoteCollection;
+import io.vicinal.client.RemoteDatabase;
 import io.vicinal.spark.columns.DistanceColumn;
 import io.vicinal.spark.columns.KeyColumn;
+import io.vicinal.spark.columns.LaterColumn;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.connection.CachedReads;
 import io.vicinal.spark.connection.CollectionHandle;
@@ -23,6 +26,7 @@ import io.vicinal.spark.read.VicinalScanBuilder;
 import io.vicinal.spark.write.Commit;
 import io.vicinal.spark.write.Evolution;
 import io.vicinal.spark.write.RecordDeletion;
+import io.vicinal.spark.write.WriteDestination;
 import io.vicinal.spark.write.WriteSettings;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -31,7 +35,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.apache.spark.sql.connector.catalog.Column;
 import org.apache.spark.sql.connector.catalog.MetadataColumn;
 import org.apache.spark.sql.connector.catalog.SupportsDeleteV2;
@@ -65,14 +71,30 @@ public sealed class VicinalTable
 
   private final String name;
   private final CollectionHandle collection;
+
+  /** The columns of a star. A snapshot is also read with those that were added after it. */
+  private final CollectionSchema shown;
+
   private final CaseInsensitiveStringMap defaults;
   private final ForeignOptions foreign;
 
   /** A stream builds a write for each epoch, and is warned only at the first. */
   private final AtomicBoolean isFirstWrite = new AtomicBoolean(true);
 
+  /** By query: the later epochs of a stream write in the schema that its first has made. */
+  private final Map<String, WriteDestination> destinations = new ConcurrentHashMap<>();
+
   /** The table of a collection, under the name that plans show. */
   public VicinalTable(String name, CollectionHandle collection, CaseInsensitiveStringMap defaults) {
+    this(name, collection, collection.schema(), defaults);
+  }
+
+  private VicinalTable(
+      String name,
+      CollectionHandle collection,
+      CollectionSchema shown,
+      CaseInsensitiveStringMap defaults) {
+    this.shown = shown;
     this.name = name;
     this.collection = collection;
     this.defaults = defaults;
@@ -101,14 +123,16 @@ public sealed class VicinalTable
 
   @Override
   public Column[] columns() {
-    return SparkTypes.columns(SparkTypes.table(collection.schema()));
+    return SparkTypes.columns(SparkTypes.table(shown));
   }
 
   @Override
   public MetadataColumn[] metadataColumns() {
-    return new MetadataColumn[] {
-      DistanceColumn.of(collection.schema()), KeyColumn.of(collection.schema())
-    };
+    CollectionSchema schema = collection.schema();
+    return Stream.<MetadataColumn>concat(
+            Stream.of(DistanceColumn.of(schema), KeyColumn.of(schema)),
+            LaterColumn.of(schema, shown).stream())
+        .toArray(MetadataColumn[]::new);
   }
 
   @Override
@@ -157,12 +181,14 @@ public sealed class VicinalTable
     if (isFirstWrite.getAndSet(false)) {
       collection.warnOfSparseFields();
     }
-    return planned.builder(collection, info, merged(info.options()), settings);
+    WriteDestination destination =
+        destinations.computeIfAbsent(info.queryId(), query -> new WriteDestination(collection));
+    return planned.builder(destination, info, merged(info.options()), settings);
   }
 
   @Override
   public RowLevelOperationBuilder newRowLevelOperationBuilder(RowLevelOperationInfo info) {
-    return () -> new RowChanges(this, info.command(), () -> Evolution.NONE);
+    return () -> new RowChanges(this, info.command(), destination -> Evolution.NONE);
   }
 
   WriteSettings writeSettings(LogicalWriteInfo info) {
@@ -193,7 +219,7 @@ public sealed class VicinalTable
     if (condition.filter().isEmpty()) {
       new Commit(collection.open(), List.of(), CommitMode.REPLACE).ofJob();
     } else {
-      RecordDeletion.run(collection.open(), condition);
+      RecordDeletion.run(collection, condition);
     }
     CachedReads.refresh(collection.connection(), collection.name());
   }
@@ -205,17 +231,19 @@ public sealed class VicinalTable
    * @param wanted its name, a sequence number or a moment; see {@link SnapshotAddress}
    */
   public VicinalTable at(String wanted) {
-    String resolved =
-        Connections.to(collection.connection())
-            .resolve(new SnapshotAddress(collection.name(), wanted).toString());
-    String snapshot =
-        PresentAddress.isOne(resolved)
-            ? SnapshotAddress.of(resolved).snapshot()
-            : snapshotAt(wanted);
-    return load(
-        new SnapshotAddress(name, snapshot).toString(),
-        new SnapshotAddress(collection.name(), snapshot).toString(),
-        collection.connection(),
+    RemoteDatabase database = Connections.to(collection.connection());
+    SnapshotAddress asked = new SnapshotAddress(collection.name(), wanted);
+    String resolved = database.resolve(asked.toString());
+    Optional<Snapshot> snapshot =
+        PresentAddress.isOne(resolved) ? Optional.empty() : Optional.of(choose(asked));
+    String version =
+        snapshot.map(Snapshot::name).orElseGet(() -> SnapshotAddress.of(resolved).snapshot());
+    String address = new SnapshotAddress(collection.name(), version).toString();
+    RemoteCollection found = database.collection(address);
+    return new VicinalTable(
+        new SnapshotAddress(name, version).toString(),
+        CollectionHandle.of(collection.connection(), address, found),
+        snapshot.map(own -> found.atSchema(own.schemaId())).orElse(found).schema(),
         defaults);
   }
 

@@ -14,7 +14,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 /**
  * A write each of whose jobs, or epochs of a stream, is one {@link Transaction}.
  *
- * @param collection what is written to
+ * @param destination what is written to
  * @param settings how
  * @param columns the columns of the rows that come
  * @param replacement which other records go
@@ -23,7 +23,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * @param replacedRows the value of {@link ReplacedRows}, once the job is committed
  */
 public record AtomicWrite(
-    CollectionHandle collection,
+    WriteDestination destination,
     WriteSettings settings,
     StructType columns,
     Replacement replacement,
@@ -34,13 +34,13 @@ public record AtomicWrite(
 
   /** The write that Spark asks for. */
   public static AtomicWrite of(
-      CollectionHandle collection,
+      WriteDestination destination,
       WriteSettings settings,
       LogicalWriteInfo info,
       CaseInsensitiveStringMap options,
       Replacement replacement) {
     return new AtomicWrite(
-        collection,
+        destination,
         settings,
         info.schema(),
         replacement,
@@ -49,25 +49,29 @@ public record AtomicWrite(
         new AtomicLong());
   }
 
+  CollectionHandle collection() {
+    return destination.collection();
+  }
+
   @Override
   public String description() {
-    return collection
+    return collection()
         + (replacement instanceof Replacement.None ? "" : ", replaced")
         + ", one commit";
   }
 
   @Override
   public DeltaBatchWrite toBatch() {
-    return invalidRows().aroundJob(new Transaction(this, JobParts.of(collection)), queryId);
+    return invalidRows().aroundJob(new Transaction(this, JobParts.of(collection())), queryId);
   }
 
   @Override
   public StreamingWrite toStreaming() {
-    return invalidRows().aroundStream(new Transaction(this, JobParts.of(collection)), queryId);
+    return invalidRows().aroundStream(new Transaction(this, JobParts.of(collection())), queryId);
   }
 
   private InvalidRowHandler invalidRows() {
-    return InvalidRowHandler.create(collection.name(), columns, settings.onError());
+    return InvalidRowHandler.create(collection().name(), columns, settings.onError());
   }
 
   @Override

@@ -57,8 +57,7 @@ record DirectWrite(
 
   @Override
   public DataWriterFactory createBatchWriterFactory(PhysicalWriteInfo info) {
-    return new RecordWriters(
-        collection.connection(), collection.name(), settings, columns, info.numPartitions());
+    return new RecordWriters(atomic.collection().pinned(), settings, columns, info.numPartitions());
   }
 
   /** Attempts of a task that write twice write the same: within the job that changes nothing. */

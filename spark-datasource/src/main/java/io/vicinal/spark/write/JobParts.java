@@ -8,8 +8,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteStaging;
 import io.vicinal.spark.connection.CollectionHandle;
-import io.vicinal.spark.connection.ConnectionSettings;
-import io.vicinal.spark.connection.Connections;
+import io.vicinal.spark.connection.PinnedCollection;
 import java.io.Serializable;
 import java.util.List;
 import java.util.UUID;
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * All that the tasks of one job stage, under an owner of its own: by that the driver finds also the
- * parts of tasks that never report. Parts that stay staged hold up changes of the schema.
+ * parts of tasks that never report. Parts that stay staged hold up splits.
  *
  * <p>Spark fails a job without waiting for its tasks. So a task discards its parts itself once it
  * sees that it was killed, and the driver looks a second time for those of tasks that ended before
@@ -28,23 +27,21 @@ import org.slf4j.LoggerFactory;
  *
  * @param owner the name of a {@link PartOwner}
  */
-public record JobParts(ConnectionSettings connection, String collection, String owner)
-    implements Serializable {
+public record JobParts(PinnedCollection collection, String owner) implements Serializable {
   private static final long serialVersionUID = 1L;
   private static final Logger logger = LoggerFactory.getLogger(JobParts.class);
 
-  /** Well within the time that a change of the schema waits for parts to go. */
+  /** Well within the time that a split waits for parts to go. */
   private static final int SECOND_LOOK_SECONDS = 3;
 
   /** Those of a new job. */
   public static JobParts of(CollectionHandle collection) {
-    return new JobParts(
-        collection.connection(), collection.name(), "spark-job-" + UUID.randomUUID());
+    return new JobParts(collection.pinned(), "spark-job-" + UUID.randomUUID());
   }
 
   /** The collection as it is now. */
   public RemoteCollection open() {
-    return Connections.to(connection).collection(collection);
+    return collection.open();
   }
 
   /** Where tasks stage. */
@@ -72,7 +69,8 @@ public record JobParts(ConnectionSettings connection, String collection, String 
     } catch (VicinalException e) {
       // Most likely what failed the job, and Spark would report "Writing job failed" in its place.
       if (e.code() != ErrorCode.UNKNOWN_COLLECTION) {
-        logger.warn("batches may stay staged in {}, invisible, until they expire", collection, e);
+        logger.warn(
+            "batches may stay staged in {}, invisible, until they expire", collection.name(), e);
       }
     }
   }

@@ -95,7 +95,7 @@ public record NumberedJob(
     }
   }
 
-  /** Fences the earlier jobs of a writer, and discards their parts, which block schema changes. */
+  /** Fences the earlier jobs of a writer, and discards their parts. */
   public static NumberedJob claim(
       CollectionHandle collection, WriteSettings settings, StructType columns, String writer) {
     WriterClaim claim = collection.open().staging().claim(writer);
@@ -105,8 +105,13 @@ public record NumberedJob(
     return job;
   }
 
+  /** The same job for its collection after an alteration. */
+  public NumberedJob in(CollectionHandle altered) {
+    return new NumberedJob(altered, settings, columns, claim);
+  }
+
   private JobParts parts(long epoch) {
-    return new JobParts(collection.connection(), collection.name(), claim.writer() + "-" + epoch);
+    return new JobParts(collection.pinned(), claim.writer() + "-" + epoch);
   }
 
   /** The rows of a bulk load, shuffled by shard if the settings ask for that. */
@@ -177,7 +182,7 @@ public record NumberedJob(
       implements BatchWrite {
     @Override
     public DataWriterFactory createBatchWriterFactory(PhysicalWriteInfo info) {
-      SerialSpec spec = SerialSpec.of(job.collection().open().spec());
+      SerialSpec spec = SerialSpec.of(job.collection().spec());
       return new Writers(sifted.createBatchWriterFactory(info), spec, job.columns(), tasks, mode);
     }
 

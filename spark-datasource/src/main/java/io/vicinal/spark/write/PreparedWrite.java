@@ -64,6 +64,17 @@ public sealed class PreparedWrite implements MeteredWrite {
     return description();
   }
 
+  /** The writers need the id of the new schema. Spark does not abort if making them fails. */
+  private static <T> T evolved(Evolution evolution, Supplier<T> writers) {
+    evolution.apply();
+    try {
+      return writers.get();
+    } catch (RuntimeException e) {
+      evolution.revert();
+      throw e;
+    }
+  }
+
   private static final class OfChanges extends PreparedWrite implements DeltaWrite {
     OfChanges(Supplier<Evolution> preparation, AtomicWrite write) {
       super(preparation, write);
@@ -78,9 +89,7 @@ public sealed class PreparedWrite implements MeteredWrite {
   private record Job(Evolution evolution, DeltaBatchWrite job) implements DeltaBatchWrite {
     @Override
     public DeltaWriterFactory createBatchWriterFactory(PhysicalWriteInfo info) {
-      DeltaWriterFactory writers = job.createBatchWriterFactory(info);
-      evolution.apply();
-      return writers;
+      return evolved(evolution, () -> job.createBatchWriterFactory(info));
     }
 
     @Override
@@ -111,9 +120,7 @@ public sealed class PreparedWrite implements MeteredWrite {
   private record Epochs(Evolution evolution, StreamingWrite stream) implements StreamingWrite {
     @Override
     public StreamingDataWriterFactory createStreamingWriterFactory(PhysicalWriteInfo info) {
-      StreamingDataWriterFactory writers = stream.createStreamingWriterFactory(info);
-      evolution.apply();
-      return writers;
+      return evolved(evolution, () -> stream.createStreamingWriterFactory(info));
     }
 
     @Override

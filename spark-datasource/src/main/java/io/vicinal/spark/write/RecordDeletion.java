@@ -9,6 +9,7 @@ import io.vicinal.client.BatchStream;
 import io.vicinal.client.BatchWriter;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.ScanEndpoint;
+import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.read.PredicateTranslation;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,11 +29,13 @@ public final class RecordDeletion {
   private RecordDeletion() {}
 
   /** Returns when all of them are deleted, for ever. */
-  public static void run(RemoteCollection collection, PredicateTranslation.Translated condition) {
+  public static void run(CollectionHandle table, PredicateTranslation.Translated condition) {
     ScanRequest ids = new ScanRequest(condition.filter(), Projection.ID_ONLY, OptionalLong.empty());
+    List<ScanEndpoint> endpoints = table.plan(remote -> remote.planScan(ids));
+    RemoteCollection collection = table.pinned().openToWrite();
     long deleted = 0;
     try (BatchWriter writer = collection.openWriter()) {
-      for (ScanEndpoint endpoint : collection.planScan(ids)) {
+      for (ScanEndpoint endpoint : endpoints) {
         deleted += deleteAll(collection, endpoint, writer);
       }
     }

@@ -42,7 +42,7 @@ record StagingWriters(
   }
 
   private StagingWriter open() {
-    RemoteCollection collection = parts.open();
+    RemoteCollection collection = parts.collection().openToWrite();
     return new StagingWriter(
         collection, parts.staging(collection), settings, columns, tasks, progress);
   }

@@ -33,8 +33,9 @@ record Transaction(AtomicWrite write, JobParts parts) implements BatchWrite, Str
   }
 
   private StagingWriters writers(int tasks) {
+    JobParts evolved = new JobParts(write.collection().pinned(), parts.owner());
     return new StagingWriters(
-        parts, write.settings(), write.columns(), tasks, BuildProgress.begin());
+        evolved, write.settings(), write.columns(), tasks, BuildProgress.begin());
   }
 
   /** One attempt of a task is let finish; the others are aborted, and discard their parts. */
@@ -65,7 +66,7 @@ record Transaction(AtomicWrite write, JobParts parts) implements BatchWrite, Str
     Commit commit = new Commit(parts.open(), TaskParts.inOrder(tasks), mode);
     publication.accept(commit);
     if (!commit.changesNothing()) {
-      CachedReads.refresh(parts.connection(), parts.collection());
+      CachedReads.refresh(write.collection().connection(), write.collection().name());
     }
     write.replacedRows().set(replacedRows);
     if (tasks.stream().anyMatch(TaskParts::wasRetried)) {

@@ -15,7 +15,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  */
 public final class VicinalWriteBuilder
     implements SupportsTruncate, SupportsStreamingUpdateAsAppend {
-  private final CollectionHandle collection;
+  private final WriteDestination destination;
   private final LogicalWriteInfo info;
   private final CaseInsensitiveStringMap options;
   private final WriteSettings settings;
@@ -30,13 +30,13 @@ public final class VicinalWriteBuilder
    * @param preparation see {@link PreparedWrite}
    */
   public VicinalWriteBuilder(
-      CollectionHandle collection,
+      WriteDestination destination,
       LogicalWriteInfo info,
       CaseInsensitiveStringMap options,
       WriteSettings settings,
       Replacement overwritten,
       Supplier<Evolution> preparation) {
-    this.collection = collection;
+    this.destination = destination;
     this.info = info;
     this.options = options;
     this.settings = settings;
@@ -52,6 +52,7 @@ public final class VicinalWriteBuilder
 
   @Override
   public Write build() {
+    CollectionHandle collection = destination.collection();
     BulkSettings bulk = settings.bulk();
     return bulk.isShuffled()
         ? new ShuffledWrite(
@@ -60,11 +61,11 @@ public final class VicinalWriteBuilder
   }
 
   private MeteredWrite write() {
-    AtomicWrite atomic = AtomicWrite.of(collection, settings, info, options, replacement);
+    AtomicWrite atomic = AtomicWrite.of(destination, settings, info, options, replacement);
     return new PreparedWrite(
         preparation,
         settings.isDirect() && replacement instanceof Replacement.None
-            ? new DirectWrite(collection, settings, info.schema(), atomic)
+            ? new DirectWrite(destination.collection(), settings, info.schema(), atomic)
             : atomic);
   }
 }

@@ -1,0 +1,109 @@
+package io.vicinal.spark.connection;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.SnapshotAddress;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.PresentAddress;
+import io.vicinal.client.RemoteCollection;
+import io.vicinal.client.ScanEndpoint;
+import io.vicinal.protocol.TicketDocument;
+import io.vicinal.protocol.collection.SchemaKey;
+import io.vicinal.protocol.json.Json;
+import java.io.Serializable;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Names a collection and the schema that a query was planned in, in a form that travels to
+ * executors. Once another collection has the name, columns go by their names.
+ *
+ * @param name of the collection or of the snapshot
+ * @param uuid to which the schema id belongs; null for a federation, and from a node before 0.3.0
+ */
+public record PinnedCollection(
+    ConnectionSettings connection, String name, @Nullable UUID uuid, int schemaId)
+    implements Serializable {
+  private static final long serialVersionUID = 1L;
+
+  /** The same through another node. */
+  public PinnedCollection at(ConnectionSettings node) {
+    return new PinnedCollection(node, name, uuid, schemaId);
+  }
+
+  /** The collection in its present schema, over this JVM's connection. */
+  public RemoteCollection open() {
+    return Connections.to(connection).collection(name);
+  }
+
+  /** The collection in the pinned schema, whose writes go on through any change of columns. */
+  public RemoteCollection openToWrite() {
+    RemoteCollection present = open();
+    return hasOtherSchema(present) ? present.atSchema(schemaId) : present;
+  }
+
+  /**
+   * The collection for reads by name.
+   *
+   * @throws VicinalException as {@link #requireColumns} does
+   */
+  public RemoteCollection openToRead() {
+    RemoteCollection present = open();
+    requireColumns(present);
+    return present;
+  }
+
+  /**
+   * Checks that the reads by name so far have read the columns of the pinned schema.
+   *
+   * @throws VicinalException {@link ErrorCode#CONDITION_FAILED} if one of these has changed
+   */
+  public void requireColumns() {
+    if (!isReadByName()) {
+      requireColumns(open());
+    }
+  }
+
+  private void requireColumns(RemoteCollection present) {
+    Optional<String> changed = changedColumn(present);
+    if (changed.isPresent()) {
+      throw KeptColumns.changed(name, changed.get());
+    }
+  }
+
+  /** Looks at each schema since, as a name may have been dropped and added again. */
+  Optional<String> changedColumn(RemoteCollection present) {
+    if (isReadByName() || !hasOtherSchema(present)) {
+      return Optional.empty();
+    }
+    CollectionSchema pinned = present.atSchema(schemaId).schema();
+    return IntStream.rangeClosed(schemaId + 1, present.schemaId())
+        .mapToObj(id -> id == present.schemaId() ? present : present.atSchema(id))
+        .flatMap(later -> KeptColumns.firstChanged(pinned, later.schema()).stream())
+        .findFirst();
+  }
+
+  /** An endpoint that is read in the pinned schema, whatever changes before its task runs. */
+  public ScanEndpoint pin(ScanEndpoint endpoint) {
+    if (uuid == null || isReadByName()) {
+      return endpoint;
+    }
+    TicketDocument ticket =
+        TicketDocument.parse(endpoint.ticket().getBytes(StandardCharsets.UTF_8));
+    return new ScanEndpoint(
+        endpoint.uri(), Json.writeString(ticket.in(new SchemaKey(uuid, schemaId))));
+  }
+
+  /** Without ids there is no other way, and a snapshot keeps its names. */
+  private boolean isReadByName() {
+    return uuid == null || (SnapshotAddress.parse(name).isPresent() && !PresentAddress.isOne(name));
+  }
+
+  private boolean hasOtherSchema(RemoteCollection present) {
+    return present.schemaId() != schemaId
+        && present.knownUuid().filter(known -> known.equals(uuid)).isPresent();
+  }
+}
