@@ -1,6 +1,7 @@
 """Runs trial_lakes.py on each release of Spark, since a process has only one."""
 
 import pytest
+from lakes import ICEBERG
 from maven import maven_jars
 from processes import ROOT
 from test_releases import OLDEST, passing
@@ -20,6 +21,21 @@ def test_collections_follow_earlier_releases_of_iceberg(version: str) -> None:
     passing(
         OLDEST,
         ["trial_iceberg.py"],
+        VICINAL_SPARK_MODULE="3.5",
+        VICINAL_EXTRA_JAR=str(jar),
+        VICINAL_SPARK_MASTER="local[2]",
+    )
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", ["2", "3", "4"])
+def test_many_schema_changes_give_the_rows_of_iceberg(seed: str) -> None:
+    [jar] = maven_jars(ICEBERG[3, 5], ROOT / "target/lakes")
+    passing(
+        OLDEST,
+        ["trial_iceberg.py", "-k", "random_schema_changes"],
+        VICINAL_SEED=seed,
+        VICINAL_TWIN_STEPS="65",
         VICINAL_SPARK_MODULE="3.5",
         VICINAL_EXTRA_JAR=str(jar),
         VICINAL_SPARK_MASTER="local[2]",

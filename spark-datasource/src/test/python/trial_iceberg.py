@@ -1,14 +1,16 @@
 """The shortest syncs from real Iceberg, whose jar VICINAL_EXTRA_JAR names."""
 
+import os
 from pathlib import Path
 from types import ModuleType
 
 import pytest
 from lakes import KINDS, delete_by_equality
-from life_cycle import LifeCycle, Source
+from life_cycle import SEED, LifeCycle, Source
 from processes import SupervisedNode
 from pyspark.sql import SparkSession
 from released_lakes import assert_syncs_continue
+from twin_tables import TwinTables
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -57,3 +59,11 @@ def test_a_sample_of_the_life_cycle(
     spark: SparkSession, vicinal_spark: ModuleType, supervised_node: SupervisedNode, warehouse: Path
 ) -> None:
     LifeCycle(Source(spark, "iceberg_mor", warehouse), vicinal_spark, supervised_node.rest).run(5)
+
+
+def test_random_schema_changes_writes_and_time_travel_give_the_rows_of_iceberg(
+    spark: SparkSession, vicinal_spark: ModuleType
+) -> None:
+    steps = int(os.environ.get("VICINAL_TWIN_STEPS", "6"))
+    counts = TwinTables(spark, vicinal_spark, SEED).run(steps)
+    print(f"VICINAL_SEED={SEED}: {dict(counts)}")
