@@ -174,10 +174,14 @@ class TwinTables:
     def travel(self) -> None:
         snapshot = self.chance.choice(self.snapshots[:-1] or self.snapshots)
         self.counts["time travel"] += 1
-        self.compare(
-            f"{self.iceberg} VERSION AS OF {snapshot}",
-            *(f"{table} VERSION AS OF 's{snapshot}'" for table in (self.twin, self.follower)),
-        )
+        expected = f"{self.iceberg} VERSION AS OF {snapshot}"
+        own = self.spark.sql(f"SELECT * FROM {expected}").columns
+        for table in (self.twin, self.follower):
+            found = f"{table} VERSION AS OF 's{snapshot}'"
+            # A collection's snapshot also has the columns that were added later, as null.
+            later = self.spark.sql(f"SELECT * FROM {found}").drop(*own)
+            assert all(value is None for row in later.collect() for value in row), self.history
+            self.compare(expected, f"(SELECT {', '.join(own)} FROM {found})")
 
     def call(self, procedure: str, *arguments: str) -> None:
         self.spark.sql(f"SELECT * FROM vicinal_call{(f'vec.system.{procedure}', *arguments)}")

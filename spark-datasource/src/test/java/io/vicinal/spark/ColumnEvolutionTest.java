@@ -167,7 +167,7 @@ final class ColumnEvolutionTest {
     String monday = " FROM vec.own_columns VERSION AS OF 'monday'";
 
     assertThat(session.sql("SELECT *" + monday).schema().catalogString())
-        .isEqualTo("struct<id:bigint,v:array<float>,a:int,b:int,c:int>");
+        .isEqualTo("struct<id:bigint,v:array<float>,a:int,b:int,c:int,later:string>");
     assertThat(rows("SELECT a, b, c, later" + monday + " WHERE later IS NULL"))
         .isEqualTo("[[1,2,3,null]]");
     assertThat(rows("SELECT count(later), max(b)" + monday)).isEqualTo("[[0,2]]");

@@ -1,6 +1,5 @@
 package io.vicinal.spark.table;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
@@ -11,7 +10,6 @@ import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.spark.columns.DistanceColumn;
 import io.vicinal.spark.columns.KeyColumn;
-import io.vicinal.spark.columns.LaterColumn;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.connection.CachedReads;
 import io.vicinal.spark.connection.CollectionHandle;
@@ -37,7 +35,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 import org.apache.spark.sql.connector.catalog.Column;
 import org.apache.spark.sql.connector.catalog.MetadataColumn;
 import org.apache.spark.sql.connector.catalog.SupportsDeleteV2;
@@ -72,9 +69,6 @@ public sealed class VicinalTable
   private final String name;
   private final CollectionHandle collection;
 
-  /** The columns of a star. A snapshot is also read with those that were added after it. */
-  private final CollectionSchema shown;
-
   private final CaseInsensitiveStringMap defaults;
   private final ForeignOptions foreign;
 
@@ -86,15 +80,6 @@ public sealed class VicinalTable
 
   /** The table of a collection, under the name that plans show. */
   public VicinalTable(String name, CollectionHandle collection, CaseInsensitiveStringMap defaults) {
-    this(name, collection, collection.schema(), defaults);
-  }
-
-  private VicinalTable(
-      String name,
-      CollectionHandle collection,
-      CollectionSchema shown,
-      CaseInsensitiveStringMap defaults) {
-    this.shown = shown;
     this.name = name;
     this.collection = collection;
     this.defaults = defaults;
@@ -123,16 +108,14 @@ public sealed class VicinalTable
 
   @Override
   public Column[] columns() {
-    return SparkTypes.columns(SparkTypes.table(shown));
+    return SparkTypes.columns(SparkTypes.table(collection.schema()));
   }
 
   @Override
   public MetadataColumn[] metadataColumns() {
-    CollectionSchema schema = collection.schema();
-    return Stream.<MetadataColumn>concat(
-            Stream.of(DistanceColumn.of(schema), KeyColumn.of(schema)),
-            LaterColumn.of(schema, shown).stream())
-        .toArray(MetadataColumn[]::new);
+    return new MetadataColumn[] {
+      DistanceColumn.of(collection.schema()), KeyColumn.of(collection.schema())
+    };
   }
 
   @Override
@@ -243,7 +226,6 @@ public sealed class VicinalTable
     return new VicinalTable(
         new SnapshotAddress(name, version).toString(),
         CollectionHandle.of(collection.connection(), address, found),
-        snapshot.map(own -> found.atSchema(own.schemaId())).orElse(found).schema(),
         defaults);
   }
 
