@@ -49,7 +49,8 @@ public record TableColumns(
       return new Attribute(name, attribute.get(), type.isNullable());
     }
 
-    ValidationException noVector() {
+    /** The refusal of this column for a vector field. */
+    public ValidationException noVector() {
       return new ValidationException(
           "column " + this + " is a vector field; expected ARRAY<FLOAT> or ARRAY<DOUBLE>");
     }

@@ -1,11 +1,14 @@
 package io.vicinal.flink.table;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.flink.columns.ColumnTypes;
 import io.vicinal.flink.columns.Misfits;
 import io.vicinal.flink.columns.TableColumns;
+import io.vicinal.flink.columns.TypeChanges;
 import io.vicinal.flink.columns.VectorOptions;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,10 +18,11 @@ import java.util.Optional;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.catalog.Column;
 import org.apache.flink.table.catalog.TableChange;
+import org.apache.flink.table.types.logical.LogicalType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an {@code ALTER TABLE} makes of a collection's schema.
+ * Translates an {@code ALTER TABLE} into changes of a collection's schema.
  *
  * <p>{@code ADD} takes no options. So those of a new vector field are {@code SET} first, and wait
  * among the properties until their column comes.
@@ -27,6 +31,9 @@ final class TableChanges {
   /** The new attributes that could have been vector fields. */
   private final List<String> addedArrays = new ArrayList<>();
 
+  private final List<SchemaChange> made = new ArrayList<>();
+
+  /** The schema after the changes until now. */
   private CollectionSchema schema;
 
   private TableChanges(CollectionSchema schema) {
@@ -34,19 +41,40 @@ final class TableChanges {
   }
 
   /**
-   * The schema after all changes of a statement.
+   * The changes of a statement.
    *
    * @param tableComment that of the table after the changes
    * @throws ValidationException naming all that a collection cannot follow
    */
-  static CollectionSchema apply(
+  static List<SchemaChange> plan(
       CollectionSchema schema, List<TableChange> changes, String tableComment) {
     TableChanges altered = new TableChanges(schema);
     Misfits misfits = new Misfits();
     changes.forEach(change -> misfits.attempt(() -> altered.apply(change, tableComment)));
     misfits.attempt(altered::checkAddedArrays);
     misfits.refuseAny();
-    return altered.schema;
+    return List.copyOf(altered.made);
+  }
+
+  /** Whether a whole new schema says the same as a statement, so that older nodes can follow. */
+  static boolean keepsColumns(List<TableChange> changes) {
+    return changes.stream()
+        .noneMatch(
+            change ->
+                change instanceof TableChange.DropColumn
+                    || change instanceof TableChange.ModifyColumnName
+                    || change instanceof TableChange.ModifyPhysicalColumnType
+                    || (change instanceof TableChange.SetOption set && isNullability(set)));
+  }
+
+  private static boolean isNullability(TableChange.SetOption set) {
+    return VectorOptions.parse(Map.of(set.getKey(), set.getValue())).values().stream()
+        .anyMatch(options -> Boolean.TRUE.equals(options.nullable()));
+  }
+
+  private void make(SchemaChange change) {
+    schema = SchemaChange.applyAll(schema, List.of(change));
+    made.add(change);
   }
 
   /** An attribute never becomes a vector field, so a misspelt option must not make one. */
@@ -70,14 +98,18 @@ final class TableChanges {
     if (change instanceof TableChange.AddColumn add && add.getColumn().isPhysical()) {
       add(add.getColumn());
       move(add.getColumn().getName(), add.getPosition());
+    } else if (change instanceof TableChange.DropColumn drop) {
+      make(new SchemaChange.Drop(drop.getColumnName()));
+    } else if (change instanceof TableChange.ModifyColumnName rename) {
+      make(new SchemaChange.Rename(rename.getOldColumnName(), rename.getNewColumnName()));
+    } else if (change instanceof TableChange.ModifyPhysicalColumnType modify) {
+      retype(modify.getNewColumn());
     } else if (change instanceof TableChange.ModifyColumnPosition move) {
       move(move.getOldColumn().getName(), move.getNewPosition());
     } else if (change instanceof TableChange.ModifyColumnComment comment) {
       comment(comment.getNewColumn());
     } else if (change instanceof TableChange.SetOption set) {
-      VectorOptions.parse(Map.of(set.getKey(), set.getValue()));
-      setProperty(property(set.getKey()), set.getValue());
-      IdleOptions.checkStored(set.getKey());
+      set(set);
     } else if (change instanceof TableChange.ResetOption reset) {
       setProperty(property(reset.getKey()), null);
     } else if (change.getClass().getSimpleName().equals("ModifyTableComment")) {
@@ -85,9 +117,53 @@ final class TableChanges {
       setProperty(TableProperties.COMMENT, tableComment);
     } else {
       throw new ValidationException(
-          ("a collection cannot follow %s; expected new physical columns, or another order,"
-                  + " comment or property")
+          ("a collection cannot follow %s; expected a change of physical columns, comments or"
+                  + " properties")
               .formatted(change));
+    }
+  }
+
+  private void set(TableChange.SetOption set) {
+    Optional<VectorField> field =
+        VectorOptions.parse(Map.of(set.getKey(), set.getValue())).keySet().stream()
+            .flatMap(column -> schema.findVectorField(column).stream())
+            .findFirst();
+    if (field.isPresent() && isNullability(set)) {
+      make(new SchemaChange.MakeNullable(field.get().name()));
+    } else {
+      setProperty(property(set.getKey()), set.getValue());
+      IdleOptions.checkStored(set.getKey());
+    }
+  }
+
+  /** Flink sees every vector as nullable, so only an option makes one so. */
+  private void retype(Column column) {
+    String name = column.getName();
+    LogicalType type = column.getDataType().getLogicalType();
+    TableColumn present =
+        schema.columns().stream()
+            .filter(each -> each.name().equals(name))
+            .findAny()
+            .orElseThrow(
+                () ->
+                    new ValidationException(
+                        "Cannot change column '" + name + "': it has just been dropped"));
+    if (present.nullable() && !type.isNullable()) {
+      throw new ValidationException(
+          "Cannot make column '%s' NOT NULL: records may lack it; leave it nullable"
+              .formatted(name));
+    }
+    TableColumns.Column declared = new TableColumns.Column(name, type);
+    if (!(present instanceof Attribute attribute)) {
+      make(
+          new SchemaChange.WidenVector(
+              name, ColumnTypes.components(type).orElseThrow(declared::noVector)));
+      return;
+    }
+    TypeChanges.between(attribute, ((Attribute) declared.toStored(null)).type())
+        .forEach(this::make);
+    if (type.isNullable() && !attribute.nullable()) {
+      make(new SchemaChange.MakeNullable(name));
     }
   }
 
@@ -105,26 +181,23 @@ final class TableChanges {
         && ColumnTypes.components(column.getDataType().getLogicalType()).isPresent()) {
       addedArrays.add(name);
     }
-    schema = schema.withColumns(List.of(added));
+    make(new SchemaChange.Add(added));
     waiting.keySet().forEach(key -> setProperty(key, null));
     comment(column);
   }
 
   private void move(String column, TableChange.@Nullable ColumnPosition position) {
     if (position != null) {
-      List<String> order = new ArrayList<>(schema.layout().order());
-      order.remove(column);
-      order.add(
-          position instanceof TableChange.After after ? order.indexOf(after.column()) + 1 : 0,
-          column);
-      schema = schema.withLayout(schema.layout().withOrder(order));
+      Optional<String> previous =
+          position instanceof TableChange.After after
+              ? Optional.of(after.column())
+              : Optional.empty();
+      make(new SchemaChange.Move(List.of(column), previous));
     }
   }
 
   private void comment(Column column) {
-    Map<String, String> comments =
-        with(schema.layout().comments(), column.getName(), column.getComment().orElse(null));
-    schema = schema.withLayout(schema.layout().withComments(comments));
+    make(new SchemaChange.SetComment(List.of(column.getName()), column.getComment()));
   }
 
   private String property(String option) {
@@ -146,14 +219,6 @@ final class TableChanges {
   }
 
   private void setProperty(String name, @Nullable String value) {
-    Map<String, String> properties = with(schema.layout().properties(), name, value);
-    schema = schema.withLayout(schema.layout().withProperties(properties));
-  }
-
-  private static Map<String, String> with(
-      Map<String, String> map, String key, @Nullable String value) {
-    Map<String, String> changed = new HashMap<>(map);
-    changed.compute(key, (name, former) -> value);
-    return changed;
+    make(new SchemaChange.SetProperty(name, Optional.ofNullable(value)));
   }
 }

@@ -1,7 +1,9 @@
 package io.vicinal.flink.table;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteCollection;
@@ -167,7 +169,7 @@ public final class VicinalCatalog implements Catalog {
     }
   }
 
-  /** Adds columns, and changes their order, comments and the table's properties. */
+  /** Changes columns, comments and the table's properties, all or none. */
   @Override
   public void alterTable(
       ObjectPath path, CatalogBaseTable table, List<TableChange> changes, boolean ignoreIfNotExists)
@@ -178,11 +180,31 @@ public final class VicinalCatalog implements Catalog {
       }
       throw new TableNotExistException(name, path);
     }
+    String collection = path.getObjectName();
+    Function<CollectionSchema, List<SchemaChange>> plan =
+        present -> TableChanges.plan(present, changes, table.getComment());
     ask(
         database ->
-            database.alterCollection(
-                path.getObjectName(),
-                present -> TableChanges.apply(present, changes, table.getComment())));
+            TableChanges.keepsColumns(changes)
+                ? database.alterCollection(
+                    collection, present -> SchemaChange.applyAll(present, plan.apply(present)))
+                : database.updateSchema(collection, plan));
+  }
+
+  @Override
+  public void renameTable(ObjectPath path, String newName, boolean ignoreIfNotExists)
+      throws TableNotExistException, TableAlreadyExistException {
+    if (!tableExists(path)) {
+      if (ignoreIfNotExists) {
+        return;
+      }
+      throw new TableNotExistException(name, path);
+    }
+    ObjectPath renamed = new ObjectPath(DATABASE, newName);
+    if (tableExists(renamed)) {
+      throw new TableAlreadyExistException(name, renamed);
+    }
+    ask(database -> database.renameCollection(path.getObjectName(), newName));
   }
 
   /** Drops the collection, with its records and snapshots. */
@@ -320,11 +342,6 @@ public final class VicinalCatalog implements Catalog {
   @Override
   public void dropDatabase(String database, boolean lenient, boolean cascade) {
     throw unsupported("drop a database");
-  }
-
-  @Override
-  public void renameTable(ObjectPath path, String newName, boolean lenient) {
-    throw unsupported("rename a table");
   }
 
   @Override
