@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** A connection to a collection with a stream of writes; of no use after its first error. */
 interface Channel {
-  /** The schema of the collection when the channel was opened. */
+  /** The schema in which the channel writes. */
   CollectionSchema schema();
 
   /**

@@ -38,11 +38,11 @@ final class ExactlyOnceSink<IN> extends VicinalSink<IN>
 
   ExactlyOnceSink(
       SinkOptions options,
-      OnReplacedCollection onReplaced,
+      Resumption resumption,
       TransactionOptions transactions,
       MutationConverter<IN> converter,
       InvalidRecordHandler<IN> invalidRecords) {
-    super(options, onReplaced, converter, invalidRecords);
+    super(options, resumption, converter, invalidRecords);
     this.options = options;
     this.transactions = transactions;
   }
@@ -55,7 +55,7 @@ final class ExactlyOnceSink<IN> extends VicinalSink<IN>
             TaskServices.of(context),
             allocator ->
                 new StagingTransport(options, transactions.timeout(), owner, watch, allocator));
-    return new StagingWriter<>(writer, watch, target());
+    return new StagingWriter<>(writer, watch, context.getTaskInfo(), target());
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.BatchWriter;
+import io.vicinal.client.RemoteCollection;
 import io.vicinal.flink.connection.CollectionWatch;
 import io.vicinal.flink.connection.ConnectorClassLoader;
 import io.vicinal.flink.connection.Link;
@@ -66,24 +67,24 @@ final class FlightTransport implements Transport {
 
   private final class FlightChannel implements Channel {
     private final Link link;
-    private final CollectionSchema schema;
+    private final RemoteCollection collection;
     private final Optional<UUID> uuid;
     private volatile BatchWriter stream;
     private long appendedNanos = System.nanoTime();
 
     FlightChannel(Link link, @Nullable FlightChannel former) {
       this.link = link;
-      this.schema = link.collection().schema();
       this.uuid = watch.check(link.collection());
+      this.collection = watch.inWriterSchema(link.collection());
       if (former != null && former.uuid.isPresent() && !former.uuid.equals(uuid)) {
-        requireSameModels(former.schema, schema);
+        requireSameModels(former.collection.schema(), collection.schema());
       }
-      this.stream = link.collection().openWriter(writer);
+      this.stream = collection.openWriter(writer);
     }
 
     @Override
     public CollectionSchema schema() {
-      return schema;
+      return collection.schema();
     }
 
     @Override
@@ -94,7 +95,7 @@ final class FlightTransport implements Transport {
         // A stream has one set of columns. Patches need more, and batches lack the attributes that
         // were added since the sink began. Closing waits for its answers.
         stream.close();
-        stream = link.collection().openWriter(writer, columns);
+        stream = collection.openWriter(writer, columns);
       }
       return stream.append(batch.root());
     }

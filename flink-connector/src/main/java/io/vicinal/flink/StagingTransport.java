@@ -1,6 +1,7 @@
 package io.vicinal.flink;
 
 import io.vicinal.api.PartOwner;
+import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteStaging;
 import io.vicinal.flink.connection.CollectionWatch;
 import io.vicinal.flink.connection.Link;
@@ -39,10 +40,9 @@ final class StagingTransport implements Transport {
 
   private Channel channel(Link link) {
     watch.check(link.collection());
-    RemoteStaging staging = Ownership.staging(link.collection(), owner);
+    RemoteCollection collection = watch.inWriterSchema(link.collection());
+    RemoteStaging staging = Ownership.staging(collection, owner);
     return new StagingChannel(
-        link.collection().schema(),
-        batch -> staging.stageBatch(batch.root(), keepFor),
-        link::close);
+        collection.schema(), batch -> staging.stageBatch(batch.root(), keepFor), link::close);
   }
 }

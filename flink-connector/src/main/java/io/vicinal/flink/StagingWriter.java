@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import org.apache.flink.api.common.TaskInfo;
 import org.apache.flink.api.connector.sink2.CommittingSinkWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,8 +25,8 @@ final class StagingWriter<IN> extends WatchedWriter<IN>
   private final MutationWriter<IN> writer;
   private final Target target;
 
-  StagingWriter(MutationWriter<IN> writer, CollectionWatch watch, Target target) {
-    super(writer, watch);
+  StagingWriter(MutationWriter<IN> writer, CollectionWatch watch, TaskInfo task, Target target) {
+    super(writer, watch, task);
     this.writer = writer;
     this.target = target;
   }

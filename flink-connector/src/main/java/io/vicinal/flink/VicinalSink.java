@@ -41,7 +41,8 @@ import org.apache.flink.core.io.SimpleVersionedSerializer;
  * InvalidRecordHandler}. All other errors fail the job.
  *
  * <p><b>State.</b> Checkpoints keep the UUID of the collection, so that the sink notices when it is
- * {@linkplain OnReplacedCollection replaced}. Give the sink a {@code uid}.
+ * {@linkplain OnReplacedCollection replaced}, and the schema in which it writes, so that it goes on
+ * after columns were dropped, renamed or widened. Give the sink a {@code uid}.
  *
  * @param <IN> the elements of the stream
  */
@@ -51,17 +52,17 @@ public sealed class VicinalSink<IN>
   private static final long serialVersionUID = 1L;
 
   private final SinkOptions options;
-  private final OnReplacedCollection onReplaced;
+  private final Resumption resumption;
   private final MutationConverter<IN> converter;
   private final InvalidRecordHandler<IN> invalidRecords;
 
   VicinalSink(
       SinkOptions options,
-      OnReplacedCollection onReplaced,
+      Resumption resumption,
       MutationConverter<IN> converter,
       InvalidRecordHandler<IN> invalidRecords) {
     this.options = options;
-    this.onReplaced = onReplaced;
+    this.resumption = resumption;
     this.converter = converter;
     this.invalidRecords = invalidRecords;
   }
@@ -85,8 +86,7 @@ public sealed class VicinalSink<IN>
   @Override
   public StatefulSinkWriter<IN, KnownCollection> restoreWriter(
       WriterInitContext context, Collection<KnownCollection> state) throws IOException {
-    CollectionWatch watch =
-        new CollectionWatch(target(), state, CollectionWatch.Reaction.valueOf(onReplaced.name()));
+    CollectionWatch watch = resumption.watch(target(), state);
     WatchedWriter<IN> writer = writer(context, watch);
     watch.start(options.patience(), context.getMailboxExecutor());
     return writer;
@@ -101,7 +101,8 @@ public sealed class VicinalSink<IN>
     TaskServices task = TaskServices.of(context);
     return new WatchedWriter<>(
         open(task, allocator -> new FlightTransport(options, task.writer(), watch, allocator)),
-        watch);
+        watch,
+        context.getTaskInfo());
   }
 
   final MutationWriter<IN> open(TaskServices task, Function<BufferAllocator, Transport> transport)

@@ -32,6 +32,7 @@ public final class VicinalSinkBuilder<IN> {
   private Duration requestTimeout = Patience.DEFAULT.requestTimeout();
   private @Nullable CollectionSchema absentSchema;
   private OnReplacedCollection onReplaced = OnReplacedCollection.WARN;
+  private String schemaTag = "";
   private DeliveryGuarantee guarantee = DeliveryGuarantee.AT_LEAST_ONCE;
   private @Nullable String transactionalId;
   private Duration transactionTimeout = TransactionOptions.DEFAULT_TIMEOUT;
@@ -135,6 +136,16 @@ public final class VicinalSinkBuilder<IN> {
   }
 
   /**
+   * Names the columns that the converter writes; empty by default. A sink that is restored with the
+   * same tag goes on in the schema that it had. Change the tag together with the converter, when
+   * that is to use the columns as they are after a drop, a rename or a widening.
+   */
+  public VicinalSinkBuilder<IN> setSchemaTag(String value) {
+    schemaTag = value;
+    return this;
+  }
+
+  /**
    * At least once unless set. Exactly once needs {@link #setTransactionalId}, and checkpoints if
    * the stream has no end. {@code NONE} would gain nothing, and is at least once, too.
    */
@@ -186,13 +197,14 @@ public final class VicinalSinkBuilder<IN> {
             new Batching(batchRows, batchBytes, flushInterval, maxInFlight),
             new Patience(retryTimeout, requestTimeout));
     MutationConverter<IN> changes = required(converter, "setConverter");
+    Resumption resumption = new Resumption(onReplaced, schemaTag);
     if (guarantee != DeliveryGuarantee.EXACTLY_ONCE) {
-      return new VicinalSink<>(options, onReplaced, changes, invalidRecords);
+      return new VicinalSink<>(options, resumption, changes, invalidRecords);
     }
     String id = required(transactionalId, "setTransactionalId");
     return new ExactlyOnceSink<>(
         options,
-        onReplaced,
+        resumption,
         new TransactionOptions(id, transactionTimeout, transactionBytes),
         changes,
         invalidRecords);

@@ -3,7 +3,9 @@ package io.vicinal.flink;
 import io.vicinal.flink.connection.CollectionWatch;
 import io.vicinal.flink.connection.KnownCollection;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
+import org.apache.flink.api.common.TaskInfo;
 import org.apache.flink.api.connector.sink2.StatefulSinkWriter;
 
 /** Adds a {@link CollectionWatch} to a writer, and keeps its state. For the task's thread. */
@@ -12,9 +14,14 @@ sealed class WatchedWriter<IN> implements StatefulSinkWriter<IN, KnownCollection
   private final MutationWriter<IN> writer;
   private final CollectionWatch watch;
 
-  WatchedWriter(MutationWriter<IN> writer, CollectionWatch watch) {
+  /** Flink deals entries out to the subtasks of a rescaled job, and each of them needs one. */
+  private final int copies;
+
+  WatchedWriter(MutationWriter<IN> writer, CollectionWatch watch, TaskInfo task) {
     this.writer = writer;
     this.watch = watch;
+    this.copies =
+        (task.getMaxNumberOfParallelSubtasks() - 1) / task.getNumberOfParallelSubtasks() + 1;
   }
 
   @Override
@@ -29,7 +36,9 @@ sealed class WatchedWriter<IN> implements StatefulSinkWriter<IN, KnownCollection
 
   @Override
   public List<KnownCollection> snapshotState(long checkpoint) {
-    return watch.state();
+    return watch.state().stream()
+        .flatMap(entry -> Collections.nCopies(copies, entry).stream())
+        .toList();
   }
 
   @Override

@@ -84,7 +84,7 @@ final class FlightTransportTest {
     SinkOptions options =
         new SinkOptions(Target.of(node.uri(), null, "points", null), Batching.DEFAULT, patience);
     CollectionWatch watch =
-        new CollectionWatch(options.target(), List.of(), CollectionWatch.Reaction.FAIL);
+        new CollectionWatch(options.target(), List.of(), CollectionWatch.Reaction.FAIL, "");
     Channel channel = new FlightTransport(options, writer, watch, allocator).connect();
     channels.add(channel);
     return channel;

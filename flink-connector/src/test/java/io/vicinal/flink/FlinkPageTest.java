@@ -44,6 +44,7 @@ final class FlinkPageTest {
           Map.entry("sink.invalid-records", "setInvalidRecordHandler"),
           Map.entry("sink.create-collection", "setCreateCollection"),
           Map.entry("sink.on-replaced-collection", "setOnReplacedCollection"),
+          Map.entry("sink.schema-tag", "setSchemaTag"),
           Map.entry("sink.delivery-guarantee", "setDeliveryGuarantee"),
           Map.entry("sink.transactional-id", "setTransactionalId"),
           Map.entry("sink.transaction.timeout", "setTransactionTimeout"),

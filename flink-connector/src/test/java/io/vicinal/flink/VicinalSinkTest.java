@@ -8,13 +8,16 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.IdType;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.flink.batch.Batching;
 import io.vicinal.flink.connection.CollectionWatch;
+import io.vicinal.flink.connection.KnownCollection;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.Target;
 import java.net.URI;
@@ -22,6 +25,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
+import java.util.UUID;
+import java.util.stream.Stream;
 import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.test.junit5.MiniClusterExtension;
@@ -50,6 +56,27 @@ final class VicinalSinkTest {
   @AfterEach
   void stopNode() {
     node.close();
+  }
+
+  @Test
+  void aRestoredSinkKeepsItsSchemaFromTheFirstRenameOnUnlessItsTagChanges() {
+    Attribute required = new Attribute("n", ScalarType.INT32, false);
+    CollectionSchema schema =
+        new CollectionSchema(IdType.INT64, KeyedChanges.SCHEMA.vectorFields(), List.of(required));
+    UUID uuid = node.create(CollectionSpec.of("evolving", schema)).knownUuid().orElseThrow();
+    Stream.of(
+            new SchemaChange.Add(new Attribute("added", ScalarType.INT32)),
+            new SchemaChange.MakeNullable("n"),
+            new SchemaChange.Rename("n", "m"))
+        .forEach(change -> node.database().updateSchema("evolving", List.of(change)));
+    Target target = Target.of(node.uri(), null, "evolving", null);
+    List<KnownCollection> state =
+        List.of(new KnownCollection("evolving", uuid, OptionalInt.of(0), "same"));
+
+    assertThat(List.of("same", "other"))
+        .map(tag -> new CollectionWatch(target, state, CollectionWatch.Reaction.FAIL, tag))
+        .map(watch -> watch.inWriterSchema(node.collection("evolving")).schemaId())
+        .containsExactly(2, 3);
   }
 
   @Test
@@ -118,7 +145,7 @@ final class VicinalSinkTest {
     SinkOptions options = new SinkOptions(sink.target(), Batching.DEFAULT, Patience.DEFAULT);
     TaskServices task = new FakeTask().services();
     CollectionWatch watch =
-        new CollectionWatch(sink.target(), List.of(), CollectionWatch.Reaction.WARN);
+        new CollectionWatch(sink.target(), List.of(), CollectionWatch.Reaction.WARN, "");
     try (Warnings warnings = Warnings.of(CollectionWatch.class.getName());
         MutationWriter<Long> writer =
             sink.open(task, memory -> new FlightTransport(options, task.writer(), watch, memory))) {
@@ -144,7 +171,7 @@ final class VicinalSinkTest {
     SinkOptions options = new SinkOptions(sink.target(), Batching.DEFAULT, Patience.DEFAULT);
     TaskServices task = new FakeTask().services();
     CollectionWatch watch =
-        new CollectionWatch(sink.target(), List.of(), CollectionWatch.Reaction.WARN);
+        new CollectionWatch(sink.target(), List.of(), CollectionWatch.Reaction.WARN, "");
     try (MutationWriter<Long> writer =
         sink.open(task, memory -> new FlightTransport(options, task.writer(), watch, memory))) {
       node.setAlias("current", "same");
@@ -184,14 +211,15 @@ final class VicinalSinkTest {
   @Test
   void refusesAReplacedCollectionAtEveryRestartIfAsked() {
     Target target = Target.of(node.uri(), null, "points", null);
-    CollectionWatch watch = new CollectionWatch(target, List.of(), CollectionWatch.Reaction.FAIL);
+    CollectionWatch watch =
+        new CollectionWatch(target, List.of(), CollectionWatch.Reaction.FAIL, "");
     watch.check(node.create(CollectionSpec.of("points", KeyedChanges.SCHEMA)));
     node.database().dropCollection("points");
     RemoteCollection anew = node.create(CollectionSpec.of("points", KeyedChanges.SCHEMA));
 
     assertThatThrownBy(() -> watch.check(anew)).hasMessageContaining("was replaced");
     CollectionWatch restored =
-        new CollectionWatch(target, watch.state(), CollectionWatch.Reaction.FAIL);
+        new CollectionWatch(target, watch.state(), CollectionWatch.Reaction.FAIL, "");
     assertThatThrownBy(() -> restored.check(anew)).hasMessageContaining("was replaced");
   }
 
@@ -202,7 +230,7 @@ final class VicinalSinkTest {
     FakeTask task = new FakeTask();
     SinkOptions options = new SinkOptions(sink.target(), Batching.DEFAULT, Patience.DEFAULT);
     CollectionWatch watch =
-        new CollectionWatch(options.target(), List.of(), CollectionWatch.Reaction.FAIL);
+        new CollectionWatch(options.target(), List.of(), CollectionWatch.Reaction.FAIL, "");
     TaskServices services = task.services();
     try (MutationWriter<Long> writer =
         sink.open(

@@ -108,7 +108,7 @@ record Destination(Configuration options, ZoneId zone) implements Serializable {
     destination.nullVectors();
     destination.types();
     destination.extraColumns();
-    destination.sink("any", row -> new Mutation.Delete(RecordId.of(0)));
+    destination.sink("any", row -> new Mutation.Delete(RecordId.of(0)), "");
     return destination;
   }
 
@@ -122,6 +122,11 @@ record Destination(Configuration options, ZoneId zone) implements Serializable {
   /** The name of a table's collection. */
   static String collection(TableId table) {
     return table.getTableName();
+  }
+
+  /** The hash by which Flink CDC sends all rows of a table to one subtask. */
+  static int hash(TableId table) {
+    return collection(table).hashCode() & Integer.MAX_VALUE;
   }
 
   Map<String, VectorOptions> vectors() {
@@ -144,9 +149,10 @@ record Destination(Configuration options, ZoneId zone) implements Serializable {
     return options.get(TYPES);
   }
 
-  <T> VicinalSink<T> sink(String collection, MutationConverter<T> converter) {
+  <T> VicinalSink<T> sink(String collection, MutationConverter<T> converter, String schemaTag) {
     return VicinalTableOptions.<T>sinkBuilder(options)
         .setCollection(collection)
+        .setSchemaTag(schemaTag)
         .setConverter(converter)
         .setInvalidRecordHandler(
             switch (options.get(INVALID_RECORDS)) {
@@ -170,7 +176,10 @@ record Destination(Configuration options, ZoneId zone) implements Serializable {
     String reaction = options.get(VicinalTableOptions.ON_REPLACED_COLLECTION).name();
     CollectionWatch watch =
         new CollectionWatch(
-            target(known.name(), null), List.of(known), CollectionWatch.Reaction.valueOf(reaction));
+            target(known.name(), null),
+            List.of(known),
+            CollectionWatch.Reaction.valueOf(reaction),
+            known.tag());
     watch.start(patience(), mailbox);
     return watch;
   }

@@ -5,16 +5,20 @@ import io.vicinal.flink.connection.CollectionWatch;
 import io.vicinal.flink.connection.KnownCollection;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.flink.api.common.TaskInfo;
 import org.apache.flink.api.connector.sink2.SinkWriter;
 import org.apache.flink.api.connector.sink2.StatefulSinkWriter;
 import org.apache.flink.api.connector.sink2.WriterInitContext;
 import org.apache.flink.cdc.common.event.CreateTableEvent;
 import org.apache.flink.cdc.common.event.DataChangeEvent;
+import org.apache.flink.cdc.common.event.DropColumnEvent;
 import org.apache.flink.cdc.common.event.Event;
+import org.apache.flink.cdc.common.event.RenameColumnEvent;
 import org.apache.flink.cdc.common.event.SchemaChangeEvent;
 import org.apache.flink.cdc.common.event.TableId;
 import org.apache.flink.cdc.common.schema.Schema;
@@ -31,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class EventWriter implements StatefulSinkWriter<Event, KnownCollection> {
   private final Destination destination;
   private final WriterInitContext task;
+  private final Replay replay;
   private final Map<String, Table> byCollection = new LinkedHashMap<>();
 
   /** The collections that were written before, and have no writer to watch them now. */
@@ -39,10 +44,24 @@ final class EventWriter implements StatefulSinkWriter<Event, KnownCollection> {
   EventWriter(Destination destination, WriterInitContext task) {
     this.destination = destination;
     this.task = task;
+    this.replay = new Replay(destination, task);
+  }
+
+  /** Rewinds the journals at once: a checkpoint may come before a table's first event. */
+  void restore(Collection<KnownCollection> state) throws IOException {
+    try {
+      for (KnownCollection known : state) {
+        replay.rewind(known.name());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted while restoring the pipeline's sink", e);
+    }
+    state.forEach(this::watch);
   }
 
   /** Watches a collection until its next row comes to this subtask. */
-  void watch(KnownCollection known) {
+  private void watch(KnownCollection known) {
     quiet.computeIfAbsent(
         known.name(), name -> destination.watch(known, task.getMailboxExecutor()));
   }
@@ -52,9 +71,11 @@ final class EventWriter implements StatefulSinkWriter<Event, KnownCollection> {
     if (event instanceof DataChangeEvent change) {
       table(change.tableId()).write(change, context);
     } else if (event instanceof CreateTableEvent create) {
-      byCollection.computeIfAbsent(
-          Destination.collection(create.tableId()),
-          name -> new Table(create.tableId(), create.getSchema()));
+      String name = Destination.collection(create.tableId());
+      if (!byCollection.containsKey(name)) {
+        byCollection.put(name, new Table(create.tableId(), create.getSchema()));
+        table(create.tableId()).begin();
+      }
       table(create.tableId()).reshape(create.getSchema());
     } else if (event instanceof SchemaChangeEvent change) {
       table(change.tableId()).alter(change);
@@ -84,6 +105,7 @@ final class EventWriter implements StatefulSinkWriter<Event, KnownCollection> {
 
   @Override
   public List<KnownCollection> snapshotState(long checkpoint) throws IOException {
+    replay.passed(checkpoint);
     List<KnownCollection> state = new ArrayList<>();
     quiet.values().forEach(watch -> state.addAll(watch.state()));
     for (Table table : byCollection.values()) {
@@ -118,6 +140,38 @@ final class EventWriter implements StatefulSinkWriter<Event, KnownCollection> {
       this.rows = new RowCheck(id, schema.getColumns(), destination.unannouncedColumns());
     }
 
+    /** Compares the first schema that this subtask is told with that of its state. */
+    void begin() throws InterruptedException {
+      List<KnownCollection> restored = takeQuiet();
+      if (isOwn()) {
+        replay.begin(id, schema, restored.stream().anyMatch(known -> known.tag().equals(tag())));
+      }
+      restored.forEach(known -> watch(known.withTag(tag())));
+    }
+
+    private boolean isOwn() {
+      TaskInfo subtask = task.getTaskInfo();
+      return Destination.hash(id) % subtask.getNumberOfParallelSubtasks()
+          == subtask.getIndexOfThisSubtask();
+    }
+
+    private String columns() {
+      return schema.getColumns().stream()
+          .map(column -> column.getName() + " " + column.getType())
+          .toList()
+          .toString();
+    }
+
+    private String tag() {
+      return KnownCollection.tagOf(columns());
+    }
+
+    private List<KnownCollection> takeQuiet() {
+      try (CollectionWatch watch = quiet.remove(Destination.collection(id))) {
+        return watch == null ? List.of() : watch.state();
+      }
+    }
+
     void write(DataChangeEvent event, Context context) throws IOException, InterruptedException {
       try {
         rows.check(event.before());
@@ -140,11 +194,9 @@ final class EventWriter implements StatefulSinkWriter<Event, KnownCollection> {
           checkStopMark();
           view = CollectionContext.of(task, name);
         }
-        List<KnownCollection> state;
-        try (CollectionWatch watch = quiet.remove(name)) {
-          state = watch == null ? List.of() : watch.state();
-        }
-        writer = destination.sink(name, converter).restoreWriter(view, state);
+        List<KnownCollection> state = new ArrayList<>(takeQuiet());
+        replay.beforePending(name, tag()).ifPresent(state::add);
+        writer = destination.sink(name, converter, columns()).restoreWriter(view, state);
       }
       return writer;
     }
@@ -158,9 +210,9 @@ final class EventWriter implements StatefulSinkWriter<Event, KnownCollection> {
       }
     }
 
-    /** A writer's state does not depend on the checkpoint. */
+    /** A writer's state does not depend on the checkpoint, and its entries are copies. */
     List<KnownCollection> state() throws IOException {
-      return writer == null ? List.of() : writer.snapshotState(0);
+      return writer == null ? List.of() : writer.snapshotState(0).stream().limit(1).toList();
     }
 
     /** After a restart, the schema that a subtask is told first may have the change already. */
@@ -168,14 +220,18 @@ final class EventWriter implements StatefulSinkWriter<Event, KnownCollection> {
       if (!SchemaUtils.isSchemaChangeEventRedundant(schema, change)) {
         reshape(SchemaUtils.applySchemaChangeEvent(schema, change));
       }
+      if (isOwn() && (change instanceof DropColumnEvent || change instanceof RenameColumnEvent)) {
+        replay.settle(change);
+      }
     }
 
     void reshape(Schema next) throws IOException, InterruptedException {
       if (!next.equals(schema)) {
         flush();
-        state().forEach(EventWriter.this::watch);
+        List<KnownCollection> written = writer == null ? takeQuiet() : state();
         close();
         schema = next;
+        written.forEach(known -> watch(known.withTag(tag())));
         converter = new RowConverter(new TableShape(next, destination));
         rows = new RowCheck(id, next.getColumns(), rows.extra());
       }

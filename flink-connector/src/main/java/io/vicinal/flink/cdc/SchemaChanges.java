@@ -4,22 +4,22 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteCollection;
-import io.vicinal.flink.columns.Misfits;
+import io.vicinal.client.RemoteDatabase;
 import io.vicinal.flink.connection.CollectionWatch;
 import io.vicinal.flink.connection.PatientCalls;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.apache.flink.cdc.common.event.AddColumnEvent;
-import org.apache.flink.cdc.common.event.AlterColumnTypeEvent;
 import org.apache.flink.cdc.common.event.CreateTableEvent;
 import org.apache.flink.cdc.common.event.SchemaChangeEvent;
 import org.apache.flink.cdc.common.event.SchemaChangeEventType;
 import org.apache.flink.cdc.common.exceptions.SchemaEvolveException;
 import org.apache.flink.cdc.common.exceptions.UnsupportedSchemaChangeEventException;
-import org.apache.flink.cdc.common.schema.Column;
 import org.apache.flink.cdc.common.sink.MetadataApplier;
 import org.apache.flink.table.api.ValidationException;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Prepares collections for the changes of their tables, before rows of the new shape come. It runs
- * in the JobManager and keeps nothing: a change may come again after a failure.
+ * in the JobManager and keeps nothing: a change may come again after a failure, which the {@link
+ * ChangeJournal} tells.
  *
  * @param accepted the kinds of changes that the pipeline does not leave out
  */
@@ -50,7 +51,13 @@ record SchemaChanges(Destination destination, Set<SchemaChangeEventType> accepte
   public Set<SchemaChangeEventType> getSupportedSchemaEvolutionTypes() {
     // By name, as the last is new in Flink CDC 3.6.
     Set<String> names =
-        Set.of("CREATE_TABLE", "ADD_COLUMN", "ALTER_COLUMN_TYPE", "ALTER_TABLE_COMMENT");
+        Set.of(
+            "CREATE_TABLE",
+            "ADD_COLUMN",
+            "DROP_COLUMN",
+            "RENAME_COLUMN",
+            "ALTER_COLUMN_TYPE",
+            "ALTER_TABLE_COMMENT");
     Set<SchemaChangeEventType> types = EnumSet.allOf(SchemaChangeEventType.class);
     types.removeIf(type -> !names.contains(type.name()));
     return types;
@@ -84,30 +91,73 @@ record SchemaChanges(Destination destination, Set<SchemaChangeEventType> accepte
   private void follow(SchemaChangeEvent change) throws InterruptedException {
     String name = Destination.collection(change.tableId());
     if (change instanceof CreateTableEvent create) {
-      TableShape table = new TableShape(create.getSchema(), destination);
-      CollectionSchema schema = findOrCreate(name, table);
-      List<Attribute> lacking = new Placement(schema, destination).lacking(table.values());
-      table.requireFits(extended(schema, lacking));
-      add(name, lacking);
-      warnIfFilled(name);
-    } else if (change instanceof AddColumnEvent add) {
-      List<Column> columns =
-          add.getAddedColumns().stream()
-              .map(AddColumnEvent.ColumnWithPosition::getAddColumn)
-              .toList();
-      CollectionSchema schema = schema(name, null);
-      List<Attribute> lacking = new Placement(schema, destination).lacking(columns);
-      place(columns, new Placement(extended(schema, lacking), destination));
-      add(name, lacking);
-    } else if (change instanceof AlterColumnTypeEvent alter) {
-      Placement placement = new Placement(schema(name, null), destination);
-      // The others are the key, which only the writers know, and those that go into JSON.
-      List<Column> columns =
-          alter.getTypeMapping().entrySet().stream()
-              .<Column>map(altered -> Column.physicalColumn(altered.getKey(), altered.getValue()))
-              .filter(placement::hasField)
-              .toList();
-      place(columns, placement);
+      begin(name, new TableShape(create.getSchema(), destination));
+      return;
+    }
+    try (PatientCalls calls = destination.calls(name, null)) {
+      calls.callDatabase(database -> alter(database, name, change));
+    } catch (VicinalException e) {
+      if (e.code() != ErrorCode.INVALID_ARGUMENT) {
+        throw e;
+      }
+      throw new ValidationException(e.getMessage(), e);
+    }
+  }
+
+  private void begin(String name, TableShape table) throws InterruptedException {
+    CollectionSchema schema = findOrCreate(name, table);
+    List<Attribute> lacking = new Placement(schema, destination).lacking(table.values());
+    table.requireFits(new ColumnChanges(schema, destination).extended(lacking));
+    try (PatientCalls calls = destination.calls(name, null)) {
+      calls.callDatabase(database -> ChangeJournal.update(database, name, ChangeJournal::cleared));
+      if (!lacking.isEmpty()) {
+        calls.call(collection -> collection.addAttributes(lacking));
+      }
+    }
+    warnIfFilled(name);
+  }
+
+  /** It can be repeated after an unknown outcome, as it then finds its own entry pending. */
+  private RemoteCollection alter(RemoteDatabase database, String name, SchemaChangeEvent change) {
+    RemoteCollection collection = database.collection(name);
+    List<SchemaChange> changes = plan(collection, change);
+    if (changes.isEmpty()) {
+      return collection;
+    }
+    if (change instanceof AddColumnEvent) {
+      // Nodes of every release know this call.
+      return collection.addAttributes(
+          changes.stream().map(add -> (Attribute) ((SchemaChange.Add) add).column()).toList());
+    }
+    return database.updateSchema(name, present -> plan(database.collection(name), change));
+  }
+
+  private List<SchemaChange> plan(RemoteCollection collection, SchemaChangeEvent change) {
+    ChangeJournal journal = ChangeJournal.of(collection);
+    if (!journal.pending().isEmpty()) {
+      requireReplayed(collection, journal.pending().get(0), change);
+      return List.of();
+    }
+    List<SchemaChange> changes =
+        new ArrayList<>(new ColumnChanges(collection.schema(), destination).of(change));
+    ChangeJournal.Entry.of(change, collection.schemaId())
+        .filter(entry -> collection.knownUuid().isPresent())
+        .ifPresent(entry -> changes.add(journal.with(entry).stored()));
+    return changes;
+  }
+
+  /** Refuses an event unless the collection has had it at this point of its history. */
+  private void requireReplayed(
+      RemoteCollection collection, ChangeJournal.Entry next, SchemaChangeEvent change) {
+    if (next.isOf(change)) {
+      return;
+    }
+    CollectionSchema then = collection.atSchema(next.schemaId()).schema();
+    if (ChangeJournal.Entry.of(change, next.schemaId()).isPresent()
+        || !new ColumnChanges(then, destination).of(change).isEmpty()) {
+      throw new ValidationException(
+          "Cannot apply %s: after the restored checkpoint, collection '%s' first had %s. %s"
+              .formatted(change, collection.name(), next, CollectionWatch.RELOAD));
     }
   }
 
@@ -122,31 +172,6 @@ record SchemaChanges(Destination destination, Set<SchemaChangeEventType> accepte
             Printable.of(name),
             records,
             CollectionWatch.RELOAD);
-      }
-    }
-  }
-
-  private static CollectionSchema extended(CollectionSchema schema, List<Attribute> attributes) {
-    try {
-      return schema.withAttributes(attributes);
-    } catch (VicinalException e) {
-      throw new ValidationException(
-          "%s. Rename it by a transform, or set '%s'"
-              .formatted(e.getMessage(), Destination.EXTRA_COLUMNS.key()),
-          e);
-    }
-  }
-
-  private static void place(List<Column> columns, Placement placement) {
-    Misfits misfits = new Misfits();
-    columns.forEach(column -> misfits.attempt(() -> placement.of(column)));
-    misfits.refuseAny();
-  }
-
-  private void add(String name, List<Attribute> attributes) throws InterruptedException {
-    if (!attributes.isEmpty()) {
-      try (PatientCalls calls = destination.calls(name, null)) {
-        calls.call(collection -> collection.addAttributes(attributes));
       }
     }
   }

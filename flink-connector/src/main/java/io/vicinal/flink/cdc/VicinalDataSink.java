@@ -2,6 +2,7 @@ package io.vicinal.flink.cdc;
 
 import io.vicinal.flink.compat.WriterSink;
 import io.vicinal.flink.connection.KnownCollection;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -36,21 +37,21 @@ record VicinalDataSink(Destination destination) implements DataSink {
    */
   @Override
   public HashFunctionProvider<DataChangeEvent> getDataChangeEventHashFunctionProvider() {
-    return (table, schema) ->
-        event -> Destination.collection(event.tableId()).hashCode() & Integer.MAX_VALUE;
+    return (table, schema) -> event -> Destination.hash(event.tableId());
   }
 
   private record EventSink(Destination destination)
       implements WriterSink<Event>, SupportsWriterState<Event, KnownCollection> {
     @Override
-    public SinkWriter<Event> createWriter(WriterInitContext context) {
+    public SinkWriter<Event> createWriter(WriterInitContext context) throws IOException {
       return restoreWriter(context, List.of());
     }
 
     @Override
-    public EventWriter restoreWriter(WriterInitContext context, Collection<KnownCollection> state) {
+    public EventWriter restoreWriter(WriterInitContext context, Collection<KnownCollection> state)
+        throws IOException {
       EventWriter writer = new EventWriter(destination, context);
-      state.forEach(writer::watch);
+      writer.restore(state);
       return writer;
     }
 

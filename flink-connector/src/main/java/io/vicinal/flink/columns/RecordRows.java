@@ -1,5 +1,7 @@
 package io.vicinal.flink.columns;
 
+import io.vicinal.api.Attribute;
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
@@ -50,6 +52,39 @@ public final class RecordRows {
   /** How the table meets the collection. */
   public TableBinding binding() {
     return binding;
+  }
+
+  /**
+   * Refuses a later schema in which these rows would get values of other types, or none.
+   *
+   * @throws VicinalException {@link ErrorCode#UNKNOWN_FIELD}, naming the column
+   */
+  public void requireReadable(CollectionSchema later) {
+    for (Column column : columns) {
+      TableColumn target = binding.target(column.name());
+      boolean readable;
+      if (target.name().equals(binding.schema().idColumn())) {
+        readable = true;
+      } else if (target instanceof Attribute before) {
+        readable =
+            later
+                .findAttribute(before.name())
+                .filter(
+                    now ->
+                        now.type().equals(before.type())
+                            || ColumnTypes.fits(column.type(), now.type()))
+                .isPresent();
+      } else {
+        readable = later.findVectorField(target.name()).isPresent();
+      }
+      if (!readable) {
+        throw new VicinalException(
+            ErrorCode.UNKNOWN_FIELD,
+            ("Cannot read column %s: it was dropped, renamed or widened while the job ran. Start"
+                    + " the job again with the collection's current columns")
+                .formatted(column));
+      }
+    }
   }
 
   /** What a node has to return for these rows. */

@@ -31,6 +31,7 @@ public final class CollectionWatch implements AutoCloseable {
 
   private final Target target;
   private final Reaction onReplaced;
+  private final WriterSchema schema;
   private volatile @Nullable UUID known;
   private final CountDownLatch closed = new CountDownLatch(1);
   private @Nullable Thread poller;
@@ -45,14 +46,17 @@ public final class CollectionWatch implements AutoCloseable {
    * A watch that does not poll yet.
    *
    * @param restored a writer's state, of which entries for other names are ignored
+   * @param tag see {@link KnownCollection#tag}
    */
-  public CollectionWatch(Target target, Collection<KnownCollection> restored, Reaction onReplaced) {
+  public CollectionWatch(
+      Target target, Collection<KnownCollection> restored, Reaction onReplaced, String tag) {
     // Looking at a collection must not create it.
     this.target = new Target(target.uri(), target.apiKey(), target.collection(), null);
     this.onReplaced = onReplaced;
-    restored.stream()
-        .filter(entry -> entry.name().equals(target.collection()))
-        .forEach(entry -> known = entry.uuid());
+    List<KnownCollection> own =
+        restored.stream().filter(entry -> entry.name().equals(target.collection())).toList();
+    own.forEach(entry -> known = entry.uuid());
+    this.schema = new WriterSchema(this.target, own, tag);
   }
 
   /** Polls until closed, and fails the task through its mailbox. For the task's thread. */
@@ -104,13 +108,18 @@ public final class CollectionWatch implements AutoCloseable {
     return found;
   }
 
+  /** The collection in the schema that this job writes; see {@link WriterSchema}. */
+  public RemoteCollection inWriterSchema(RemoteCollection current) {
+    return schema.select(current);
+  }
+
   /** Ignores an answer that another thread's has overtaken. */
   private synchronized void advance(@Nullable UUID before, @Nullable UUID found) {
     if (!Objects.equals(before, known)) {
       return;
     }
     if (before != null && !before.equals(found)) {
-      report(found == null ? "dropped" : "replaced, rolled back or switched by alias");
+      report(found == null ? "dropped or renamed" : "replaced, rolled back or switched by alias");
     }
     known = found;
   }
@@ -135,7 +144,7 @@ public final class CollectionWatch implements AutoCloseable {
 
   /** What a checkpoint keeps. */
   public List<KnownCollection> state() {
-    return uuid().map(uuid -> new KnownCollection(target.collection(), uuid)).stream().toList();
+    return uuid().map(schema::state).stream().toList();
   }
 
   /** Stops polling, without waiting long for a node that is silent. For the task's thread. */

@@ -43,6 +43,11 @@ public final class Link implements AutoCloseable {
     return collection;
   }
 
+  /** The database; call it under the {@link ConnectorClassLoader}. */
+  RemoteDatabase database() {
+    return database;
+  }
+
   /** What a broken connection cannot free any more is logged: it is no reason to fail the job. */
   @Override
   public void close() {

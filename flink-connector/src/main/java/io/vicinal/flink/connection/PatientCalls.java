@@ -42,6 +42,11 @@ public final class PatientCalls implements AutoCloseable {
             });
   }
 
+  /** As {@link #call}, of a step that needs the collection's database. */
+  public <T> T callDatabase(Function<RemoteDatabase, T> step) throws InterruptedException {
+    return call(collection -> step.apply(link().database()));
+  }
+
   /** Runs a step once, for a caller that tries again by itself. */
   public <T> T attempt(Function<RemoteCollection, T> step) {
     try {

@@ -121,6 +121,7 @@ final class KeyLookup implements Lookup<RowData, KeyLookup.Request> {
 
   @Override
   public List<Collection<RowData>> answers(RemoteCollection collection, List<Request> requests) {
+    opened().rows().requireReadable(collection.schema());
     List<RecordId> ids = requests.stream().map(Request::id).distinct().toList();
     Map<RecordId, VectorRecord> found = new HashMap<>();
     table

@@ -129,6 +129,7 @@ final class NeighborLookup implements Lookup<SearchArguments, NeighborLookup.Sea
 
   @Override
   public List<Collection<RowData>> answers(RemoteCollection collection, List<Search> searches) {
+    opened().rows().requireReadable(collection.schema());
     SearchRequest request = opened().request().withK(searches.get(0).k());
     List<NearestQuery> queries = searches.stream().map(Search::query).toList();
     List<SearchResult> results = collection.searchEachFiltered(request, queries);

@@ -1,6 +1,7 @@
 package io.vicinal.flink.source;
 
 import io.vicinal.client.RemoteCollection;
+import io.vicinal.client.RemoteDatabase;
 import io.vicinal.flink.connection.ConnectorClassLoader;
 import io.vicinal.flink.connection.PatientCalls;
 import java.time.Duration;
@@ -9,6 +10,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.apache.flink.util.function.SupplierWithException;
 
 /**
  * A thread that calls the node, one step after the other, so that those of Flink never wait for it
@@ -40,13 +42,22 @@ final class NodeThread {
   <T> CompletableFuture<T> callAfter(Duration pause, Function<RemoteCollection, T> step) {
     CompletableFuture<T> outcome = new CompletableFuture<>();
     var unused =
-        executor.schedule(() -> run(step, outcome), pause.toMillis(), TimeUnit.MILLISECONDS);
+        executor.schedule(
+            () -> run(() -> calls.call(step), outcome), pause.toMillis(), TimeUnit.MILLISECONDS);
     return outcome;
   }
 
-  private <T> void run(Function<RemoteCollection, T> step, CompletableFuture<T> outcome) {
+  /** As {@link #call}, of a step that needs the collection's database. */
+  <T> CompletableFuture<T> callDatabase(Function<RemoteDatabase, T> step) {
+    CompletableFuture<T> outcome = new CompletableFuture<>();
+    executor.execute(() -> run(() -> calls.callDatabase(step), outcome));
+    return outcome;
+  }
+
+  private <T> void run(
+      SupplierWithException<T, InterruptedException> step, CompletableFuture<T> outcome) {
     try {
-      outcome.complete(calls.call(step));
+      outcome.complete(step.get());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       outcome.completeExceptionally(e);

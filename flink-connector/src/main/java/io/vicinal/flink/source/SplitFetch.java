@@ -2,8 +2,8 @@ package io.vicinal.flink.source;
 
 import io.vicinal.api.ChangeSelection;
 import io.vicinal.api.ChangeType;
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
-import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorRecord;
@@ -16,6 +16,7 @@ import io.vicinal.client.ScanEndpoint;
 import io.vicinal.protocol.ScanDocument;
 import io.vicinal.protocol.TicketDocument;
 import io.vicinal.protocol.json.Json;
+import io.vicinal.protocol.records.ResponseColumns;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -49,11 +50,17 @@ final class SplitFetch implements AutoCloseable {
     return split;
   }
 
-  /** Some changes; none after the last, when the stream is closed. */
-  List<Change> next(RemoteCollection collection) {
+  /**
+   * Some changes; none after the last, when the stream is closed.
+   *
+   * @param schema in which the reader expects them
+   */
+  List<Change> next(RemoteCollection collection, CollectionSchema schema) {
     try {
       if (attempt == null) {
-        attempt = new Attempt(collection, collection.openScan(endpoint(collection)));
+        RecordBatches layout = RecordBatches.of(schema, options.projection());
+        attempt = new Attempt(layout, collection.openScan(endpoint(collection)));
+        requireColumns(layout, attempt.batches);
       }
       List<Change> changes = attempt.next();
       if (changes.isEmpty()) {
@@ -63,6 +70,18 @@ final class SplitFetch implements AutoCloseable {
     } catch (VicinalException e) {
       closeAfter(e);
       throw e.code() == ErrorCode.UNKNOWN_SNAPSHOT ? Positions.gone(options.target(), e) : e;
+    }
+  }
+
+  private void requireColumns(RecordBatches layout, BatchStream batches) {
+    try {
+      ResponseColumns.require(layout.schema(), batches.schema());
+    } catch (VicinalException e) {
+      throw new VicinalException(
+          e.code(),
+          "Cannot go on reading %s. Start the job again with its current columns. %s"
+              .formatted(options.target(), e.getMessage()),
+          e);
     }
   }
 
@@ -107,13 +126,9 @@ final class SplitFetch implements AutoCloseable {
     private int skipped;
     private @Nullable VectorRecord before;
 
-    Attempt(RemoteCollection collection, BatchStream batches) {
-      String[] sent =
-          collection.schema().fieldNames().stream()
-              .filter(name -> batches.root().getVector(name) != null)
-              .toArray(String[]::new);
+    Attempt(RecordBatches layout, BatchStream batches) {
       this.batches = batches;
-      this.layout = RecordBatches.of(collection.schema(), Projection.of(sent));
+      this.layout = layout;
     }
 
     List<Change> next() {

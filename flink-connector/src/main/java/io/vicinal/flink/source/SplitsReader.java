@@ -1,7 +1,12 @@
 package io.vicinal.flink.source;
 
 import io.vicinal.api.ChangeType;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VicinalException;
+import io.vicinal.client.RemoteDatabase;
 import io.vicinal.flink.source.SplitFetch.Change;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -39,6 +44,9 @@ final class SplitsReader<OUT> implements SourceReader<OUT, VicinalSplit> {
   private Iterator<Change> fetched = Collections.emptyIterator();
   private boolean noMoreSplits;
 
+  /** What the converter was opened with. All rows are read in it. */
+  private @Nullable CollectionSchema schema;
+
   /** While the node is asked: what this thread is to do when it has answered. */
   private @Nullable CompletableFuture<Runnable> answer;
 
@@ -54,7 +62,29 @@ final class SplitsReader<OUT> implements SourceReader<OUT, VicinalSplit> {
 
   @Override
   public void start() {
-    answer = node.call(collection -> () -> converter.open(collection.schema()));
+    if (options.isChangelog()) {
+      open(options.target().collection());
+    }
+  }
+
+  private void open(String name) {
+    answer =
+        node.callDatabase(
+            database -> {
+              CollectionSchema found = schemaOf(database, name);
+              return () -> {
+                converter.open(found);
+                schema = found;
+              };
+            });
+  }
+
+  private CollectionSchema schemaOf(RemoteDatabase database, String name) {
+    try {
+      return database.collection(name).schema();
+    } catch (VicinalException e) {
+      throw e.code() == ErrorCode.UNKNOWN_SNAPSHOT ? Positions.gone(options.target(), e) : e;
+    }
   }
 
   @Override
@@ -92,10 +122,18 @@ final class SplitsReader<OUT> implements SourceReader<OUT, VicinalSplit> {
       finishRange();
       return;
     }
+    CollectionSchema opened = schema;
+    if (opened == null) {
+      // A snapshot has the names and types that it was made with.
+      open(
+          new SnapshotAddress(options.target().collection(), fetch.split().range().to())
+              .toString());
+      return;
+    }
     answer =
         node.call(
             collection -> {
-              List<Change> changes = fetch.next(collection);
+              List<Change> changes = fetch.next(collection, opened);
               return changes.isEmpty() ? this::finishRange : () -> fetched = changes.iterator();
             });
   }

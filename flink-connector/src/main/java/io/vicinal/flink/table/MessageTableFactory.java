@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.configuration.ReadableConfig;
@@ -90,7 +91,7 @@ public final class MessageTableFactory implements DynamicTableSinkFactory {
     format.put(FORMAT.key(), options.get(FORMAT));
     try {
       return new MessageSink(
-          VicinalTableOptions.tableSinkBuilder(options)
+          VicinalTableOptions.tableSinkBuilder(options, columnOptions(format))
               .setConverter(
                   new MessageRows.Converter(KafkaMessages.converter(MessageFormat.of(format))))
               .setInvalidRecordHandler(new MessageRows.Handler(invalidMessages(options, all)))
@@ -98,6 +99,13 @@ public final class MessageTableFactory implements DynamicTableSinkFactory {
     } catch (VicinalException e) {
       throw new ValidationException(e.getMessage(), e);
     }
+  }
+
+  /** A job that renames or ignores other fields than before means the current columns. */
+  private static String columnOptions(Map<String, String> format) {
+    Map<String, String> naming = new TreeMap<>(format);
+    naming.keySet().removeIf(key -> !key.startsWith("rename.") && !key.equals("ignore-fields"));
+    return naming.toString();
   }
 
   private static InvalidRecordHandler<Message> invalidMessages(

@@ -3,7 +3,9 @@ package io.vicinal.flink.table;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCategory;
+import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
+import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.flink.columns.KeyNames;
 import io.vicinal.flink.columns.Misfits;
@@ -13,7 +15,6 @@ import io.vicinal.flink.columns.TableColumns.Column;
 import io.vicinal.flink.columns.VectorOptions;
 import io.vicinal.flink.connection.ConnectorClassLoader;
 import io.vicinal.flink.connection.Target;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -45,7 +46,6 @@ import org.slf4j.LoggerFactory;
 public final class VicinalTableFactory
     implements DynamicTableSinkFactory, DynamicTableSourceFactory {
   private static final Logger LOG = LoggerFactory.getLogger(VicinalTableFactory.class);
-  private static final Duration PLANNING_TIMEOUT = Duration.ofSeconds(5);
 
   /** The value of {@code 'connector'}. */
   public static final String IDENTIFIER = "vicinal";
@@ -80,10 +80,32 @@ public final class VicinalTableFactory
     ReadableConfig options = options(context);
     TableColumns table = columns(context.getCatalogTable());
     Target target = target(options, null);
-    Optional<CollectionSchema> schema = ConnectorClassLoader.call(() -> schemaNow(target));
+    Optional<CollectionSchema> schema =
+        ConnectorClassLoader.call(() -> find(target)).map(PlannedCollection::schema);
     checkProperties(context, schema);
-    schema.ifPresent(found -> TableBinding.of(table, found));
-    return new VicinalTableSource(target, options, table, schema);
+    Optional<CollectionSchema> read =
+        schema.map(found -> snapshotSchema(target, options).orElse(found));
+    read.ifPresent(found -> TableBinding.of(table, found));
+    return new VicinalTableSource(target, options, table, read);
+  }
+
+  /** A snapshot has the names and types that it was made with. The job reports a missing one. */
+  private static Optional<CollectionSchema> snapshotSchema(Target target, ReadableConfig options) {
+    Optional<String> snapshot = options.getOptional(ScanOptions.SNAPSHOT);
+    if (snapshot.isEmpty() || options.get(ScanOptions.MODE) == ScanOptions.Mode.CHANGELOG) {
+      return Optional.empty();
+    }
+    return ConnectorClassLoader.call(
+        () -> {
+          try (RemoteDatabase database =
+              RemoteDatabase.connect(target.connection(PlannedCollection.TIMEOUT, 1))) {
+            String name = new SnapshotAddress(target.collection(), snapshot.get()).toString();
+            return Optional.of(database.collection(name).schema());
+          } catch (VicinalException e) {
+            LOG.warn("the snapshot is checked when the job starts, as now {}", e.getMessage());
+            return Optional.empty();
+          }
+        });
   }
 
   /** Leaves the options that may be properties of the collection to {@link #checkProperties}. */
@@ -136,16 +158,15 @@ public final class VicinalTableFactory
         options.get(VicinalTableOptions.CREATE_COLLECTION)
             ? NewCollection.ofSink(context.getCatalogTable())
             : null;
-    Optional<CollectionSchema> schema =
-        ConnectorClassLoader.call(() -> schemaNow(target(options, absent)));
-    checkProperties(context, schema);
-
+    Optional<PlannedCollection> present =
+        ConnectorClassLoader.call(() -> find(target(options, absent)));
+    checkProperties(context, present.map(PlannedCollection::schema));
     return new VicinalTableSink(
         options,
         table,
         context.getCatalogTable().getResolvedSchema(),
         absent,
-        schema,
+        present,
         context.getConfiguration());
   }
 
@@ -178,10 +199,12 @@ public final class VicinalTableFactory
   }
 
   /** That of the collection; none if the node does not answer, or it is yet to be created. */
-  private static Optional<CollectionSchema> schemaNow(Target target) {
-    try (RemoteDatabase database = RemoteDatabase.connect(target.connection(PLANNING_TIMEOUT, 1))) {
+  private static Optional<PlannedCollection> find(Target target) {
+    try (RemoteDatabase database =
+        RemoteDatabase.connect(target.connection(PlannedCollection.TIMEOUT, 1))) {
       if (target.absent() == null || database.collectionNames().contains(target.collection())) {
-        return Optional.of(database.collection(target.collection()).schema());
+        RemoteCollection found = database.collection(target.collection());
+        return Optional.of(new PlannedCollection(target, found.schema(), found.schemaId()));
       }
     } catch (VicinalException e) {
       if (e.category() != ErrorCategory.UNAVAILABLE) {

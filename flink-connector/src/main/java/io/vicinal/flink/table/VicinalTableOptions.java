@@ -170,6 +170,13 @@ public final class VicinalTableOptions {
           .noDefaultValue()
           .withDescription("Folder for dead letters, in JSON Lines.");
 
+  /** See {@link VicinalSinkBuilder#setSchemaTag}. */
+  public static final ConfigOption<String> SCHEMA_TAG =
+      ConfigOptions.key("sink.schema-tag")
+          .stringType()
+          .noDefaultValue()
+          .withDescription("Change it to make a restored sink write in the current schema.");
+
   /** Subtasks of the sink. */
   public static final ConfigOption<Integer> PARALLELISM = FactoryUtil.SINK_PARALLELISM;
 
@@ -225,11 +232,16 @@ public final class VicinalTableOptions {
     return builder;
   }
 
-  /** As {@link #sinkBuilder}, with the collection and the delivery guarantee of a table. */
-  static VicinalSinkBuilder<RowData> tableSinkBuilder(ReadableConfig options) {
+  /**
+   * As {@link #sinkBuilder}, with the collection and the delivery guarantee of a table.
+   *
+   * @param columns describes what the statement writes
+   */
+  static VicinalSinkBuilder<RowData> tableSinkBuilder(ReadableConfig options, String columns) {
     VicinalSinkBuilder<RowData> builder =
         VicinalTableOptions.<RowData>sinkBuilder(options)
             .setCollection(options.get(COLLECTION))
+            .setSchemaTag(columns + options.getOptional(SCHEMA_TAG).orElse(""))
             .setDeliveryGuarantee(options.get(DELIVERY_GUARANTEE))
             .setTransactionTimeout(options.get(TRANSACTION_TIMEOUT))
             .setTransactionBytes(options.get(TRANSACTION_BYTES).getBytes());
@@ -260,6 +272,7 @@ public final class VicinalTableOptions {
     Set<ConfigOption<?>> all = new HashSet<>(OF_EVERY_SINK);
     all.addAll(
         List.of(DELIVERY_GUARANTEE, TRANSACTIONAL_ID, TRANSACTION_TIMEOUT, TRANSACTION_BYTES));
+    all.add(SCHEMA_TAG);
     all.addAll(List.of(own));
     return Set.copyOf(all);
   }

@@ -53,7 +53,7 @@ final class VicinalTableSink
   private final TableColumns table;
   private final ResolvedSchema schema;
   private final @Nullable CollectionSchema absent;
-  private final Optional<CollectionSchema> present;
+  private final Optional<PlannedCollection> present;
   private final ReadableConfig session;
   private @Nullable ChangelogMode queryChanges;
   private boolean deleting;
@@ -66,7 +66,7 @@ final class VicinalTableSink
    *
    * @param schema all columns, computed and metadata ones included
    * @param absent the schema of the collection, if it is to be created where there is none
-   * @param present the schema of the collection, if it exists and the node answers
+   * @param present the collection, if it exists and the node answers
    * @param session the settings of the planner
    */
   VicinalTableSink(
@@ -74,7 +74,7 @@ final class VicinalTableSink
       TableColumns table,
       ResolvedSchema schema,
       @Nullable CollectionSchema absent,
-      Optional<CollectionSchema> present,
+      Optional<PlannedCollection> present,
       ReadableConfig session) {
     this.options = options;
     this.table = table;
@@ -204,9 +204,9 @@ final class VicinalTableSink
     unwritten.removeAll(staticColumns);
     RowMutations rows =
         new RowMutations(table, options.get(VicinalTableOptions.WRITE_MODE), unwritten);
-    present.ifPresent(rows::bind);
+    present.ifPresent(collection -> collection.requireWritable(rows));
     VicinalSinkBuilder<RowData> builder =
-        VicinalTableOptions.tableSinkBuilder(options)
+        VicinalTableOptions.tableSinkBuilder(options, table.columns().toString())
             .setConverter(rows)
             .setInvalidRecordHandler(
                 origin.isEmpty() ? invalidRecords() : new RowOrigins(invalidRecords(), origin));

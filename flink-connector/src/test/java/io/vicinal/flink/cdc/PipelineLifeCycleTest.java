@@ -37,7 +37,11 @@ final class PipelineLifeCycleTest {
   private static final TableId TABLE = TableId.tableId("shop", LifeCycle.ALIAS);
 
   static Stream<PipelineSink> sinks() {
-    return Stream.of(new PipelineSink(false), new PipelineSink(true)).limit(Sample.of(1, 2));
+    return Stream.of(
+            new PipelineSink(false, SchemaChangeBehavior.LENIENT),
+            new PipelineSink(true, SchemaChangeBehavior.EVOLVE),
+            new PipelineSink(true, SchemaChangeBehavior.LENIENT))
+        .limit(Sample.of(1, 3));
   }
 
   @ParameterizedTest
@@ -47,7 +51,8 @@ final class PipelineLifeCycleTest {
     LifeCycle.run(sink, folder);
   }
 
-  record PipelineSink(boolean schemaEvents) implements SinkUnderTest {
+  record PipelineSink(boolean schemaEvents, SchemaChangeBehavior behavior)
+      implements SinkUnderTest {
     @Override
     public boolean deletes() {
       return true;
@@ -59,6 +64,11 @@ final class PipelineLifeCycleTest {
     }
 
     @Override
+    public boolean announcesColumns() {
+      return schemaEvents;
+    }
+
+    @Override
     public JobClient start(
         ModelTable table,
         DataStream<Integer> positions,
@@ -66,7 +76,7 @@ final class PipelineLifeCycleTest {
         Map<String, String> options)
         throws Exception {
       DataStream<Event> events = positions.flatMap(new Capture(schemaEvents), new EventTypeInfo());
-      Pipeline.attach(Pipeline.sink(options), SchemaChangeBehavior.LENIENT, events, parallelism);
+      Pipeline.attach(Pipeline.sink(options), behavior, events, parallelism);
       return events.getExecutionEnvironment().executeAsync();
     }
   }

@@ -193,6 +193,36 @@ final class PipelineTest {
   }
 
   @Test
+  void swapsNamesAndGivesARowAFieldButDropsNothingWhenLenient() throws Exception {
+    Rows docs = docs("swapped");
+    Rows wide = docs.after(docs.add("lang", DataTypes.STRING()));
+    RenameColumnEvent swap =
+        new RenameColumnEvent(docs.table(), Map.of("title", "lang", "lang", "title"));
+    Event second = wide.after(swap).insert(2, EAST, "Dune", "en");
+    Pipeline.run(
+        sink(Map.of()),
+        SchemaChangeBehavior.TRY_EVOLVE,
+        List.of(wide.create(), wide.insert(1, EAST, "Emma", "de"), swap, second));
+    Pipeline.run(
+        sink(Map.of()),
+        SchemaChangeBehavior.LENIENT,
+        List.of(wide.create(), new DropColumnEvent(docs.table(), List.of("lang"))));
+    MetadataApplier exact = sink(Map.of("sink.types", "exact")).getMetadataApplier();
+    exact.applySchemaChange(docs.add("r", DataTypes.ROW(DataTypes.FIELD("x", DataTypes.INT()))));
+    DataType grown =
+        DataTypes.ROW(
+            DataTypes.FIELD("y", DataTypes.INT()), DataTypes.FIELD("x", DataTypes.BIGINT()));
+    exact.applySchemaChange(new AlterColumnTypeEvent(docs.table(), Map.of("r", grown)));
+
+    assertThat(node.records("swapped").values())
+        .map(VectorRecord::attributes)
+        .containsExactly(
+            Map.of("lang", "Emma", "title", "de"), Map.of("lang", "Dune", "title", "en"));
+    assertThat(node.collection("swapped").schema().attribute("r").type())
+        .isEqualTo(TypeText.parse("struct<y: int32, x: int64>"));
+  }
+
+  @Test
   void stopsAtARowOfAnotherSchemaEvenIfInvalidRowsAreSkipped() {
     Rows narrow = docs("dropped");
     Rows wide = narrow.after(narrow.add("stock", DataTypes.INT()));
@@ -251,16 +281,18 @@ final class PipelineTest {
     applier.applySchemaChange(new CreateTableEvent(table, DOCS));
     applier.applySchemaChange(new AlterColumnTypeEvent(table, Map.of("key", DataTypes.BIGINT())));
     Map.of(
-            new DropColumnEvent(table, List.of("title")),
-            "'drop.column'",
-            new RenameColumnEvent(table, Map.of("title", "name")),
-            "'rename.column'",
+            new DropColumnEvent(table, List.of("embedding")),
+            "it is the last vector",
+            new RenameColumnEvent(table, Map.of("key", "name")),
+            "keeps a key's former name",
+            new RenameColumnEvent(table, Map.of("title", "embedding")),
+            "the collection has both",
             new TruncateTableEvent(table),
             "'truncate.table'",
             new DropTableEvent(table),
             "'drop.table'",
             new AlterColumnTypeEvent(table, Map.of("title", DataTypes.INT())),
-            "type INT32",
+            "from string to int32",
             docs.add("_op", DataTypes.INT()),
             "sink.extra-columns")
         .forEach(

@@ -7,8 +7,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.SchemaChange;
+import io.vicinal.api.VicinalException;
 import io.vicinal.flink.KeyedChanges;
 import io.vicinal.flink.TestNode;
 import io.vicinal.flink.Warnings;
@@ -58,6 +61,7 @@ public final class LifeCycle {
   private enum Step {
     ADD_COLUMN,
     DROP_COLUMN,
+    SWAP_STORED_COLUMNS,
     WIDEN_COLUMN,
     RESTART,
     RESCALE,
@@ -83,6 +87,10 @@ public final class LifeCycle {
   private final Map<String, String> options = new HashMap<>();
   private String collection = "docs";
   private int parallelism = 2;
+
+  /** What the model calls the columns that the collection has renamed. */
+  private Map<String, String> renamed = Map.of();
+
   private @Nullable JobClient job;
   private CompletableFuture<String> failure = new CompletableFuture<>();
 
@@ -141,6 +149,7 @@ public final class LifeCycle {
       case ADD_COLUMN -> alter(table::addColumn);
       case DROP_COLUMN -> alter(table::dropColumn);
       case WIDEN_COLUMN -> alter(table::widenColumn);
+      case SWAP_STORED_COLUMNS -> writeWhileSwapped();
       case RESTART -> start(stop());
       case RESCALE -> {
         parallelism = 3 - parallelism;
@@ -167,8 +176,28 @@ public final class LifeCycle {
     awaitEquality();
   }
 
+  /** The collection gives two columns each other's names, and the job is not told. */
+  private void writeWhileSwapped() throws Exception {
+    String first = table.fields().get(0).name();
+    String second = table.fields().get(1).name();
+    List<SchemaChange> swap =
+        List.of(
+            new SchemaChange.Rename(first, "t"),
+            new SchemaChange.Rename(second, first),
+            new SchemaChange.Rename("t", second));
+    node.database().updateSchema(collection, swap);
+    renamed = Map.of(first, second, second, first);
+    changeRows();
+    start(stop());
+    changeRows();
+    node.database().updateSchema(collection, swap);
+    renamed = Map.of();
+  }
+
   private void alter(Runnable alteration) throws Exception {
-    if (sink.capturesDatabase()) {
+    if (sink.announcesColumns()) {
+      alteration.run();
+    } else if (sink.capturesDatabase()) {
       String folder = savepoints.toUri().toString();
       String earlier =
           requireNonNull(job).triggerSavepoint(folder, SavepointFormatType.CANONICAL).get();
@@ -246,6 +275,9 @@ public final class LifeCycle {
     await()
         .atMost(LONGEST)
         .pollInterval(Duration.ofMillis(50))
+        // A scan that an alteration overtakes is refused.
+        .ignoreExceptionsMatching(
+            e -> e instanceof VicinalException known && known.code() == ErrorCode.UNKNOWN_FIELD)
         .untilAsserted(
             () -> {
               if (!failure.isDone() && !advised.getAsBoolean()) {
@@ -257,7 +289,14 @@ public final class LifeCycle {
   private Map<Long, Map<String, Long>> stored() {
     Map<Long, Map<String, Long>> rows = new TreeMap<>();
     node.records(collection)
-        .forEach((id, record) -> rows.put(Long.valueOf(id), table.project(record.attributes())));
+        .forEach(
+            (id, record) -> {
+              Map<String, Object> values = new HashMap<>();
+              record
+                  .attributes()
+                  .forEach((name, value) -> values.put(renamed.getOrDefault(name, name), value));
+              rows.put(Long.valueOf(id), table.project(values));
+            });
     return rows;
   }
 

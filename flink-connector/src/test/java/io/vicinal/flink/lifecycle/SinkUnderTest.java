@@ -15,6 +15,11 @@ public interface SinkUnderTest {
    */
   boolean capturesDatabase();
 
+  /** Whether it is told of changed columns, and so follows them without a remedy. */
+  default boolean announcesColumns() {
+    return false;
+  }
+
   /**
    * Starts a job that writes to {@value LifeCycle#ALIAS}.
    *

@@ -15,6 +15,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorField;
@@ -236,19 +237,50 @@ final class VicinalSourceTest {
         .hasMessageContaining("expected 37");
   }
 
+  @Test
+  void aChangelogOutlastsANewColumnAndStopsAtOneThatChanged() {
+    CollectionSchema opened = docs().schema();
+    docs().createSnapshot("all", Optional.empty());
+    node.database().addAttributes(DOCS, List.of(new Attribute("more", ScalarType.INT32)));
+    assertThat(firstChange(opened).record().attributes()).isEqualTo(Map.of("version", 1));
+
+    for (SchemaChange change :
+        List.of(
+            new SchemaChange.Widen("version", ScalarType.INT64),
+            new SchemaChange.Rename("version", "edition"))) {
+      node.database().updateSchema(DOCS, List.of(change));
+      assertThatThrownBy(() -> firstChange(opened))
+          .hasMessageContaining("Start the job again")
+          .hasMessageContaining("column 'version'");
+    }
+  }
+
+  private static SplitFetch.Change firstChange(CollectionSchema opened) {
+    Reading changelog = new Reading.Changelog(StartupMode.INITIAL, Duration.ofSeconds(1));
+    VicinalSplit whole = new VicinalSplit(0, 1, ChangeRange.upTo("all"), new Fingerprints());
+    try (SplitFetch fetch = new SplitFetch(options(changelog), whole)) {
+      return fetch.next(docs(), opened).get(0);
+    }
+  }
+
+  private static SourceOptions options(Reading reading) {
+    return new SourceOptions(
+        Target.of(node.uri(), null, DOCS, null),
+        Patience.DEFAULT,
+        reading,
+        Projection.Kind.ALL,
+        List.of(),
+        Duration.ofHours(1));
+  }
+
   private static List<RecordId> fetch(Fingerprints emitted) {
-    SourceOptions options =
-        new SourceOptions(
-            Target.of(node.uri(), null, DOCS, null),
-            Patience.DEFAULT,
-            new Reading.Scan(null, null, null),
-            Projection.Kind.ALL,
-            List.of(),
-            Duration.ofHours(1));
+    SourceOptions options = options(new Reading.Scan(null, null, null));
     VicinalSplit whole = new VicinalSplit(0, 1, ChangeRange.upTo("all"), emitted);
     List<RecordId> ids = new ArrayList<>();
     try (SplitFetch fetch = new SplitFetch(options, whole)) {
-      for (var next = fetch.next(docs()); !next.isEmpty(); next = fetch.next(docs())) {
+      for (var next = fetch.next(docs(), docs().schema());
+          !next.isEmpty();
+          next = fetch.next(docs(), docs().schema())) {
         next.forEach(change -> ids.add(change.record().id()));
       }
     }

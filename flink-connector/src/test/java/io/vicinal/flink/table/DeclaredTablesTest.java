@@ -12,6 +12,7 @@ import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.TableColumn;
 import io.vicinal.api.TypeText;
 import io.vicinal.api.Variant;
 import io.vicinal.api.VectorField;
@@ -35,6 +36,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.flink.table.api.EnvironmentSettings;
@@ -422,11 +424,57 @@ final class DeclaredTablesTest {
     assertThatThrownBy(() -> sql.explainSql("SELECT * FROM noted /*+ OPTIONS('ownr' = 'x') */"))
         .hasStackTraceContaining("Unsupported options");
     assertThatThrownBy(() -> run("ALTER TABLE noted ADD (a INT NOT NULL, b INT NOT NULL, c INT)"))
-        .hasStackTraceContaining("'a' cannot be added as NOT NULL")
-        .hasStackTraceContaining("'b' cannot be added as NOT NULL");
-    assertThatThrownBy(() -> run("ALTER TABLE noted DROP title"))
+        .hasStackTraceContaining("Cannot add 'a' as NOT NULL")
+        .hasStackTraceContaining("Cannot add 'b' as NOT NULL");
+    assertThatThrownBy(() -> run("ALTER TABLE noted ADD twice AS n * 2"))
         .hasStackTraceContaining("a collection cannot follow");
     assertThat(node.collection("noted").schema()).isEqualTo(schema);
+  }
+
+  @Test
+  void theCatalogDropsRenamesAndWidensWhileSnapshotsKeepTheirColumns() throws Exception {
+    run(
+        """
+        CREATE TABLE draft (id BIGINT, v ARRAY<FLOAT>, w ARRAY<FLOAT>, n INT NOT NULL, gone STRING,
+          r ARRAY<ROW<a INT, b STRING, c INT>>)
+        WITH ('vector.v.dimension' = '1', 'vector.w.dimension' = '1')""");
+    run("INSERT INTO draft SELECT 1, ARRAY[1.0], ARRAY[2.0], 7, 'old', ARRAY[ROW(1, 'b', 3)]");
+    node.collection("draft").createSnapshot("before", Optional.empty());
+    Map.of(
+            "MODIFY n SMALLINT", "not every value would fit",
+            "MODIFY gone STRING NOT NULL", "Cannot make column 'gone' NOT NULL",
+            "MODIFY r ARRAY<ROW<a INT, b STRING, z INT>>", "a rename would look the same",
+            "DROP (v, w)", "it is the last vector")
+        .forEach(
+            (change, reason) ->
+                assertThatThrownBy(() -> run("ALTER TABLE draft " + change))
+                    .hasStackTraceContaining(reason));
+    assertThat(node.collection("draft").schemaId()).isZero();
+
+    for (String change :
+        List.of(
+            "DROP (w, gone)",
+            "ADD gone STRING",
+            "MODIFY (n BIGINT COMMENT 'wide' FIRST, v ARRAY<DOUBLE>)",
+            "MODIFY r ARRAY<ROW<c BIGINT, a INT>>",
+            "MODIFY r ARRAY<ROW<c BIGINT, b STRING, a INT>>",
+            "SET ('vector.v.nullable' = 'true')",
+            "RENAME v TO embedding",
+            "RENAME id TO doc",
+            "RENAME TO edited")) {
+      run("ALTER TABLE draft " + change);
+    }
+
+    assertThat(sql.listTables()).contains("edited").doesNotContain("draft");
+    CollectionSchema schema = node.collection("edited").schema();
+    assertThat(schema.layout().comments()).isEqualTo(Map.of("n", "wide"));
+    assertThat(List.of(schema.attribute("n"), schema.vectorField("embedding")))
+        .allMatch(TableColumn::nullable);
+    assertThat(select("SELECT * FROM edited"))
+        .map(Row::toString)
+        .containsExactly("+I[7, 1, [1.0], [+I[3, null, 1]], null]");
+    connect("earlier", "edited", "id BIGINT, n INT, gone STRING", ", 'scan.snapshot' = 'before'");
+    assertThat(select("SELECT * FROM earlier")).containsExactly(Row.of(1L, 7, "old"));
   }
 
   private static void create(String name, Attribute... attributes) {

@@ -1,0 +1,57 @@
+package io.vicinal.flink.table;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.Printable;
+import io.vicinal.client.RemoteCollection;
+import io.vicinal.client.RemoteDatabase;
+import io.vicinal.flink.columns.RowMutations;
+import io.vicinal.flink.connection.ConnectorClassLoader;
+import io.vicinal.flink.connection.Target;
+import java.time.Duration;
+import java.util.stream.IntStream;
+import org.apache.flink.table.api.ValidationException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Holds what the planner has learned of a collection, and checks a sink's columns against it. */
+record PlannedCollection(Target target, CollectionSchema schema, int schemaId) {
+  private static final Logger LOG = LoggerFactory.getLogger(PlannedCollection.class);
+
+  /** How long planning waits for a node. */
+  static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /**
+   * Refuses rows that fit no schema of the collection. Those of an earlier one may belong to a job
+   * that is restored, which the planner cannot see; otherwise the job fails at its start.
+   */
+  void requireWritable(RowMutations rows) {
+    try {
+      rows.bind(schema);
+    } catch (ValidationException misfit) {
+      if (schemaId == 0 || !ConnectorClassLoader.call(() -> fitsEarlierSchema(rows))) {
+        throw misfit;
+      }
+      LOG.warn(
+          "The table fits only an earlier schema of {}, so its job needs a savepoint: {}",
+          Printable.of(target.toString()),
+          Printable.of(String.valueOf(misfit.getMessage())));
+    }
+  }
+
+  private boolean fitsEarlierSchema(RowMutations rows) {
+    try (RemoteDatabase database = RemoteDatabase.connect(target.connection(TIMEOUT, 1))) {
+      RemoteCollection collection = database.collection(target.collection());
+      return IntStream.iterate(schemaId - 1, id -> id >= 0, id -> id - 1)
+          .anyMatch(id -> fits(rows, collection.atSchema(id).schema()));
+    }
+  }
+
+  private static boolean fits(RowMutations rows, CollectionSchema earlier) {
+    try {
+      rows.bind(earlier);
+      return true;
+    } catch (ValidationException misfit) {
+      return false;
+    }
+  }
+}
