@@ -1,11 +1,13 @@
 package io.vicinal.kafka;
 
 import io.vicinal.api.Mutation;
+import io.vicinal.client.RemoteCollection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What becomes of a range of offsets of one partition, in their order. Once it is sealed it does
@@ -26,15 +28,35 @@ final class Batch {
   private OptionalLong oldestTimestamp = OptionalLong.empty();
   private boolean sealed;
 
+  /** That of all its changes; none while it has only deletes, which fit every schema. */
+  private @Nullable KnownSchema schema;
+
   Batch(long from) {
     this.from = from;
     this.next = from;
   }
 
-  void add(Arrival<?> arrival, Unembedded change, long size, long now) {
+  /** Whether a change can join those that it has. */
+  boolean takes(SchemaChoice.Choice change) {
+    return schema == null || isDelete(change) || schema.hasIdOf(change.schema());
+  }
+
+  private static boolean isDelete(SchemaChoice.Choice change) {
+    return change.decoded().change().change() instanceof Mutation.Delete;
+  }
+
+  /** The handle that writes its changes. */
+  RemoteCollection writer(RemoteCollection current) {
+    return schema == null ? current : schema.in(current);
+  }
+
+  void add(Arrival<?> arrival, SchemaChoice.Choice change, long now) {
     cover(arrival, now);
-    unembedded.add(change);
-    bytes += size;
+    unembedded.add(change.decoded().change());
+    bytes += change.decoded().bytes();
+    if (!isDelete(change)) {
+      schema = change.schema();
+    }
     if (arrival.timestamp() >= 0 && arrival.timestamp() < oldestTimestamp.orElse(Long.MAX_VALUE)) {
       oldestTimestamp = OptionalLong.of(arrival.timestamp());
     }

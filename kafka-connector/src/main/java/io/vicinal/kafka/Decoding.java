@@ -7,7 +7,6 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.MutationSize;
-import io.vicinal.formats.UndecidedTombstone;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -38,10 +37,6 @@ final class Decoding<M> {
         Float.BYTES * schema.vectorFields().stream().mapToLong(VectorField::dimension).sum();
   }
 
-  CollectionSchema schema() {
-    return schema;
-  }
-
   /**
    * The change of a message, if it stands for one.
    *
@@ -49,17 +44,6 @@ final class Decoding<M> {
    */
   Optional<Decoded> decode(Arrival<M> arrival) {
     return decoder.apply(arrival).map(change -> weigh(arrival, texts.split(arrival, change)));
-  }
-
-  /** Decodes a message only for what it shows of its topic's keys. A bad one shows nothing. */
-  void study(Arrival<M> arrival) {
-    try {
-      Optional<Mutation> unused = decoder.apply(arrival);
-    } catch (VicinalException e) {
-      if (!(e instanceof UndecidedTombstone) && !blamesMessage(e)) {
-        throw e;
-      }
-    }
   }
 
   private Decoded weigh(Arrival<M> arrival, Unembedded change) {

@@ -1,6 +1,5 @@
 package io.vicinal.kafka;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.client.RemoteCollection;
@@ -16,9 +15,9 @@ record Destination(NodeConnection node, String name) {
     return step.apply(collection());
   }
 
-  /** Asks the node: the collection may have got attributes. */
-  CollectionSchema presentSchema() {
-    return node.reopen(name).schema();
+  /** Asks the node: the collection may have other columns. */
+  RemoteCollection reopen() {
+    return node.reopen(name);
   }
 
   /** See {@link EmbeddingModel#register}. */

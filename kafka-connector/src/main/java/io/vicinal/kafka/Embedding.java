@@ -40,6 +40,12 @@ final class Embedding implements AutoCloseable {
     return !options.texts().isEmpty();
   }
 
+  /** Whether a schema has all vector fields that are computed. */
+  boolean hasFieldsIn(CollectionSchema schema) {
+    return options.texts().keySet().stream()
+        .allMatch(field -> schema.findVectorField(field).isPresent());
+  }
+
   /** Refuses a schema whose fields do not suit the texts or the model. */
   TextFields fields(CollectionSchema schema) {
     options

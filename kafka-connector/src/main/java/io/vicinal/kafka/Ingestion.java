@@ -299,7 +299,7 @@ public final class Ingestion<M> implements AutoCloseable {
   }
 
   private void write(Duration age) {
-    Map<Target<M>, Decoding<M>> present = new HashMap<>();
+    Map<Target<M>, SchemaChoice<M>> present = new HashMap<>();
     eachPipeline(
         pipeline -> {
           Target<M> target = target(pipeline.topic());

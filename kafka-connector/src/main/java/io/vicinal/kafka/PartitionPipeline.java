@@ -95,7 +95,7 @@ final class PartitionPipeline<M> {
   }
 
   /** Decodes all that waits, and commits the batches that fill up. */
-  void decode(Decoding<M> decoding, long now) {
+  void decode(SchemaChoice<M> decoding, long now) {
     while (hasWaiting()) {
       if (batch.isSealed() || batch.isFull(limits)) {
         commit();
@@ -162,25 +162,29 @@ final class PartitionPipeline<M> {
     received = offset;
   }
 
-  private void take(Arrival<M> arrival, Decoding<M> decoding, long now) {
+  private void take(Arrival<M> arrival, SchemaChoice<M> decoding, long now) {
+    Optional<SchemaChoice.Choice> change;
     try {
-      decoding
-          .decode(arrival)
-          .ifPresentOrElse(
-              decoded -> batch.add(arrival, decoded.change(), decoded.bytes(), now),
-              () -> batch.cover(arrival, now));
+      change = decoding.decode(arrival);
     } catch (UndecidedTombstone e) {
       batch.skipTo(arrival.offset(), now);
       beginStudy();
       LOG.info("{}: looking for rows that show whether keys are ids", arrival.place());
       undecided = e;
+      return;
     } catch (VicinalException e) {
       if (!Decoding.blamesMessage(e)) {
         throw e;
       }
       setAside(arrival, e);
       batch.addDeadLetter(arrival, now);
+      return;
     }
+    if (change.isPresent() && !batch.takes(change.get())) {
+      commit();
+    }
+    change.ifPresentOrElse(
+        found -> batch.add(arrival, found, now), () -> batch.cover(arrival, now));
   }
 
   /** If the message stops the partition, it stops right there: all before it are stored. */

@@ -67,7 +67,7 @@ final class PartitionWriter {
     continuity.requireSameTopic();
     batch.firstSkipped().ifPresent(continuity::requireKept);
     if (staged == null) {
-      staged = stage(collection.staging(), batch);
+      staged = stage(batch.writer(collection).staging(), batch);
     }
     try {
       deadLetters.awaitDurable();
@@ -84,7 +84,7 @@ final class PartitionWriter {
     stored = next;
   }
 
-  /** Discards the part of a reader that stops; it would block schema changes until it expires. */
+  /** Discards the part of a reader that stops; it would take up room until it expires. */
   private static void abandon(Staging staging, StagedPart part, VicinalException reason) {
     try {
       staging.discard(List.of(part));

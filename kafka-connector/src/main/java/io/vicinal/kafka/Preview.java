@@ -31,7 +31,7 @@ public final class Preview implements AutoCloseable {
 
   /** Asks the node. */
   public CollectionSchema schema() {
-    return destination.presentSchema();
+    return destination.reopen().schema();
   }
 
   /** The offset at which the group's reader would start, if it has no {@link #obstacle}. */

@@ -2,12 +2,18 @@ package io.vicinal.kafka;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
+import io.vicinal.client.RemoteCollection;
 import io.vicinal.formats.KeyEvidence;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +30,9 @@ final class Target<M> implements AutoCloseable {
   private final boolean namedByPattern;
   private final Set<String> topics = new TreeSet<>();
   private Optional<UUID> uuid = Optional.empty();
-  private @Nullable Decoding<M> decoding;
+  private final PastSchemas past = new PastSchemas();
+  private @Nullable KnownSchema decodedFor;
+  private @Nullable SchemaChoice<M> decoding;
 
   Target(Destination destination, IngestOptions options, Feed<M> feed) {
     this.destination = destination;
@@ -69,7 +77,7 @@ final class Target<M> implements AutoCloseable {
   /** See {@link Ingestion#check}. */
   void check() {
     try {
-      Decoding<M> unused = presentDecoding();
+      SchemaChoice<M> unused = presentDecoding();
     } catch (VicinalException e) {
       if (decoding == null || e.code() != ErrorCode.UNAVAILABLE) {
         throw e;
@@ -85,14 +93,90 @@ final class Target<M> implements AutoCloseable {
   }
 
   /** Asks the node for the schema. To be called for each batch. */
-  Decoding<M> presentDecoding() {
-    CollectionSchema schema = destination.presentSchema();
+  SchemaChoice<M> presentDecoding() {
+    RemoteCollection collection = destination.reopen();
+    KnownSchema present = KnownSchema.of(collection);
     keys.refresh();
-    if (decoding == null || !decoding.schema().equals(schema)) {
-      TextFields texts = embedding.fields(schema);
-      decoding = new Decoding<>(schema, texts, feed.decoder(texts.messageSchema(), keys), maxBytes);
+    if (decoding == null || !present.equals(decodedFor)) {
+      past.follow(collection);
+      decoding = new SchemaChoice<>(candidates(present));
+      decodedFor = present;
     }
-    return embedding.register(schema, destination) ? presentDecoding() : decoding;
+    boolean altered =
+        embedding.hasFieldsIn(present.columns())
+            && embedding.register(present.columns(), destination);
+    return altered ? presentDecoding() : decoding;
+  }
+
+  /**
+   * The present schema, the earlier ones with other names, and then the present one for messages
+   * that have both a dropped attribute and a new column. If a computed vector was renamed, only the
+   * schemas with its former name are of use.
+   */
+  private List<SchemaChoice.Candidate<M>> candidates(KnownSchema present) {
+    List<KnownSchema> schemas = new ArrayList<>(past.withFormerNames());
+    schemas.add(0, present);
+    schemas.removeIf(schema -> !embedding.hasFieldsIn(schema.columns()));
+    KnownSchema first = schemas.isEmpty() ? present : schemas.remove(0);
+    if (!first.equals(present)) {
+      LOG.warn(
+          "collection {} has dropped or renamed a vector field that is to be embedded; writing in"
+              + " its schema {} until the options name a present field",
+          destination.name(),
+          first.id());
+    }
+    ForeignFields former = new ForeignFields(first.columns(), past.columns());
+    List<SchemaChoice.Candidate<M>> candidates = new ArrayList<>();
+    for (KnownSchema schema : schemas) {
+      boolean otherKey = !schema.columns().key().names().equals(first.columns().key().names());
+      candidates.add(
+          new SchemaChoice.Candidate<>(
+              schema,
+              decoding(schema.columns(), Set.of()),
+              change -> otherKey || former.firstIn(change, schema.columns()).isPresent()));
+    }
+    // Made last, so that its fields decide how texts are embedded.
+    candidates.add(
+        0,
+        new SchemaChoice.Candidate<>(first, decoding(first.columns(), Set.of()), change -> true));
+    if (first.equals(present) && !past.dropped().isEmpty()) {
+      candidates.add(
+          new SchemaChoice.Candidate<>(
+              first, decoding(first.columns(), past.dropped()), change -> true));
+    }
+    return candidates;
+  }
+
+  /** Refuses the fields that only other schemas have, but for those that it leaves out. */
+  private Decoding<M> decoding(CollectionSchema schema, Set<String> leftOut) {
+    TextFields texts = embedding.fields(schema);
+    ForeignFields foreign = new ForeignFields(schema, past.columns());
+    CollectionSchema messages = foreign.addedTo(texts.messageSchema());
+    Function<Arrival<M>, Optional<Mutation>> decoder = feed.decoder(messages, keys);
+    Set<String> unread =
+        leftOut.stream().filter(name -> !texts.isText(name)).collect(Collectors.toSet());
+    return new Decoding<>(
+        schema,
+        texts,
+        arrival -> {
+          Optional<Mutation> change = decoder.apply(arrival);
+          Optional<String> field =
+              change.flatMap(all -> foreign.firstIn(ForeignFields.without(all, leftOut), messages));
+          if (field.isPresent()) {
+            throw formerName(arrival, field.get());
+          }
+          return change.map(all -> ForeignFields.without(all, unread));
+        },
+        maxBytes);
+  }
+
+  private VicinalException formerName(Arrival<M> arrival, String field) {
+    return new VicinalException(
+        ErrorCode.INVALID_RECORD,
+        ("%s: field '%s' is not in the schema that collection %s is written in, and no earlier one"
+                + " takes the whole message. Set rename.%s to its column, or list it in"
+                + " ignore-fields")
+            .formatted(arrival.place(), field, destination.name(), field));
   }
 
   @Override

@@ -78,6 +78,11 @@ final class TextFields {
             .formatted(column.name()));
   }
 
+  /** Whether a field of messages is a text to embed. */
+  boolean isText(String field) {
+    return columns.containsValue(field);
+  }
+
   /** What messages are decoded for: with all texts, and with no need of the computed vectors. */
   CollectionSchema messageSchema() {
     List<VectorField> vectors =

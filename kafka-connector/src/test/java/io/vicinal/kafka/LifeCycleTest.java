@@ -4,7 +4,9 @@ import static io.vicinal.kafka.Books.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.Attribute;
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Existing;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;
 import java.util.ArrayList;
@@ -39,6 +41,7 @@ class LifeCycleTest {
     ADD_COLUMN,
     DROP_COLUMN,
     WIDEN_COLUMN,
+    RENAME_STORED_COLUMN,
     RESCALE,
     RESTART,
     RESTART_WITHOUT_STATE,
@@ -113,6 +116,7 @@ class LifeCycleTest {
         case ADD_COLUMN -> source.addColumn();
         case DROP_COLUMN -> source.dropColumn();
         case WIDEN_COLUMN -> source.widenColumn();
+        case RENAME_STORED_COLUMN -> writeWhileRenamed();
         case RESCALE -> restart(() -> readers = readers % SourceTable.PARTITIONS + 1);
         case RESTART -> restart(source::write);
         case RESTART_WITHOUT_STATE -> forgetOffsets();
@@ -126,6 +130,26 @@ class LifeCycleTest {
         case RESTORE_SOURCE -> source.restore();
       }
       settle();
+    }
+
+    /** The producers go on with the former name. */
+    private void writeWhileRenamed() {
+      settle();
+      List<Attribute> stored = books.collection().schema().attributes();
+      String column = stored.get(random.nextInt(stored.size())).name();
+      alter(List.of(new SchemaChange.Rename(column, "renamed")));
+      source.write();
+      eventually()
+          .until(
+              () ->
+                  !pipeline.failures().isEmpty()
+                      || partitions()
+                          .allMatch(each -> books.stored(group(), each) == source.end(each)));
+      alter(List.of(new SchemaChange.Rename("renamed", column)));
+    }
+
+    private void alter(List<? extends SchemaChange> changes) {
+      books.platform().database().updateSchema(collection().name(), changes);
     }
 
     private void forgetOffsets() {
@@ -186,7 +210,13 @@ class LifeCycleTest {
       } else if (error.contains("Start at 'earliest'")) {
         restart(() -> position = Optional.empty());
       } else if (error.contains("expected a whole number within int32")) {
-        restart(this::switchAlias);
+        CollectionSchema stored = books.collection().schema();
+        alter(
+            source.schema().attributes().stream()
+                .filter(column -> stored.findAttribute(column.name()).isPresent())
+                .map(column -> new SchemaChange.Widen(column.name(), column.type()))
+                .toList());
+        restart(() -> {});
       } else if (error.contains("unknown field")) {
         List<Attribute> all = source.schema().attributes();
         restart(

@@ -1,0 +1,71 @@
+package io.vicinal.kafka;
+
+import io.vicinal.api.Mutation;
+import io.vicinal.api.VicinalException;
+import io.vicinal.formats.UndecidedTombstone;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Decodes each message for the newest schema of its collection that has all its fields.
+ *
+ * <p>The node maps the columns of an earlier schema by their ids. So a former name still reaches a
+ * renamed column, and the value of a dropped one is left out, while producers are being updated.
+ */
+final class SchemaChoice<M> {
+  /** A change, and the schema in which it is to be written. */
+  record Choice(KnownSchema schema, Decoding.Decoded decoded) {}
+
+  /**
+   * One way to read a message.
+   *
+   * @param applies whether a change says something that the first candidate could not
+   */
+  record Candidate<M>(KnownSchema schema, Decoding<M> decoding, Predicate<Mutation> applies) {}
+
+  private final List<Candidate<M>> candidates;
+
+  /** Tries candidates in their order; there is at least one. */
+  SchemaChoice(List<Candidate<M>> candidates) {
+    this.candidates = List.copyOf(candidates);
+  }
+
+  /**
+   * The change of a message, if it stands for one.
+   *
+   * @throws VicinalException that of the first candidate, if none takes the message
+   */
+  Optional<Choice> decode(Arrival<M> arrival) {
+    VicinalException refusal = null;
+    for (Candidate<M> candidate : candidates) {
+      try {
+        Optional<Decoding.Decoded> decoded = candidate.decoding().decode(arrival);
+        if (refusal == null
+            || decoded
+                .filter(found -> candidate.applies().test(found.change().change()))
+                .isPresent()) {
+          return decoded.map(found -> new Choice(candidate.schema(), found));
+        }
+      } catch (VicinalException e) {
+        if (e instanceof UndecidedTombstone || !Decoding.blamesMessage(e)) {
+          throw e;
+        }
+        refusal = refusal == null ? e : refusal;
+      }
+    }
+    throw Objects.requireNonNull(refusal);
+  }
+
+  /** Decodes a message only for what it shows of its topic's keys. A bad one shows nothing. */
+  void study(Arrival<M> arrival) {
+    try {
+      Optional<Choice> unused = decode(arrival);
+    } catch (VicinalException e) {
+      if (!(e instanceof UndecidedTombstone) && !Decoding.blamesMessage(e)) {
+        throw e;
+      }
+    }
+  }
+}

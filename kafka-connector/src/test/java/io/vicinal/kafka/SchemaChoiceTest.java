@@ -1,0 +1,113 @@
+package io.vicinal.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vicinal.api.Attribute;
+import io.vicinal.api.ScalarType;
+import io.vicinal.api.SchemaChange;
+import io.vicinal.api.TypeText;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.kafka.cli.RunningCommand;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Changes the columns of a collection under a reader whose producers follow late. */
+@ExtendWith(Platform.Shared.class)
+class SchemaChoiceTest {
+  private final Platform platform;
+  private final Books books;
+  private int published;
+
+  SchemaChoiceTest(Platform platform) {
+    this.platform = platform;
+    this.books = platform.books(1);
+  }
+
+  @AfterEach
+  void cleanUp() {
+    platform.dropCollections();
+  }
+
+  private RunningCommand start(String unknownFields) {
+    return RunningCommand.on(books, "--group=g", "--format-option=unknown-fields=" + unknownFields);
+  }
+
+  private void alter(SchemaChange... changes) {
+    platform.database().updateSchema(books.name(), List.of(changes));
+  }
+
+  /** Single quotes stand for double ones. */
+  private void publish(String fields) {
+    books.publish(0, "k" + published++, "{" + fields.replace('\'', '"') + "}");
+  }
+
+  private Collection<Map<String, Object>> stored(RunningCommand reader) {
+    Books.eventually().until(() -> reader.hasEnded() || books.stored("g", 0) == published);
+    assertThat(reader.hasEnded() ? reader.err() : "").isEmpty();
+    return books.records().values().stream().map(VectorRecord::attributes).toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"fail", "ignore"})
+  void formerAndPresentNamesReachTheSameColumn(String unknownFields) {
+    try (RunningCommand reader = start(unknownFields)) {
+      publish("'embedding': [1, 2], 'title': 'a', 'pages': 1");
+      assertThat(stored(reader)).hasSize(1);
+      alter(
+          new SchemaChange.Rename("title", "name"),
+          new SchemaChange.Widen("pages", ScalarType.INT64));
+      publish("'embedding': [1, 2], 'title': 'b', 'pages': 2");
+      publish("'embedding': [1, 2], 'name': 'c', 'pages': 4294967296");
+      assertThat(stored(reader))
+          .containsExactly(
+              Map.of("name", "a", "pages", 1L),
+              Map.of("name", "b", "pages", 2L),
+              Map.of("name", "c", "pages", 1L << 32));
+
+      alter(new SchemaChange.Drop("pages"));
+      alter(new SchemaChange.Add(new Attribute("r", TypeText.parse("list<struct<x: int32>>"))));
+      publish("'embedding': [1, 2], 'name': 'd', 'pages': 4");
+      publish("'embedding': [1, 2], 'pages': 5, 'r': [{'x': 5}]");
+      assertThat(stored(reader)).hasSize(5);
+    }
+    alter(new SchemaChange.Rename(List.of("r", "x"), "y"));
+    alter(new SchemaChange.Rename("embedding", "v"));
+    publish("'embedding': [1, 2], 'title': 'f'");
+    publish("'embedding': [1, 2], 'r': [{'x': 6}]");
+    publish("'v': [1, 2], 'r': [{'y': 7}]");
+    try (RunningCommand reader = start(unknownFields)) {
+      assertThat(stored(reader))
+          .containsExactly(
+              Map.of("name", "a"),
+              Map.of("name", "b"),
+              Map.of("name", "c"),
+              Map.of("name", "d"),
+              Map.of("r", List.of(Map.of("y", 5))),
+              Map.of("name", "f"),
+              Map.of("r", List.of(Map.of("y", 6))),
+              Map.of("r", List.of(Map.of("y", 7))));
+    }
+  }
+
+  @Test
+  void aFormerNameBesideALaterColumnIsRefusedUntilItIsMapped() {
+    alter(new SchemaChange.Rename("title", "name"));
+    alter(new SchemaChange.Add(new Attribute("isbn", ScalarType.STRING)));
+    publish("'embedding': [1, 2], 'title': 'a', 'isbn': '1'");
+
+    try (RunningCommand reader = start("ignore")) {
+      Books.eventually().until(reader::hasEnded);
+      assertThat(reader.err()).contains("offset 0: field 'title'", "Set rename.title");
+    }
+    try (RunningCommand reader =
+        RunningCommand.on(books, "--group=g", "--format-option=rename.title=name")) {
+      assertThat(stored(reader)).containsExactly(Map.of("name", "a", "isbn", "1"));
+    }
+  }
+}
