@@ -7,6 +7,7 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.Existing;
 import io.vicinal.api.HnswParameters;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
@@ -17,11 +18,12 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.TypeText;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteCollection;
+import io.vicinal.client.RemoteDatabase;
 import io.vicinal.flink.SmallCluster;
 import io.vicinal.flink.TestNode;
-import java.io.IOException;
-import java.nio.file.Files;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,9 +32,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -59,6 +64,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -140,23 +146,25 @@ final class SchemaEvolutionTest {
     for (int id = -100; id <= last; id++) {
       assertThat(records.get(Integer.toString(id)))
           .isEqualTo(
-              VectorRecord.of(RecordId.of(id), "embedding", DenseVector.of(id, 1))
+              VectorRecord.of(RecordId.of(id), "embedding", vector(id))
                   .withAttributes(Map.of("b", (long) id, "a", id + 1, "r", Map.of("x", id + 3))));
     }
   }
 
   /** Prints the times. The property {@code vicinal.evolution.rows} sets the larger size. */
   @Test
-  @Tag("slow") // Loads a million rows for each round.
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  @Tag("slow") // Loads a million rows.
   void aChangeOfManyRowsRewritesNoFileAndRestartsNoJob() throws Exception {
     Map<String, List<Double>> millis = new TreeMap<>();
     int many = Integer.getInteger("vicinal.evolution.rows", 1_000_000);
     // The first round only warms the JVM up.
     List<Integer> sizes = List.of(100, 1_000, many, 1_000, many, 1_000, many);
+    sizes.stream().distinct().forEach(rows -> load("rows" + rows, rows));
     for (int round = 0; round < sizes.size(); round++) {
       int rows = sizes.get(round);
       String name = "docs" + round;
-      load(name, rows);
+      node.database().restoreCollection("rows" + rows + "@loaded", name, Existing.REPLACED);
       start(name, "exactly-once", 1, null);
       changeEachWithoutRewriteOrRestart(name)
           .forEach(
@@ -178,7 +186,7 @@ final class SchemaEvolutionTest {
   }
 
   /** Returns the milliseconds of each. */
-  private Map<String, Double> changeEachWithoutRewriteOrRestart(String name) throws IOException {
+  private Map<String, Double> changeEachWithoutRewriteOrRestart(String name) {
     Map<String, Double> millis = new HashMap<>();
     for (Map.Entry<String, List<SchemaChange>> change : CHANGES.entrySet()) {
       Set<String> files = dataFiles();
@@ -193,14 +201,19 @@ final class SchemaEvolutionTest {
   }
 
   /** The files of segments, each with its size and time. */
-  private Set<String> dataFiles() throws IOException {
-    try (Stream<Path> files = Files.walk(folder.resolve("node"))) {
-      return files
-          .filter(file -> Files.exists(file.resolveSibling("segment.json")))
-          .map(Path::toFile)
-          .map(file -> file + " " + file.length() + " " + file.lastModified())
-          .collect(Collectors.toSet());
-    }
+  private Set<String> dataFiles() {
+    return filesBelow(folder.resolve("node").toFile())
+        .filter(file -> new File(file.getParentFile(), "segment.json").exists())
+        .map(file -> file + " " + file.length() + " " + file.lastModified())
+        .collect(Collectors.toSet());
+  }
+
+  /** Unlike {@code Files.walk}, it bears the node's temporary files that vanish meanwhile. */
+  private static Stream<File> filesBelow(File file) {
+    File[] children = file.listFiles();
+    return children == null
+        ? Stream.of(file)
+        : Stream.of(children).flatMap(SchemaEvolutionTest::filesBelow);
   }
 
   /** Waits for two rows that the job has not read yet, and returns the id of the second. */
@@ -223,7 +236,7 @@ final class SchemaEvolutionTest {
     return next + 1;
   }
 
-  /** Rows with negative ids, in segments. */
+  /** Rows with negative ids, in segments and in the snapshot "loaded". */
   private void load(String name, int rows) {
     HnswParameters cheap = HnswParameters.of(4, 8, 8);
     CollectionSchema schema =
@@ -237,19 +250,30 @@ final class SchemaEvolutionTest {
                 new Attribute("b", ScalarType.INT32),
                 new Attribute("gone", ScalarType.INT32),
                 new Attribute("r", TypeText.parse("struct<x: int32, y: int32>"))));
-    RemoteCollection collection = node.create(CollectionSpec.of(name, schema));
-    for (int from = -rows; from < 0; from += 10_000) {
-      collection.upsert(
-          IntStream.range(from, Math.min(0, from + 10_000))
-              .mapToObj(SchemaEvolutionTest::record)
-              .toList());
+    ConnectionOptions patient =
+        ConnectionOptions.of(node.uri()).withRequestTimeout(Duration.ofMinutes(10));
+    try (RemoteDatabase database = RemoteDatabase.connect(patient)) {
+      RemoteCollection collection = database.createCollection(CollectionSpec.of(name, schema));
+      for (int from = -rows; from < 0; from += 10_000) {
+        collection.upsert(
+            IntStream.range(from, Math.min(0, from + 10_000))
+                .mapToObj(SchemaEvolutionTest::record)
+                .toList());
+      }
+      collection.flush();
+      collection.compact();
+      collection.createSnapshot("loaded", Optional.empty());
     }
-    collection.flush();
-    collection.compact();
+  }
+
+  /** Loaded rows are scattered, since a graph of points on a line is slow to build. */
+  private static DenseVector vector(int id) {
+    SplittableRandom random = new SplittableRandom(id);
+    return id < 0 ? DenseVector.of(random.nextFloat(), random.nextFloat()) : DenseVector.of(id, 1);
   }
 
   private static VectorRecord record(int id) {
-    return VectorRecord.of(RecordId.of(id), "v", DenseVector.of(id, 1))
+    return VectorRecord.of(RecordId.of(id), "v", vector(id))
         .withAttributes(
             Map.of("a", id, "b", id + 1, "gone", id, "r", Map.of("x", id + 2, "y", id + 3)));
   }
