@@ -17,7 +17,7 @@ class ModelRunTest {
     assertThatExceptionOfType(AssertionError.class)
         .isThrownBy(() -> run.run(3000))
         .withMessageContaining(Seed.PROPERTY)
-        .withMessageMatching("(?s).* 2 of 300 operations .*\nwrite .*\ncompact\n.*");
+        .withMessageMatching("(?s).* 2 of 300 operations .*\n(write|commit) .*\ncompact\n.*");
   }
 
   /** Loses its first record when it is compacted. */

@@ -47,6 +47,7 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
   private final TableColumns table;
   private final WriteMode mode;
   private final Set<String> unlisted;
+  private final boolean versionsDeletes;
   private transient @Nullable Binding binding;
 
   /** Columns by their duty in the collection; those of the key are in neither list. */
@@ -81,9 +82,20 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
    *     or a merge leaves their fields alone
    */
   public RowMutations(TableColumns table, WriteMode mode, Set<String> unlisted) {
+    this(table, mode, unlisted, false);
+  }
+
+  private RowMutations(
+      TableColumns table, WriteMode mode, Set<String> unlisted, boolean versionsDeletes) {
+    this.versionsDeletes = versionsDeletes;
     this.table = table;
     this.mode = mode;
     this.unlisted = Set.copyOf(unlisted);
+  }
+
+  /** The same, where {@code -D} carries the version of its row. */
+  public RowMutations withVersionedDeletes() {
+    return new RowMutations(table, mode, unlisted, true);
   }
 
   /**
@@ -95,6 +107,11 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
     List<String> written = table.names().stream().filter(name -> !unlisted.contains(name)).toList();
     if (mode == WriteMode.UPSERT) {
       TableBinding.warnIfUnversioned(schema, written);
+    }
+    if (versionsDeletes && schema.tombstoneRetention().isEmpty()) {
+      throw Misfits.of(
+          "sink.versioned-deletes, but the collection remembers no deletes; expected a version field"
+              + " and the property 'tombstone-retention'");
     }
     TableBinding columns = TableBinding.ofWritten(table, schema, mode);
     Optional<String> obstacle =
@@ -230,8 +247,8 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
   }
 
   /** The first half of an update has no version: the second half may have the same. */
-  private static Mutation delete(RowData row, RecordId id, Binding bound) {
-    return row.getRowKind() == RowKind.DELETE
+  private Mutation delete(RowData row, RecordId id, Binding bound) {
+    return versionsDeletes && row.getRowKind() == RowKind.DELETE
         ? TombstoneRules.ofStream(bound.schema(), id, column -> value(column, row, bound))
         : new Mutation.Delete(id);
   }

@@ -163,6 +163,13 @@ public final class VicinalTableOptions {
               "With patch, a row updates only its columns of an existing record."
                   + " With merge, it also inserts a new one.");
 
+  /** Off unless asked for: a join retracts a row and inserts it again with the same version. */
+  public static final ConfigOption<Boolean> VERSIONED_DELETES =
+      ConfigOptions.key("sink.versioned-deletes")
+          .booleanType()
+          .defaultValue(false)
+          .withDescription("Whether a deleted row can come back only with a higher version.");
+
   /** Where rows go that cannot be written. */
   public static final ConfigOption<String> DEAD_LETTER_PATH =
       ConfigOptions.key("sink.dead-letter.path")
@@ -197,7 +204,13 @@ public final class VicinalTableOptions {
 
   static final Set<ConfigOption<?>> OPTIONAL =
       ofTableSink(
-          PRIMARY_KEY, VERSION_FIELD, CREATE_COLLECTION, WRITE_MODE, DEAD_LETTER_PATH, PARALLELISM);
+          PRIMARY_KEY,
+          VERSION_FIELD,
+          CREATE_COLLECTION,
+          WRITE_MODE,
+          VERSIONED_DELETES,
+          DEAD_LETTER_PATH,
+          PARALLELISM);
 
   private VicinalTableOptions() {}
 

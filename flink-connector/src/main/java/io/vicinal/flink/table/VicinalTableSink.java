@@ -202,8 +202,10 @@ final class VicinalTableSink
   private VicinalSinkBuilder<RowData> inserts() {
     Set<String> unwritten = new HashSet<>(unlisted);
     unwritten.removeAll(staticColumns);
-    RowMutations rows =
+    RowMutations plain =
         new RowMutations(table, options.get(VicinalTableOptions.WRITE_MODE), unwritten);
+    RowMutations rows =
+        options.get(VicinalTableOptions.VERSIONED_DELETES) ? plain.withVersionedDeletes() : plain;
     present.ifPresent(collection -> collection.requireWritable(rows));
     VicinalSinkBuilder<RowData> builder =
         VicinalTableOptions.tableSinkBuilder(options, table.columns().toString())

@@ -150,12 +150,15 @@ final class RowUpsertsTest {
 
   @Test
   void aDeleteHasTheVersionOfItsRowAndTheFirstHalfOfAnUpdateHasNone() {
-    RowMutations upserts = new RowMutations(TABLE, WriteMode.UPSERT, Set.of());
-    upserts.open(
-        TABLE.newSchema().withVersionField("n").withTombstoneRetention(Duration.ofDays(1)));
+    RowMutations plain = new RowMutations(TABLE, WriteMode.UPSERT, Set.of());
+    RowMutations upserts = plain.withVersionedDeletes();
+    for (RowMutations each : List.of(plain, upserts)) {
+      each.open(TABLE.newSchema().withVersionField("n").withTombstoneRetention(Duration.ofDays(1)));
+    }
     GenericRowData gone = row();
 
     gone.setRowKind(RowKind.DELETE);
+    assertThat(((Mutation.Delete) plain.convert(gone)).version()).isEmpty();
     assertThat(((Mutation.Delete) upserts.convert(gone)).version()).hasValue(1_000);
     gone.setRowKind(RowKind.UPDATE_BEFORE);
     assertThat(((Mutation.Delete) upserts.convert(gone)).version()).isEmpty();
