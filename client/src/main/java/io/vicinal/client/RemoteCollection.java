@@ -224,6 +224,32 @@ public final class RemoteCollection implements VectorCollection {
   }
 
   /**
+   * Asks for a column of this handle whose name, or that of one of its fields, is another's by now.
+   * Two definitions do not show that, since they have no ids.
+   */
+  public Optional<String> reusedName() {
+    List<String> columns = schema().layout().order();
+    return isAnyReused(columns)
+        ? columns.stream().filter(each -> isAnyReused(List.of(each))).findFirst()
+        : Optional.empty();
+  }
+
+  private boolean isAnyReused(List<String> columns) {
+    try {
+      definition
+          .key()
+          .ifPresent(
+              key -> definition(connection.byNamesOf(ReadColumns.of(key, schema(), columns))));
+      return false;
+    } catch (VicinalException e) {
+      if (e.code() != ErrorCode.UNKNOWN_FIELD) {
+        throw e;
+      }
+      return true;
+    }
+  }
+
+  /**
    * The connection for reading records, which the caller may write back to the columns it knows.
    */
   private Connection returning(Projection projection) {

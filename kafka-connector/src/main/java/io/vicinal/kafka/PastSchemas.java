@@ -55,7 +55,9 @@ final class PastSchemas {
       gone.removeIf(attribute -> next.layout().order().contains(attribute.name()));
       List<Attribute> left = new ArrayList<>(before.attributes());
       left.removeAll(gone);
-      if (left.equals(next.attributes()) && before.key().equals(next.key())) {
+      if (left.equals(next.attributes())
+          && before.key().equals(next.key())
+          && earlier.in(current).reusedName().isEmpty()) {
         gone.forEach(attribute -> dropped.add(attribute.name()));
       }
     }

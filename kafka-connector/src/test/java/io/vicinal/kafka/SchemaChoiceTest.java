@@ -110,4 +110,19 @@ class SchemaChoiceTest {
       assertThat(stored(reader)).containsExactly(Map.of("name", "a", "isbn", "1"));
     }
   }
+
+  @Test
+  void aColumnThatTookTheNameOfADroppedOneIsNotTakenForDropped() {
+    alter(
+        new SchemaChange.Add(new Attribute("a", ScalarType.STRING)),
+        new SchemaChange.Add(new Attribute("b", ScalarType.STRING)));
+    alter(new SchemaChange.Drop("b"), new SchemaChange.Rename("a", "b"));
+    alter(new SchemaChange.Add(new Attribute("isbn", ScalarType.STRING)));
+    publish("'embedding': [1, 2], 'a': 'kept', 'isbn': '1'");
+
+    try (RunningCommand reader = start("ignore")) {
+      Books.eventually().until(reader::hasEnded);
+      assertThat(reader.err()).contains("offset 0: field 'a'");
+    }
+  }
 }

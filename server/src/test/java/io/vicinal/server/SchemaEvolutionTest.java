@@ -128,6 +128,18 @@ class SchemaEvolutionTest {
 
     assertRefused(ErrorCode.UNKNOWN_FIELD, () -> attributes(old), "'a'", "another column");
     assertThat(old.get(ONE, Projection.of("n"))).hasSize(1);
+    assertThat(old.reusedName()).contains("a");
+    RemoteCollection swapped = database.collection("reused");
+    assertThat(swapped.reusedName()).isEmpty();
+
+    RemoteCollection alike =
+        database.updateSchema(
+            "reused",
+            List.of(
+                new SchemaChange.Drop("n"),
+                new SchemaChange.Add(new Attribute("n", ScalarType.INT32))));
+    assertThat(alike.schema()).isEqualTo(swapped.schema());
+    assertThat(swapped.reusedName()).contains("n");
   }
 
   @Test

@@ -215,7 +215,7 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
    * Takes back what a statement of merges wrote, and keeps what other streams did. It is a patch,
    * so it inserts nothing. The version is compared, and never cleared: that would be the oldest.
    */
-  private static Mutation unmerge(RowData row, RecordId id, Binding bound) {
+  private Mutation unmerge(RowData row, RecordId id, Binding bound) {
     Set<String> cleared = new HashSet<>();
     for (VectorColumn column : bound.vectors()) {
       if (column.field().nullable()) {

@@ -60,7 +60,7 @@ final class WriterSchema {
     RemoteCollection selected = current.atSchema(id);
     while (selected.schemaId() < current.schemaId()) {
       RemoteCollection next = current.atSchema(selected.schemaId() + 1);
-      if (!onlyTakesMore(next.schema(), selected.schema())) {
+      if (!onlyTakesMore(next.schema(), selected.schema()) || selected.reusedName().isPresent()) {
         LOG.warn(
             "The job goes on writing {} in schema {}, with the columns {}. To use those of schema"
                 + " {}, change the table's columns or 'sink.schema-tag'",

@@ -1,6 +1,5 @@
 package io.vicinal.spark.connection;
 
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
@@ -79,11 +78,12 @@ public record PinnedCollection(
     if (isReadByName() || !hasOtherSchema(present)) {
       return Optional.empty();
     }
-    CollectionSchema pinned = present.atSchema(schemaId).schema();
+    RemoteCollection pinned = present.atSchema(schemaId);
     return IntStream.rangeClosed(schemaId + 1, present.schemaId())
         .mapToObj(id -> id == present.schemaId() ? present : present.atSchema(id))
-        .flatMap(later -> KeptColumns.firstChanged(pinned, later.schema()).stream())
-        .findFirst();
+        .flatMap(later -> KeptColumns.firstChanged(pinned.schema(), later.schema()).stream())
+        .findFirst()
+        .or(pinned::reusedName);
   }
 
   /** An endpoint that is read in the pinned schema, whatever changes before its task runs. */
