@@ -85,6 +85,11 @@ final class ForeignFields {
     return Stream.concat(path.stream(), Stream.of(name)).toList();
   }
 
+  /** Whether only other schemas have a column of that name. */
+  boolean hasColumn(String name) {
+    return foreign.containsKey(List.of(name));
+  }
+
   /** A schema for messages, with the foreign fields that it does not have as texts to embed. */
   CollectionSchema addedTo(CollectionSchema messages) {
     Set<List<String>> present = paths(messages).keySet();

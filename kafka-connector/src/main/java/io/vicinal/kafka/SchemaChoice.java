@@ -1,5 +1,6 @@
 package io.vicinal.kafka;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
 import io.vicinal.formats.UndecidedTombstone;
@@ -46,7 +47,7 @@ final class SchemaChoice<M> {
             || decoded
                 .filter(found -> candidate.applies().test(found.change().change()))
                 .isPresent()) {
-          return decoded.map(found -> new Choice(candidate.schema(), found));
+          return decoded.map(found -> withVersion(arrival, new Choice(candidate.schema(), found)));
         }
       } catch (VicinalException e) {
         if (e instanceof UndecidedTombstone || !Decoding.blamesMessage(e)) {
@@ -56,6 +57,41 @@ final class SchemaChoice<M> {
       }
     }
     throw Objects.requireNonNull(refusal);
+  }
+
+  /** A delete may have its version under a former name of the version column. */
+  private Choice withVersion(Arrival<M> arrival, Choice choice) {
+    CollectionSchema columns = choice.schema().columns();
+    if (columns.tombstoneRetention().isEmpty() || !lacksVersion(choice.decoded())) {
+      return choice;
+    }
+    for (Candidate<M> other : candidates) {
+      if (!other.schema().columns().versionField().equals(columns.versionField())) {
+        Optional<Decoding.Decoded> found =
+            attempt(other, arrival).filter(each -> !lacksVersion(each));
+        if (found.isPresent()) {
+          return new Choice(other.schema(), found.get());
+        }
+      }
+    }
+    return choice;
+  }
+
+  private static boolean lacksVersion(Decoding.Decoded decoded) {
+    return decoded.change().change() instanceof Mutation.Delete delete
+        && delete.version().isEmpty();
+  }
+
+  /** Empty also if the message does not fit the candidate. */
+  private Optional<Decoding.Decoded> attempt(Candidate<M> candidate, Arrival<M> arrival) {
+    try {
+      return candidate.decoding().decode(arrival);
+    } catch (VicinalException e) {
+      if (!Decoding.blamesMessage(e)) {
+        throw e;
+      }
+      return Optional.empty();
+    }
   }
 
   /** Decodes a message only for what it shows of its topic's keys. A bad one shows nothing. */

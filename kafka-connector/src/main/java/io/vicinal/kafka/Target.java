@@ -155,11 +155,19 @@ final class Target<M> implements AutoCloseable {
     Function<Arrival<M>, Optional<Mutation>> decoder = feed.decoder(messages, keys);
     Set<String> unread =
         leftOut.stream().filter(name -> !texts.isText(name)).collect(Collectors.toSet());
+    Optional<String> renamedText =
+        texts.unstored().stream()
+            .filter(name -> foreign.hasColumn(name) && !past.dropped().contains(name))
+            .findFirst();
     return new Decoding<>(
         schema,
         texts,
         arrival -> {
           Optional<Mutation> change = decoder.apply(arrival);
+          if (renamedText.isPresent()
+              && change.filter(each -> !(each instanceof Mutation.Delete)).isPresent()) {
+            throw renamedText(arrival, renamedText.get());
+          }
           Optional<String> field =
               change.flatMap(all -> foreign.firstIn(ForeignFields.without(all, leftOut), messages));
           if (field.isPresent()) {
@@ -168,6 +176,15 @@ final class Target<M> implements AutoCloseable {
           return change.map(all -> ForeignFields.without(all, unread));
         },
         maxBytes);
+  }
+
+  /** The record would be written without its text, and so lose its vector. */
+  private VicinalException renamedText(Arrival<M> arrival, String text) {
+    return new VicinalException(
+        ErrorCode.INVALID_RECORD,
+        ("%s: the text to embed, '%s', has another name in collection %s now. Give the embed option"
+                + " the column's present name, and set rename.%s to it")
+            .formatted(arrival.place(), text, destination.name(), text));
   }
 
   private VicinalException formerName(Arrival<M> arrival, String field) {

@@ -83,6 +83,11 @@ final class TextFields {
     return columns.containsValue(field);
   }
 
+  /** The texts that the collection has no column for. */
+  List<String> unstored() {
+    return List.copyOf(unstored);
+  }
+
   /** What messages are decoded for: with all texts, and with no need of the computed vectors. */
   CollectionSchema messageSchema() {
     List<VectorField> vectors =

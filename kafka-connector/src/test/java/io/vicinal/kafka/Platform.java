@@ -221,7 +221,7 @@ public final class Platform implements AutoCloseable {
     return admin;
   }
 
-  RemoteDatabase database() {
+  public RemoteDatabase database() {
     return database;
   }
 

@@ -3,11 +3,13 @@ package io.vicinal.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.Attribute;
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.TypeText;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.kafka.cli.RunningCommand;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -124,5 +126,29 @@ class SchemaChoiceTest {
       Books.eventually().until(reader::hasEnded);
       assertThat(reader.err()).contains("offset 0: field 'a'");
     }
+  }
+
+  @Test
+  void aDeleteKeepsItsVersionUnderTheFormerNameOfTheVersionColumn() {
+    CollectionSchema schema =
+        books
+            .collection()
+            .schema()
+            .withVersionField("pages")
+            .withTombstoneRetention(Duration.ofDays(1));
+    Books versioned = platform.books(books.name() + "-versioned", 1, schema);
+    platform
+        .database()
+        .updateSchema(versioned.name(), List.of(new SchemaChange.Rename("pages", "edition")));
+    versioned.publish(0, "k", "{\"embedding\": [1, 2], \"pages\": 5}");
+    versioned.publish(0, "k", "{\"pages\": 3, \"__deleted\": true}");
+
+    try (RunningCommand reader = RunningCommand.on(versioned, "--group=g")) {
+      Books.eventually().until(() -> reader.hasEnded() || versioned.stored("g", 0) == 2);
+      assertThat(reader.hasEnded() ? reader.err() : "").isEmpty();
+    }
+    assertThat(versioned.records().values())
+        .map(VectorRecord::attributes)
+        .containsExactly(Map.of("edition", 5));
   }
 }

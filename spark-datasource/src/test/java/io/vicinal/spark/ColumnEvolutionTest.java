@@ -306,7 +306,7 @@ final class ColumnEvolutionTest {
     session.sql("SELECT 1 AS id, array(1f) AS v, 2 AS n").write().format("vicinal").save(path);
     session.sql("CREATE TABLE unaltered_directory USING vicinal OPTIONS (path '" + path + "')");
     try {
-      for (String change : List.of("DROP COLUMN n", "ADD COLUMN x INT")) {
+      for (String change : List.of("DROP COLUMN n", "RENAME COLUMN n TO x")) {
         assertThatThrownBy(() -> session.sql("ALTER TABLE unaltered_directory " + change))
             .hasMessageContaining("write the directory again in mode overwrite");
       }

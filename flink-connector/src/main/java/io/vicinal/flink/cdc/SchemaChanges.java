@@ -20,6 +20,7 @@ import org.apache.flink.cdc.common.event.SchemaChangeEvent;
 import org.apache.flink.cdc.common.event.SchemaChangeEventType;
 import org.apache.flink.cdc.common.exceptions.SchemaEvolveException;
 import org.apache.flink.cdc.common.exceptions.UnsupportedSchemaChangeEventException;
+import org.apache.flink.cdc.common.pipeline.SchemaChangeBehavior;
 import org.apache.flink.cdc.common.sink.MetadataApplier;
 import org.apache.flink.table.api.ValidationException;
 import org.jspecify.annotations.Nullable;
@@ -32,14 +33,16 @@ import org.slf4j.LoggerFactory;
  * ChangeJournal} tells.
  *
  * @param accepted the kinds of changes that the pipeline does not leave out
+ * @param behavior the pipeline's {@code schema.change.behavior}
  */
-record SchemaChanges(Destination destination, Set<SchemaChangeEventType> accepted)
+record SchemaChanges(
+    Destination destination, SchemaChangeBehavior behavior, Set<SchemaChangeEventType> accepted)
     implements MetadataApplier {
   private static final Logger LOG = LoggerFactory.getLogger(SchemaChanges.class);
 
   @Override
   public MetadataApplier setAcceptedSchemaEvolutionTypes(Set<SchemaChangeEventType> types) {
-    return new SchemaChanges(destination, Set.copyOf(types));
+    return new SchemaChanges(destination, behavior, Set.copyOf(types));
   }
 
   @Override
@@ -60,6 +63,11 @@ record SchemaChanges(Destination destination, Set<SchemaChangeEventType> accepte
             "ALTER_TABLE_COMMENT");
     Set<SchemaChangeEventType> types = EnumSet.allOf(SchemaChangeEventType.class);
     types.removeIf(type -> !names.contains(type.name()));
+    if (behavior == SchemaChangeBehavior.TRY_EVOLVE) {
+      // Pipelines of the releases before 0.3.0 use it to keep such columns.
+      types.removeAll(
+          Set.of(SchemaChangeEventType.DROP_COLUMN, SchemaChangeEventType.RENAME_COLUMN));
+    }
     return types;
   }
 
@@ -97,7 +105,8 @@ record SchemaChanges(Destination destination, Set<SchemaChangeEventType> accepte
     try (PatientCalls calls = destination.calls(name, null)) {
       calls.callDatabase(database -> alter(database, name, change));
     } catch (VicinalException e) {
-      if (e.code() != ErrorCode.INVALID_ARGUMENT) {
+      boolean isDenied = e.code() == ErrorCode.FORBIDDEN && !(change instanceof AddColumnEvent);
+      if (e.code() != ErrorCode.INVALID_ARGUMENT && !isDenied) {
         throw e;
       }
       throw new ValidationException(e.getMessage(), e);

@@ -13,6 +13,7 @@ import org.apache.flink.cdc.common.event.DataChangeEvent;
 import org.apache.flink.cdc.common.event.Event;
 import org.apache.flink.cdc.common.event.SchemaChangeEventType;
 import org.apache.flink.cdc.common.function.HashFunctionProvider;
+import org.apache.flink.cdc.common.pipeline.SchemaChangeBehavior;
 import org.apache.flink.cdc.common.sink.DataSink;
 import org.apache.flink.cdc.common.sink.EventSinkProvider;
 import org.apache.flink.cdc.common.sink.FlinkSinkProvider;
@@ -20,7 +21,7 @@ import org.apache.flink.cdc.common.sink.MetadataApplier;
 import org.apache.flink.core.io.SimpleVersionedSerializer;
 
 /** What a pipeline is composed of: who writes its rows, and who follows its schemas. */
-record VicinalDataSink(Destination destination) implements DataSink {
+record VicinalDataSink(Destination destination, SchemaChangeBehavior behavior) implements DataSink {
   @Override
   public EventSinkProvider getEventSinkProvider() {
     return FlinkSinkProvider.of(new EventSink(destination));
@@ -28,7 +29,7 @@ record VicinalDataSink(Destination destination) implements DataSink {
 
   @Override
   public MetadataApplier getMetadataApplier() {
-    return new SchemaChanges(destination, Set.of(SchemaChangeEventType.values()));
+    return new SchemaChanges(destination, behavior, Set.of(SchemaChangeEventType.values()));
   }
 
   /**

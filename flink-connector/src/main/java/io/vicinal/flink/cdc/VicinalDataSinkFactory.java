@@ -44,7 +44,8 @@ public final class VicinalDataSinkFactory implements DataSinkFactory {
     return new VicinalDataSink(
         Destination.of(
             context.getFactoryConfiguration().toMap(),
-            chosen ? ZoneId.of(zone) : ZoneId.systemDefault()));
+            chosen ? ZoneId.of(zone) : ZoneId.systemDefault()),
+        context.getPipelineConfiguration().get(PipelineOptions.PIPELINE_SCHEMA_CHANGE_BEHAVIOR));
   }
 
   /** Flink CDC checks the keys. The values are read as those of a SQL table are. */

@@ -58,9 +58,12 @@ final class WriterSchema {
   /** A writer that starts gets added and nullable columns, up to the first other change. */
   private RemoteCollection resume(RemoteCollection current, int id) {
     RemoteCollection selected = current.atSchema(id);
+    if (takesOver(current, selected)) {
+      return current;
+    }
     while (selected.schemaId() < current.schemaId()) {
       RemoteCollection next = current.atSchema(selected.schemaId() + 1);
-      if (!onlyTakesMore(next.schema(), selected.schema()) || selected.reusedName().isPresent()) {
+      if (!takesOver(next, selected) || next.reusedName().isPresent()) {
         LOG.warn(
             "The job goes on writing {} in schema {}, with the columns {}. To use those of schema"
                 + " {}, change the table's columns or 'sink.schema-tag'",
@@ -73,6 +76,10 @@ final class WriterSchema {
       selected = next;
     }
     return selected;
+  }
+
+  private static boolean takesOver(RemoteCollection later, RemoteCollection earlier) {
+    return onlyTakesMore(later.schema(), earlier.schema()) && earlier.reusedName().isEmpty();
   }
 
   private static boolean onlyTakesMore(CollectionSchema next, CollectionSchema before) {

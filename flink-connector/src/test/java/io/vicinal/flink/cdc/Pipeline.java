@@ -36,6 +36,10 @@ final class Pipeline {
 
   /** The sink with these options, found as Flink CDC finds it. */
   static DataSink sink(Map<String, String> options) {
+    return sink(options, SchemaChangeBehavior.EVOLVE);
+  }
+
+  static DataSink sink(Map<String, String> options, SchemaChangeBehavior behavior) {
     DataSinkFactory factory =
         (DataSinkFactory)
             ServiceLoader.load(Factory.class).stream()
@@ -46,7 +50,9 @@ final class Pipeline {
     return factory.createDataSink(
         new FactoryHelper.DefaultContext(
             Configuration.fromMap(options),
-            Configuration.fromMap(Map.of("local-time-zone", "Europe/Berlin")),
+            Configuration.fromMap(
+                Map.of(
+                    "local-time-zone", "Europe/Berlin", "schema.change.behavior", behavior.name())),
             Pipeline.class.getClassLoader()));
   }
 

@@ -34,6 +34,7 @@ import org.apache.flink.cdc.common.event.DropColumnEvent;
 import org.apache.flink.cdc.common.event.DropTableEvent;
 import org.apache.flink.cdc.common.event.Event;
 import org.apache.flink.cdc.common.event.RenameColumnEvent;
+import org.apache.flink.cdc.common.event.SchemaChangeEvent;
 import org.apache.flink.cdc.common.event.SchemaChangeEventType;
 import org.apache.flink.cdc.common.event.TableId;
 import org.apache.flink.cdc.common.event.TruncateTableEvent;
@@ -201,7 +202,7 @@ final class PipelineTest {
     Event second = wide.after(swap).insert(2, EAST, "Dune", "en");
     Pipeline.run(
         sink(Map.of()),
-        SchemaChangeBehavior.TRY_EVOLVE,
+        SchemaChangeBehavior.EVOLVE,
         List.of(wide.create(), wide.insert(1, EAST, "Emma", "de"), swap, second));
     Pipeline.run(
         sink(Map.of()),
@@ -271,6 +272,25 @@ final class PipelineTest {
     List<Event> events = List.of(docs("twins").create(), other.create());
     assertThatThrownBy(() -> Pipeline.run(sink(Map.of()), SchemaChangeBehavior.EVOLVE, events))
         .hasStackTraceContaining("tables shop.twins and archive.twins would share");
+  }
+
+  @Test
+  void aPipelineThatOnlyTriesToEvolveKeepsDroppedAndRenamedColumns() {
+    Rows docs = docs("tried");
+    MetadataApplier applier =
+        Pipeline.sink(
+                Map.of("uri", node.uri(), "vector.embedding.dimension", "2"),
+                SchemaChangeBehavior.TRY_EVOLVE)
+            .getMetadataApplier();
+
+    for (SchemaChangeEvent change :
+        List.of(
+            new DropColumnEvent(docs.table(), List.of("title")),
+            new RenameColumnEvent(docs.table(), Map.of("title", "name")))) {
+      assertThatThrownBy(() -> applier.applySchemaChange(change))
+          .isInstanceOf(UnsupportedSchemaChangeEventException.class);
+      assertThat(applier.getSupportedSchemaEvolutionTypes()).doesNotContain(change.getType());
+    }
   }
 
   @Test

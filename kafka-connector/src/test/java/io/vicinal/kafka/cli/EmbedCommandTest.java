@@ -12,6 +12,7 @@ import io.vicinal.api.DenseVector;
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.Metric;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.embedding.SentenceEmbedder;
@@ -87,6 +88,22 @@ class EmbedCommandTest {
     books.publish(0, "d", json("{'title': '%s'}", STOCKS));
     assertSucceeds(books, options);
     assertThat(books.records()).containsOnlyKeys("a", "d");
+  }
+
+  @Test
+  void refusesAMessageWhoseTextHasTheNewNameOfTheEmbeddedColumn() {
+    Books books = Texts.books(platform, MEANING.asNullable());
+    platform
+        .database()
+        .updateSchema(books.name(), List.of(new SchemaChange.Rename("title", "name")));
+    books.publish(0, "old", json("{'title': '%s'}", MEAL));
+    books.publish(0, "new", json("{'name': '%s'}", MEAL));
+
+    try (var command = RunningCommand.on(books, "--embed=title=meaning", "--batch-rows=1")) {
+      Books.eventually().until(command::hasEnded);
+      assertThat(command.err()).contains("offset 1: the text to embed, 'title', has another name");
+    }
+    assertThat(books.records()).doesNotContainKey("new");
   }
 
   @Test

@@ -16,6 +16,7 @@ import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.columns.StoredTypes;
 import io.vicinal.spark.table.SchemaPlan;
 import io.vicinal.spark.table.SyncedFields;
+import io.vicinal.spark.table.WantedTable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -52,6 +53,9 @@ final class ColumnChanges {
   private SyncedColumns synced = new SyncedColumns(new SyncedFields(Map.of()), true, true);
   private SchemaPlan plan;
 
+  /** Whether all values are about to be replaced, in one commit. */
+  private boolean reloads;
+
   private ColumnChanges(CollectionSchema schema, SourceRows source) {
     this.source = source;
     this.sourceIds = new HashMap<>(source.table().fieldIds());
@@ -64,6 +68,14 @@ final class ColumnChanges {
     ColumnChanges changes = new ColumnChanges(target.collection().schema(), source);
     SyncedColumns.of(target, source.table()).ifPresent(changes::follow);
     return changes;
+  }
+
+  /** The plan before a reload. A column that was added again keeps its values until the commit. */
+  static SchemaPlan forReload(SyncTarget target, SourceRows source) {
+    ColumnChanges changes = new ColumnChanges(target.collection().schema(), source);
+    changes.reloads = true;
+    SyncedColumns.of(target, source.table()).ifPresent(changes::follow);
+    return changes.plan;
   }
 
   SchemaPlan plan() {
@@ -167,9 +179,17 @@ final class ColumnChanges {
     if (isAddedAgain && plan.result().findVectorField(name).isPresent()) {
       // As a new column it would have no index.
       obstacles.add("the vector column '" + name + "' was dropped and added again");
-    } else {
+    } else if (!(isAddedAgain && reloads && keepsType(name, siblings))) {
       attempt(List.of(new SchemaChange.Drop(path)));
     }
+  }
+
+  private boolean keepsType(String name, StructType columns) {
+    return List.of(columns.fieldNames()).contains(name)
+        && plan.result()
+            .findAttribute(name)
+            .filter(stored -> isSame(stored.type(), columns.apply(name).dataType()))
+            .isPresent();
   }
 
   /** By way of spare names, since two fields may have swapped theirs. */

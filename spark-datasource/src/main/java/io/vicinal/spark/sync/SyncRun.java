@@ -25,7 +25,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -43,6 +45,10 @@ import org.slf4j.LoggerFactory;
 public final class SyncRun {
   private static final Logger logger = LoggerFactory.getLogger(SyncRun.class);
 
+  /** Such a refusal has no code of its own. */
+  private static final Pattern OLDER_NODE =
+      Pattern.compile("the node is older than|change of columns needs format version");
+
   private final ConnectionSettings connection;
   private final String collection;
   private final SyncOptions options;
@@ -51,6 +57,10 @@ public final class SyncRun {
   private final LongAccumulator embedded =
       SparkSession.active().sparkContext().longAccumulator("embedded texts");
   private long skipped;
+
+  /** The drops, renames and widenings that come before the rows; a reload has others. */
+  private BiFunction<SyncTarget, SourceRows, SchemaPlan> planner =
+      (target, rows) -> ColumnChanges.of(target, rows).plan();
 
   private SyncRun(
       ConnectionSettings connection, String collection, SyncOptions options, SourceRows source) {
@@ -78,7 +88,7 @@ public final class SyncRun {
       String realName = target.map(found -> found.collection().name()).orElse(collection);
       SyncRun run =
           new SyncRun(connection, realName, options, SourceRows.of(table, target, options));
-      SyncOutcome outcome = target.isPresent() ? run.follow(target.get()) : run.create();
+      SyncOutcome outcome = target.isPresent() ? run.followOnAnyNode(target.get()) : run.create();
       if (!outcome.action().equals("none")) {
         CachedReads.refresh(connection, collection);
       }
@@ -122,6 +132,20 @@ public final class SyncRun {
     warnOfRounding(spec.schema());
     source.requireUniqueKeys();
     return loaded(null, loadBeside(spec, Optional.empty(), tasks(null)));
+  }
+
+  /** Nodes of 0.2.0 can only add columns, so other changes replace the collection there. */
+  private SyncOutcome followOnAnyNode(SyncTarget target) {
+    try {
+      return follow(target);
+    } catch (VicinalException e) {
+      String message = String.valueOf(e.getMessage());
+      if (e.code() != ErrorCode.INVALID_ARGUMENT || !OLDER_NODE.matcher(message).find()) {
+        throw e;
+      }
+      planner = (found, rows) -> SchemaPlan.of(found.collection().schema());
+      return replaceAll(target, "the columns cannot be changed: " + message);
+    }
   }
 
   private SyncOutcome follow(SyncTarget target) {
@@ -191,7 +215,7 @@ public final class SyncRun {
 
   /** The drops, renames and widenings of the source since the last sync. */
   private SchemaPlan followed(SyncTarget target) {
-    return ColumnChanges.of(target, source).plan();
+    return planner.apply(target, source);
   }
 
   private SyncOutcome update(SyncTarget target, long since) {
@@ -283,6 +307,7 @@ public final class SyncRun {
         collection,
         Printable.of(table.name()),
         Printable.of(reason));
+    planner = ColumnChanges::forReload;
     return replaceAll(target, reason);
   }
 

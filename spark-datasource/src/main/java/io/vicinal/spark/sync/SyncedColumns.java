@@ -3,6 +3,7 @@ package io.vicinal.spark.sync;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.core.segment.Keys;
 import io.vicinal.spark.columns.ColumnNames;
+import io.vicinal.spark.table.ColumnProperties;
 import io.vicinal.spark.table.SyncedFields;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ import java.util.stream.Collectors;
  * @param isComplete false if the hashes have one that fits no column of the source any more
  */
 record SyncedColumns(SyncedFields fields, boolean isComplete, boolean keepsPartitioning) {
-  private static final String HASHES = "sync.column-ids";
+  private static final String HASHES = ColumnProperties.SYNC_HASHES;
   private static final String PARTITIONING = "sync.partitioning";
 
   /** What a collection has of a source, unless it follows another or none. */

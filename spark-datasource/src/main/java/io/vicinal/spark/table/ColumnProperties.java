@@ -24,12 +24,19 @@ public final class ColumnProperties {
   /** The column that has those embeddings. */
   public static final String SYNC_VECTOR = "sync.embed-into";
 
+  /** What a sync of release 0.2.0 has kept of its source's columns, separated by commas. */
+  public static final String SYNC_HASHES = "sync.column-ids";
+
   private ColumnProperties() {}
 
   /** A schema that a change has made, with properties that fit it. */
   static CollectionSchema following(SchemaChange change, CollectionSchema schema) {
     Map<String, String> properties = new HashMap<>(schema.layout().properties());
     Optional<SyncedFields> synced = SyncedFields.in(properties);
+    if (change instanceof SchemaChange.Drop || change instanceof SchemaChange.Rename) {
+      // A hash that fits no column has the next sync reload.
+      properties.computeIfPresent(SYNC_HASHES, (key, hashes) -> hashes + ",0");
+    }
     if (change instanceof SchemaChange.Drop drop) {
       synced.ifPresent(fields -> fields.dropped(drop.path()).store(properties));
       if (drop.path().size() == 1) {

@@ -6,6 +6,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.TableLayout;
+import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.TombstoneRules;
 import java.util.ArrayList;
@@ -137,20 +138,24 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
     if (later.continues(this)) {
       return later;
     }
-    List<TableColumn> added = new ArrayList<>();
+    CollectionSchema added = schema;
     List<SchemaChange> models = new ArrayList<>();
     Map<List<String>, Integer> allIds = new HashMap<>(later.ids.byPath());
     allIds.putAll(ids.byPath());
     for (TableColumn column : later.schema.columns()) {
       if (later.ids.of(List.of(column.name())) > ids.last() && isFree(column.name())) {
-        added.add(column);
+        // Only a change refuses the parameters of an index that earlier releases took.
+        added =
+            column instanceof VectorField
+                ? added.withColumns(List.of(column))
+                : SchemaChange.applyAll(added, List.of(new SchemaChange.Add(column)));
         models.add(
             new SchemaChange.SetProperty(
                 EmbeddingModel.property(column.name()),
                 EmbeddingModel.nameIn(later.schema, column.name())));
       }
     }
-    CollectionSchema extended = SchemaChange.applyAll(schema.withColumns(added), models);
+    CollectionSchema extended = SchemaChange.applyAll(added, models);
     return new SchemaVersion(
         new SchemaRef(id(), later.id()),
         extended,
