@@ -14,6 +14,9 @@ public interface LeaderChannel {
   /** Whether whichever node leads knows a version of entries. */
   boolean knows(int version);
 
+  /** See {@link io.vicinal.cluster.peer.Peers#isInUse}. */
+  boolean uses(int version);
+
   /** Refuses something unless it {@link #knows} a version, and names the nodes to upgrade. */
   void requireKnown(int version, String what);
 

@@ -253,4 +253,9 @@ public final class LeaderClient implements LeaderChannel {
   public boolean knows(int version) {
     return peers.allKnow(version);
   }
+
+  @Override
+  public boolean uses(int version) {
+    return peers.isInUse(version);
+  }
 }

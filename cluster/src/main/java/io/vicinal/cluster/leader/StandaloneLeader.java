@@ -32,6 +32,11 @@ public record StandaloneLeader(Function<PeerRequest, CompletableFuture<Applied>>
   }
 
   @Override
+  public boolean uses(int version) {
+    return peers.isInUse(version);
+  }
+
+  @Override
   public void end(Supplier<VicinalException> error) {
     // No call waits for an election.
   }

@@ -33,6 +33,13 @@ public interface Peers {
   }
 
   /**
+   * As {@link #allKnow}, but false while a standalone node can still return to its former release.
+   */
+  default boolean isInUse(int version) {
+    return allKnow(version);
+  }
+
+  /**
    * Refuses something unless {@link #allKnow} holds.
    *
    * @throws VicinalException naming the nodes to upgrade

@@ -72,8 +72,13 @@ public record ShardWriter(
   }
 
   @Override
-  public boolean logsTimes() {
+  public boolean tellsLastWrite() {
     return leader.knows(EntryHeader.WITH_TIMES);
+  }
+
+  @Override
+  public boolean logsTimes() {
+    return leader.uses(EntryHeader.WITH_TIMES);
   }
 
   private OptionalLong now() {

@@ -73,7 +73,7 @@ public record ShardedReader(
 
   /** The last of all acknowledged writes; empty while some node logs no times. */
   public Optional<LastWrite> lastWrite() {
-    if (!shards.get(0).writer().logsTimes()) {
+    if (!shards.get(0).writer().tellsLastWrite()) {
       return Optional.empty();
     }
     ShardAccess.awaitLatest(shards);

@@ -82,7 +82,8 @@ public interface ShardAccess {
   CompletableFuture<CommitRange> askCommits(long atLeast);
 
   /**
-   * When its records last changed. Older releases cannot tell: see {@link WriteAccess#logsTimes}.
+   * When its records last changed. Older releases cannot tell: see {@link
+   * WriteAccess#tellsLastWrite}.
    */
   LastWrite lastWrite();
 

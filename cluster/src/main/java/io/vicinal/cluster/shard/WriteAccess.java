@@ -36,6 +36,9 @@ public interface WriteAccess {
   /** Whether every node logs the times and properties of commits. */
   boolean logsTimes();
 
+  /** Whether every node can tell when a shard last changed, with or without times in its log. */
+  boolean tellsLastWrite();
+
   /** Refuses a guard whose filter some node of the cluster cannot read. */
   void requireReadable(WriteGuard guard, CollectionSchema schema);
 

@@ -84,6 +84,11 @@ public final class GatedLogs extends ForwardingLogs {
     }
 
     @Override
+    public boolean isInUse(int version) {
+      return agreement.isInUse(version);
+    }
+
+    @Override
     public void requireAllKnow(int version, String what) {
       agreement.use(version);
       if (!allKnow(version)) {

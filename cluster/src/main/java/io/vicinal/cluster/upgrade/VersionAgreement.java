@@ -172,6 +172,11 @@ public final class VersionAgreement {
     }
   }
 
+  /** Whether a version may be used without ending a return to the former release. */
+  boolean isInUse(int version) {
+    return version <= file.agreed();
+  }
+
   private int agreed() {
     return members.get().isEmpty() ? file.supported() : file.agreed();
   }

@@ -20,6 +20,7 @@ import io.vicinal.cluster.raft.SimulatedReplicatedLogs;
 import io.vicinal.cluster.raft.entry.EntryHeader;
 import io.vicinal.core.io.FaultyDirectory;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -51,7 +52,12 @@ class SegmentVersionTest {
     disk.delete(MembersFile.FILE);
 
     try (ShardedDatabase database = open()) {
-      load(database, "a").merge(List.of(record(0)));
+      ShardedCollection first = load(database, "a");
+      assertThat(first.keepsCommitProperties()).isFalse();
+      assertThat(database.collection("a@2999-01-01T00:00:00Z").count(Optional.empty()))
+          .isEqualTo(COUNT);
+      first.merge(List.of(record(0)));
+      assertThat(first.keepsCommitProperties()).isTrue();
       load(database, "b");
     }
 
