@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * indexes them. More are staged as sealed segments: a commit holds up the other writes of a shard
  * while it indexes, and takes only {@link Staging#MAX_CHANGE_BYTES} that are no segments.
  *
- * <p>Staged parts keep a collection from being altered or split. So segments wait on the local disk
- * until all rows are read, and parts expire soon after their upload should have ended: an import
- * that is killed leaves nothing on the node, or not for long.
+ * <p>Staged parts keep a collection from being split. So segments wait on the local disk until all
+ * rows are read, and parts expire soon after their upload should have ended: an import that is
+ * killed leaves nothing on the node, or not for long.
  */
 final class AppendTransaction implements Destination {
   private static final int MOST_PLAIN_RECORDS = 20_000;

@@ -144,7 +144,8 @@ public final class TableImport {
 
   /**
    * Converts and writes the rows, and commits them. Segments are built for the shards and columns
-   * that a collection has, so the import begins anew if it is split or altered meanwhile.
+   * that a collection has, so the import begins anew if it is split meanwhile, or altered by nodes
+   * of 0.2.0.
    *
    * @param progress is called for each row
    * @param notes is told what is no error, and worth knowing

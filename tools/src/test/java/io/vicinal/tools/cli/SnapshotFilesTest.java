@@ -79,7 +79,7 @@ class SnapshotFilesTest {
   }
 
   @Test
-  void anImportOfSegmentsBeginsAnewIfItsCollectionIsSplitOrAltered() throws IOException {
+  void anImportOfSegmentsBeginsAnewAfterASplitAndGoesOnAfterAnAlteration() throws IOException {
     int rows = 20_001;
     VectorField field = new VectorField("v", 1, Metric.EUCLIDEAN, HnswParameters.of(4, 4, 8));
     CollectionSchema schema = new CollectionSchema(IdType.INT64, List.of(field), List.of());
@@ -128,7 +128,7 @@ class SnapshotFilesTest {
               database.addAttributes("moving", List.of(new Attribute("n", ScalarType.INT32)));
             });
 
-    assertThat(notes).filteredOn(note -> note.contains("begins anew")).hasSize(2);
+    assertThat(notes).filteredOn(note -> note.contains("begins anew")).hasSize(1);
     assertThat(records).isEqualTo(rows).isEqualTo(read.get());
     VectorCollection moved = database.collection("moving");
     assertThat(moved.spec().shards()).isEqualTo(2);
