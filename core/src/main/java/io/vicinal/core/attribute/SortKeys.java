@@ -34,7 +34,7 @@ public final class SortKeys {
   }
 
   /** Of a boolean in a document. */
-  public static byte[] of(boolean truth) {
+  public static byte[] ofBoolean(Boolean truth) {
     return new byte[] {BOOLEAN, (byte) (truth ? 1 : 0)};
   }
 

@@ -116,7 +116,7 @@ final class JsonValues implements FieldValues {
     if (literal instanceof String text) {
       return Optional.of(SortKeys.ofJsonText(text));
     } else if (literal instanceof Boolean truth) {
-      return Optional.of(SortKeys.of(truth));
+      return Optional.of(SortKeys.ofBoolean(truth));
     } else if (literal instanceof Long integer) {
       return Optional.of(SortKeys.ofJsonNumber(integer));
     }
@@ -130,7 +130,7 @@ final class JsonValues implements FieldValues {
     if (value.isTextual()) {
       return Optional.of(SortKeys.ofJsonText(value.textValue()));
     } else if (value.isBoolean()) {
-      return Optional.of(SortKeys.of(value.booleanValue()));
+      return Optional.of(SortKeys.ofBoolean(value.booleanValue()));
     } else if (isInt64(value)) {
       return Optional.of(SortKeys.ofJsonNumber(value.longValue()));
     }

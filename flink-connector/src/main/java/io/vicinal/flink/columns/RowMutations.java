@@ -110,8 +110,8 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
     }
     if (versionsDeletes && schema.tombstoneRetention().isEmpty()) {
       throw Misfits.of(
-          "sink.versioned-deletes, but the collection remembers no deletes; expected a version field"
-              + " and the property 'tombstone-retention'");
+          "sink.versioned-deletes, but the collection remembers no deletes; expected a version"
+              + " field and the property 'tombstone-retention'");
     }
     TableBinding columns = TableBinding.ofWritten(table, schema, mode);
     Optional<String> obstacle =

@@ -17,7 +17,8 @@ import java.util.UUID;
  * <pre>
  * part        = id:uuid(16)
  * batch       = part changes:int32 bytes:int64 firstMillis:int64
- * transaction = writer:utf previous:link checkpoint:int64 count:int32 batch{count} inProperty:boolean
+ * transaction = writer:utf previous:link checkpoint:int64 count:int32 batch{count}
+ *               inProperty:boolean
  * chain end   = writer:utf link
  * link        = number:int64 present:boolean [fingerprint:uuid(16)]
  * </pre>

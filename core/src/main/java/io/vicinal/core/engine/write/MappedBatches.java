@@ -48,8 +48,8 @@ public final class MappedBatches implements AutoCloseable {
             guard ->
                 new Conflict(
                     ErrorCode.CONDITION_FAILED,
-                    ("Cannot write by a filter of schema %d: schema %d has dropped or changed one of"
-                            + " its columns; ask the database for the collection again")
+                    ("Cannot write by a filter of schema %d: schema %d has dropped or changed"
+                            + " one of its columns; ask the database for the collection again")
                         .formatted(batch.schemaId(), target.id())));
   }
 
