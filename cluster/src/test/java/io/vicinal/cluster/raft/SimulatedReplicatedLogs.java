@@ -32,7 +32,7 @@ public final class SimulatedReplicatedLogs implements ReplicatedLogs {
     return create(MAX_ENTRY_BYTES);
   }
 
-  /** As above, with another limit for an entry. */
+  /** As above, with another limit for an entry of a shard. Metadata is never sent in slices. */
   public static SimulatedReplicatedLogs create(int maxEntryBytes) {
     return new SimulatedReplicatedLogs(new HashMap<>(), maxEntryBytes);
   }
@@ -59,10 +59,11 @@ public final class SimulatedReplicatedLogs implements ReplicatedLogs {
     String name = group.name();
     SimulatedReplicatedLog.Disk disk =
         disks.computeIfAbsent(group.id(), each -> new SimulatedReplicatedLog.Disk());
+    int limit = name.contains("metadata") ? MAX_ENTRY_BYTES : maxEntryBytes;
     SimulatedReplicatedLog log =
         full
-            ? SimulatedReplicatedLog.openOnAFullDisk(name, disk, machine, maxEntryBytes)
-            : SimulatedReplicatedLog.open(name, disk, machine, maxEntryBytes);
+            ? SimulatedReplicatedLog.openOnAFullDisk(name, disk, machine, limit)
+            : SimulatedReplicatedLog.open(name, disk, machine, limit);
     open.add(log);
     newest.put(group.id(), log);
     return log;
