@@ -363,7 +363,7 @@ public final class FaultyDirectory implements StorageDirectory {
               target.remaining() + " more bytes",
               (file.length() - position) + " bytes");
         }
-        target.put(file.bytes(), (int) position, target.remaining());
+        file.read((int) position, target);
       }
     }
 

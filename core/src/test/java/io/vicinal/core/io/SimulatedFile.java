@@ -1,16 +1,22 @@
 package io.vicinal.core.io;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /** The bytes of a file: as written, and as they would be found after a power failure. */
 final class SimulatedFile {
   private byte[] written;
-  private byte[] durable;
+  private int length;
+
+  /** Shares its array with {@link #written}, whose bytes up to the length never change. */
+  private ByteBuffer durable;
+
   private boolean forgetful;
 
-  private SimulatedFile(byte[] written, byte[] durable) {
-    this.written = written;
-    this.durable = durable;
+  private SimulatedFile(byte[] bytes) {
+    written = bytes;
+    length = bytes.length;
+    durable = ByteBuffer.wrap(bytes);
   }
 
   static SimulatedFile empty() {
@@ -18,31 +24,38 @@ final class SimulatedFile {
   }
 
   static SimulatedFile durable(byte[] bytes) {
-    byte[] copy = bytes.clone();
-    return new SimulatedFile(copy, copy);
+    return new SimulatedFile(bytes.clone());
   }
 
   byte[] bytes() {
-    return written.clone();
+    return Arrays.copyOf(written, length);
+  }
+
+  void read(int position, ByteBuffer target) {
+    target.put(written, position, target.remaining());
   }
 
   int length() {
-    return written.length;
+    return length;
   }
 
   void append(byte[] bytes) {
-    int end = written.length;
-    written = Arrays.copyOf(written, end + bytes.length);
-    System.arraycopy(bytes, 0, written, end, bytes.length);
+    int end = length + bytes.length;
+    if (end > written.length) {
+      written = Arrays.copyOf(written, Math.max(end, length + length / 4));
+    }
+    System.arraycopy(bytes, 0, written, length, bytes.length);
+    length = end;
   }
 
-  void truncate(long length) {
-    written = Arrays.copyOf(written, Math.toIntExact(length));
+  void truncate(long newLength) {
+    length = Math.toIntExact(newLength);
+    written = Arrays.copyOf(written, length);
   }
 
   void sync() {
     if (!forgetful) {
-      durable = written;
+      durable = ByteBuffer.wrap(written, 0, length);
     }
   }
 
@@ -52,6 +65,6 @@ final class SimulatedFile {
   }
 
   SimulatedFile survivor(Survival survival) {
-    return durable(survival.bytes(durable, written));
+    return durable(survival.bytes(Arrays.copyOf(durable.array(), durable.limit()), bytes()));
   }
 }
