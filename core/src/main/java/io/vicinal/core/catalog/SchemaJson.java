@@ -9,9 +9,7 @@ import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaRef;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Reads and writes the versions of a schema, beside the fields of {@link SpecJson}. {@code
@@ -54,7 +52,7 @@ public final class SchemaJson {
     json.put("schemaId", version.id()).put("origin", version.origin().name());
     SpecJson.write(version.schema(), json);
     ArrayNode ids = json.put("lastColumnId", version.ids().last()).putArray("columnIds");
-    ColumnIds.paths(version.schema()).forEach(path -> ids.add(version.ids().of(path)));
+    version.ids().toList(version.schema()).forEach(ids::add);
   }
 
   /**
@@ -64,17 +62,12 @@ public final class SchemaJson {
    */
   public static SchemaVersion readVersion(JsonNode json) {
     CollectionSchema schema = SpecJson.readSchema(json);
-    List<List<String>> paths = ColumnIds.paths(schema);
-    JsonNode numbers = json.path("columnIds");
-    if (numbers.size() != paths.size()) {
-      throw new IllegalArgumentException(numbers.size() + " ids for " + paths.size() + " columns");
-    }
-    Map<List<String>, Integer> ids = new HashMap<>();
-    paths.forEach(path -> ids.put(path, numbers.get(ids.size()).asInt()));
+    List<Integer> ids = new ArrayList<>();
+    json.path("columnIds").forEach(id -> ids.add(id.asInt()));
     return new SchemaVersion(
         SchemaRef.of(json.path("schemaId").asInt()),
         schema,
-        new ColumnIds(ids, json.path("lastColumnId").asInt()),
+        ColumnIds.fromList(schema, ids, json.path("lastColumnId").asInt()),
         SchemaVersion.Origin.valueOf(json.path("origin").asText()));
   }
 }

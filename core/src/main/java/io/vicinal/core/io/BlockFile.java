@@ -136,12 +136,14 @@ public final class BlockFile implements ReadableFile {
    * Verifies the bytes {@code from} to {@code to − 1} as they are now.
    *
    * @param seen the blocks to skip, to which these are added
+   * @param origin a position in the block that has the first bit of {@code seen}
    */
-  public void verify(long from, long to, BitSet seen) {
+  public void verify(long from, long to, BitSet seen, long origin) {
+    int first = (int) (origin / BLOCK_BYTES);
     for (int block = (int) (from / BLOCK_BYTES); (long) block * BLOCK_BYTES < to; block++) {
-      if (!seen.get(block)) {
+      if (!seen.get(block - first)) {
         load(block);
-        seen.set(block);
+        seen.set(block - first);
       }
     }
   }

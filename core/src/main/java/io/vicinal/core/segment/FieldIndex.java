@@ -140,7 +140,7 @@ final class FieldIndex implements Resident {
       files.names(field).stream()
           .map(inputs::file)
           .filter(BlockFile::isMapped)
-          .forEach(file -> file.verify(0, file.length(), new BitSet()));
+          .forEach(file -> file.verify(0, file.length(), new BitSet(), 0));
     }
   }
 

@@ -37,6 +37,9 @@ public final class KeyIndex {
 
   private static final FormatVersions VERSIONS = FormatVersions.only(1);
 
+  /** Then a search bisects, so that keys in clusters cost only so many reads more. */
+  private static final int MOST_INTERPOLATIONS = 8;
+
   private final int size;
   private final IntToLongFunction keys;
   private final IntUnaryOperator rows;
@@ -75,21 +78,37 @@ public final class KeyIndex {
     return size;
   }
 
-  /** The position of the first entry with that key, or -1. */
+  /**
+   * The position of the first entry with that key, or -1.
+   *
+   * <p>Hashes and counters are spread evenly, so interpolation finds them in a few reads.
+   */
   public int first(long key) {
-    if (size == 0 || key < key(0) || key > key(size - 1)) {
+    if (size == 0) {
       return -1;
     }
+    long lowKey = key(0);
+    long highKey = key(size - 1);
+    if (key <= lowKey || key > highKey) {
+      return key == lowKey ? 0 : -1;
+    }
     int low = 0;
-    for (int high = size - 1; low < high; ) {
-      int middle = (low + high) >>> 1;
-      if (key(middle) < key) {
-        low = middle + 1;
+    int high = size - 1;
+    // The key is above that at low, and not above that at high.
+    for (int reads = 0; high - low > 1; reads++) {
+      double share =
+          reads < MOST_INTERPOLATIONS ? ((double) key - lowKey) / ((double) highKey - lowKey) : 0.5;
+      int middle = low + Math.max(1, Math.min(high - low - 1, (int) (share * (high - low))));
+      long found = key(middle);
+      if (found < key) {
+        low = middle;
+        lowKey = found;
       } else {
         high = middle;
+        highKey = found;
       }
     }
-    return key(low) == key ? low : -1;
+    return highKey == key ? high : -1;
   }
 
   /** The position of the next entry with the same key, or -1. */

@@ -131,7 +131,7 @@ final class StoredBatch {
     if (partial != null) {
       verifyOnce(buffer, from, to);
     } else if (holds(buffer, from, to)) {
-      source.file().verify(position(buffer) + from, position(buffer) + to, seen);
+      source.file().verify(position(buffer) + from, position(buffer) + to, seen, block.getOffset());
     }
   }
 

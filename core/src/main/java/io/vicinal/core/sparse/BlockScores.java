@@ -23,6 +23,13 @@ final class BlockScores {
     touched[offset / Long.SIZE] |= 1L << offset;
   }
 
+  /** Adds the products of a weight with some values, which are the bits of floats. */
+  void addAll(byte[] offsets, int[] values, int count, double weight) {
+    for (int i = 0; i < count; i++) {
+      add(Byte.toUnsignedInt(offsets[i]), weight * Float.intBitsToFloat(values[i]));
+    }
+  }
+
   /** Hands the accepted rows that have a product over, and begins another block. */
   void handOver(int block, IntPredicate accept, NearestRows nearest) {
     for (int word = 0; word < touched.length; word++) {

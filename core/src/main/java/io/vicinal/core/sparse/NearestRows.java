@@ -19,6 +19,9 @@ final class NearestRows {
   private int size;
   private long scoredRows;
 
+  /** The distance of the k-th row, once there are so many. */
+  private float bound = Float.POSITIVE_INFINITY;
+
   NearestRows(int k, RowOrder ties) {
     this.k = k;
     this.ties = ties;
@@ -39,13 +42,18 @@ final class NearestRows {
 
   /** Whether a row at that distance cannot be among the nearest. */
   boolean isTooFar(float distance) {
-    return size == k && distance > distance(heap[0]);
+    return distance > bound;
   }
 
   /** Takes a row, whose score is its inner product with the query. */
   void offer(int row, double score) {
     scoredRows++;
-    long entry = entry(row, score);
+    if (!isTooFar((float) -score)) {
+      add(entry(row, score));
+    }
+  }
+
+  private void add(long entry) {
     if (size < k) {
       if (size == heap.length) {
         heap = Arrays.copyOf(heap, (int) Math.min(k, 2L * size));
@@ -53,6 +61,9 @@ final class NearestRows {
       rise(size++, entry);
     } else if (isAfter(heap[0], entry)) {
       sink(entry);
+    }
+    if (size == k) {
+      bound = distance(heap[0]);
     }
   }
 

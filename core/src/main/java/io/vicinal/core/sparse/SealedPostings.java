@@ -67,10 +67,7 @@ public final class SealedPostings implements SparseIndex {
           int from = list.firstPostings()[place];
           int to = list.firstPostings()[place + 1];
           postings.read(from, to, offsets, values);
-          for (int i = 0; i < to - from; i++) {
-            scores.add(
-                Byte.toUnsignedInt(offsets[i]), list.weight() * Float.intBitsToFloat(values[i]));
-          }
+          scores.addAll(offsets, values, to - from, list.weight());
         }
       }
       scores.handOver(block, accept, nearest);

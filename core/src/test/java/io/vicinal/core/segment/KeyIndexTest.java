@@ -12,9 +12,12 @@ import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.FileHeader;
 import io.vicinal.core.io.FileKind;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class KeyIndexTest {
@@ -51,6 +54,27 @@ class KeyIndexTest {
       }
       assertThat(rows(index, Long.MIN_VALUE)).containsExactly(0);
       assertThat(rows(index, Long.MAX_VALUE)).containsExactly(1);
+    }
+  }
+
+  @Test
+  void findsWhatABinarySearchFindsHoweverKeysAreSpread() {
+    SplittableRandom random = new SplittableRandom(SEED);
+    List<IntToLongFunction> spreads =
+        List.of(
+            i -> i,
+            i -> random.nextLong(),
+            i -> random.nextLong() >> random.nextInt(Long.SIZE),
+            i -> Long.MAX_VALUE - 3L * i);
+    for (IntToLongFunction spread : spreads) {
+      long[] keys = IntStream.range(0, 2000).mapToLong(spread).distinct().sorted().toArray();
+      KeyIndex index = KeyIndex.of(keys, new int[keys.length]);
+      for (long key : keys) {
+        for (long wanted : new long[] {key - 1, key, key + 1}) {
+          assertThat(index.first(wanted))
+              .isEqualTo(Math.max(-1, Arrays.binarySearch(keys, wanted)));
+        }
+      }
     }
   }
 
