@@ -292,18 +292,19 @@ class DeletesTest {
   }
 
   @Test
-  void aTombstoneWithoutAKeyThatFollowsNoDeleteIsRefusedOrLogged() {
+  void aTombstoneWithoutAKeyThatFollowsNoDeleteIsLoggedAlsoAfterARestart() {
     MessageDecoder decoder = bySku("id-field=sku", "delete-field=gone");
     try (CapturedLog log = new CapturedLog()) {
       decoder.read(keyless(1, "{'sku': 'k1', 'gone': true}"));
       assertThat(decoder.read(keyless(2, null))).isEmpty();
       decoder.read(keyless(3, "{'sku': 'k1', 'v': [1, 2], 'gone': false}"));
-      assertThatThrownBy(() -> decoder.read(keyless(4, null)))
-          .hasMessageContaining("offset 4: a tombstone without a key");
       assertThat(log.lines()).isEmpty();
 
+      assertThat(decoder.read(keyless(4, null))).isEmpty();
+      assertThat(log.lines()).singleElement().asString().contains("WARN", "offset 4", "1 so far");
+
       assertThat(decoder.read(keyless(2, null))).as("as after a restart").isEmpty();
-      assertThat(log.lines()).singleElement().asString().contains("WARN", "offset 2", "1 so far");
+      assertThat(log.lines()).last().asString().contains("WARN", "offset 2", "2 so far");
     }
   }
 

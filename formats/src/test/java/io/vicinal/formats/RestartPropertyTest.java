@@ -63,7 +63,6 @@ class RestartPropertyTest {
                 Docs.json(url, null), Docs.json("b", null), Docs.message(Docs.utf8(url), row))));
   }
 
-  /** All messages have one offset, so none is the neighbour of {@link KeylessTombstones}. */
   @ParameterizedTest
   @MethodSource("topics")
   void aRestartBeforeEachMessageChangesNothing(Map<String, String> options, List<Message> kinds) {
