@@ -18,8 +18,8 @@ import {
   table,
 } from "../ui/widgets.js";
 
-/** Kafka readers store facts about topics and keys under such names; they write no records. */
-const BOOKKEEPING = /^kafka-keys:|^kafka:.*\/(id|new)$/;
+/** Connectors store facts about topics and keys under such names; they write no records. */
+const BOOKKEEPING = /^vicinal:facts$|^kafka-keys:|^kafka:.*\/(id|new)$/;
 /** Clients take turns with such names for single commits, so jobs are listed before them. */
 const SHARED = /-shared-\d+$/;
 

@@ -1,12 +1,11 @@
 package io.vicinal.flink;
 
 import io.vicinal.api.ErrorCode;
-import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.StoredFact;
 import io.vicinal.flink.connection.PatientCalls;
 import io.vicinal.formats.KeyEvidence;
-import java.util.List;
 import java.util.function.Function;
 
 /**
@@ -16,7 +15,7 @@ import java.util.function.Function;
  * the collection before its first checkpoint, and state without that mark is the first release's.
  */
 final class SubtaskKeys implements AutoCloseable {
-  private static final TransactionId NEW_JOB = new TransactionId("kafka-keys:new-flink-job", 1);
+  private static final StoredFact NEW_JOB = new StoredFact("kafka-keys:new-flink-job");
 
   private final PatientCalls calls;
   private final boolean restored;
@@ -36,16 +35,14 @@ final class SubtaskKeys implements AutoCloseable {
 
   void beforeCheckpoint() throws InterruptedException {
     if (!restored && !marked && evidence.decidesTombstones()) {
-      calls.run(collection -> collection.commit(NEW_JOB, List.of()));
+      calls.run(collection -> NEW_JOB.raise(collection, 1));
       marked = true;
     }
   }
 
   private boolean isUpgraded() {
     // Only jobs that decide tombstones leave the mark.
-    return restored
-        && evidence.decidesTombstones()
-        && ask(collection -> collection.lastCommitted(NEW_JOB.writer())) == 0;
+    return restored && evidence.decidesTombstones() && ask(NEW_JOB::count) == 0;
   }
 
   /** Any failure makes the caller wait and try again: no element is to blame. */

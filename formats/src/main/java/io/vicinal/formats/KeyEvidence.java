@@ -9,8 +9,11 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.FieldReference;
 import io.vicinal.api.filter.Filter;
+import io.vicinal.api.internal.StoredFact;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * By it, a decoder knows whether a tombstone's key is an id, and how earlier keys were spelled. For
  * one thread at a time.
  *
- * <p>The collection keeps a count of each fact, in {@link StoredFacts}: it only grows, and belongs
- * to snapshots and backups. It is durable before the message that showed it is written.
+ * <p>The collection keeps a count of each fact, as a {@link StoredFact}. It is durable before the
+ * message that showed it is written.
  */
 public final class KeyEvidence {
 
@@ -109,8 +112,7 @@ public final class KeyEvidence {
 
   /** The same as of now. */
   long count(String fact) {
-    long stored =
-        calls == null ? 0 : call(calls, collection -> StoredFacts.count(collection, fact));
+    long stored = calls == null ? 0 : call(calls, collection -> stored(fact).count(collection));
     return stores ? stored : Math.max(stored, counts.getOrDefault(fact, 0L));
   }
 
@@ -120,9 +122,14 @@ public final class KeyEvidence {
     boolean raised =
         (calls == null || !stores)
             ? count(fact) < count
-            : call(calls, collection -> StoredFacts.raise(collection, fact, count));
+            : call(calls, collection -> stored(fact).raise(collection, count));
     counts.merge(fact, count, Math::max);
     return raised;
+  }
+
+  static StoredFact stored(String fact) {
+    return new StoredFact(
+        "kafka-keys:" + UUID.nameUUIDFromBytes(fact.getBytes(StandardCharsets.UTF_8)));
   }
 
   /** Makes the count of a fact at least 1. */

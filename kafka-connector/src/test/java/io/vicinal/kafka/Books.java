@@ -133,7 +133,9 @@ public record Books(Platform platform, String name) {
         });
     collection().commit(new TransactionId(writer(group, partition), rows.size()), rows);
     try (Brokers brokers = Brokers.open(platform.client())) {
-      collection().commit(Continuity.of(brokers, group, partition(0)).fingerprint(), List.of());
+      long fingerprint = Continuity.of(brokers, group, partition(0)).fingerprint();
+      String writer = WriterIds.ofTopic(group, partition(0).topic());
+      collection().commit(new TransactionId(writer, fingerprint), List.of());
     }
   }
 

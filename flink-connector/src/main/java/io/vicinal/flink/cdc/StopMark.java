@@ -2,13 +2,12 @@ package io.vicinal.flink.cdc;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
-import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.StoredFact;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.flink.connection.CollectionWatch;
 import io.vicinal.flink.connection.PatientCalls;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.UUID;
 import org.apache.flink.cdc.common.event.TableId;
 import org.apache.flink.runtime.execution.SuppressRestartsException;
@@ -17,7 +16,7 @@ import org.apache.flink.runtime.execution.SuppressRestartsException;
  * Records in a collection that a {@link RowCheck} has stopped its pipeline, so that no earlier
  * checkpoint is resumed. Managed platforms and operators do that whatever Flink's restart strategy.
  *
- * <p>The mark is a writer whose number is odd. Numbers only grow, so clearing it makes it even.
+ * <p>A {@link StoredFact} counts stops and reloads in turn, so it is odd while the pipeline stands.
  */
 record StopMark(Destination destination, TableId table) {
   /** Leaves the mark. A failure to do so is added to the refusal, which matters more. */
@@ -39,7 +38,7 @@ record StopMark(Destination destination, TableId table) {
   /** Stops a pipeline that resumes, if the collection has the mark. */
   void requireClear() throws InterruptedException {
     try (PatientCalls calls = calls()) {
-      if (calls.call(collection -> collection.lastCommitted(writer())) % 2 == 1) {
+      if (calls.call(fact()::count) % 2 == 1) {
         String message =
             ("Cannot resume table %s: its pipeline has stopped at a row of another schema, and"
                     + " replayed rows could be read into the wrong columns. %s")
@@ -51,16 +50,17 @@ record StopMark(Destination destination, TableId table) {
   }
 
   private void advanceTo(int parity, RemoteCollection collection) {
-    long number = collection.lastCommitted(writer());
+    long number = fact().count(collection);
     if (number % 2 != parity) {
-      collection.commit(new TransactionId(writer(), number + 1), List.of());
+      fact().raise(collection, number + 1);
     }
   }
 
-  /** A digest, since a table's name may have characters that a writer's cannot. */
-  private String writer() {
-    return "flink-cdc:stopped/"
-        + UUID.nameUUIDFromBytes(table.identifier().getBytes(StandardCharsets.UTF_8));
+  /** A digest, since a table's name may have characters that a fact's cannot. */
+  private StoredFact fact() {
+    return new StoredFact(
+        "flink-cdc:stopped/"
+            + UUID.nameUUIDFromBytes(table.identifier().getBytes(StandardCharsets.UTF_8)));
   }
 
   private PatientCalls calls() {

@@ -12,7 +12,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Tests both forms of the facts, and that the new one takes a single writer. */
-class StoredFactsTest {
+class StoredFactTest {
   private final VectorCollection collection =
       new ExactDatabase().createCollection(CollectionSpec.of("c", Docs.SCHEMA));
 
@@ -24,23 +24,23 @@ class StoredFactsTest {
   void readsAndRaisesWhatRelease020Stored() {
     collection.commit(new TransactionId(writerOf020("strays"), 3), List.of());
 
-    assertThat(StoredFacts.count(collection, "strays")).isEqualTo(3);
-    assertThat(StoredFacts.raise(collection, "strays", 3)).isFalse();
-    assertThat(StoredFacts.raise(collection, "strays", 4)).isTrue();
-    assertThat(StoredFacts.count(collection, "strays")).isEqualTo(4);
+    assertThat(KeyEvidence.stored("strays").count(collection)).isEqualTo(3);
+    assertThat(KeyEvidence.stored("strays").raise(collection, 3)).isFalse();
+    assertThat(KeyEvidence.stored("strays").raise(collection, 4)).isTrue();
+    assertThat(KeyEvidence.stored("strays").count(collection)).isEqualTo(4);
     assertThat(collection.lastCommitted(writerOf020("strays"))).isEqualTo(3);
   }
 
   @Test
   void takesWritersOfTheirOwnOnlyForFactsThatFindNoRoom() {
     for (int fact = 0; fact < 450; fact++) {
-      StoredFacts.raise(collection, "fact " + fact, 1);
+      KeyEvidence.stored("fact " + fact).raise(collection, 1);
     }
 
     for (int fact = 0; fact < 450; fact++) {
-      assertThat(StoredFacts.count(collection, "fact " + fact)).isEqualTo(1);
+      assertThat(KeyEvidence.stored("fact " + fact).count(collection)).isEqualTo(1);
       assertThat(collection.lastCommitted(writerOf020("fact " + fact)))
-          .isEqualTo(fact < 442 ? 0 : 1);
+          .isEqualTo(fact < 341 ? 0 : 1);
     }
   }
 }
