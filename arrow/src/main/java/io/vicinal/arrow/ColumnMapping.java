@@ -4,12 +4,12 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.internal.schema.ColumnIds;
 import io.vicinal.api.internal.schema.SchemaMapping;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.complex.FixedSizeListVector;
@@ -141,7 +141,7 @@ public record ColumnMapping(
       List<String> parent,
       AttributeType.Struct before,
       SchemaMapping mapping) {
-    List<String> path = Stream.concat(parent.stream(), Stream.of(wanted.name())).toList();
+    List<String> path = ColumnIds.child(parent, wanted.name());
     Field field = ArrowSchemas.column(wanted.name(), wanted.type());
     return mapping
         .sourceName(path)

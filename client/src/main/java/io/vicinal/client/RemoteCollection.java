@@ -37,6 +37,7 @@ import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterText;
 import io.vicinal.api.internal.Counting;
 import io.vicinal.api.internal.ForwardingPage;
+import io.vicinal.api.internal.schema.ColumnIds;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.client.RemoteErrors.Effect;
@@ -89,7 +90,11 @@ import io.vicinal.protocol.transaction.WriterReference;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -135,12 +140,14 @@ public final class RemoteCollection implements VectorCollection {
       CollectionSpec spec,
       List<FederationMember> members,
       Optional<SchemaKey> key,
+      List<Integer> columnIds,
       boolean isReadIn) {
     static Definition of(CollectionDefinition document, boolean isReadIn) {
       return new Definition(
           document.collection().toSpec(),
           FederationMemberDocument.toMembers(document.members()),
           document.schemaKey(),
+          Objects.requireNonNullElse(document.columnIds(), List.of()),
           isReadIn);
     }
   }
@@ -224,29 +231,35 @@ public final class RemoteCollection implements VectorCollection {
   }
 
   /**
-   * Asks for a column of this handle whose name, or that of one of its fields, is another's by now.
-   * Two definitions do not show that, since they have no ids.
+   * The ids of this handle's columns and of their fields, by path. No node is asked. A column keeps
+   * its id when it is renamed, and a collection gives no id twice.
+   *
+   * @return in the order of storage; empty where there is no {@link #knownUuid}
    */
-  public Optional<String> reusedName() {
-    List<String> columns = schema().layout().order();
-    return isAnyReused(columns)
-        ? columns.stream().filter(each -> isAnyReused(List.of(each))).findFirst()
-        : Optional.empty();
+  public Map<List<String>, Integer> columnIds() {
+    Map<List<String>, Integer> ids = new LinkedHashMap<>();
+    if (!definition.columnIds().isEmpty()) {
+      ColumnIds.paths(schema())
+          .forEach(path -> ids.put(path, definition.columnIds().get(ids.size())));
+    }
+    return Collections.unmodifiableMap(ids);
   }
 
-  private boolean isAnyReused(List<String> columns) {
-    try {
-      definition
-          .key()
-          .ifPresent(
-              key -> definition(connection.byNamesOf(ReadColumns.of(key, schema(), columns))));
-      return false;
-    } catch (VicinalException e) {
-      if (e.code() != ErrorCode.UNKNOWN_FIELD) {
-        throw e;
-      }
-      return true;
-    }
+  /** Asks for a handle of the collection that has this name now, in its present schema. */
+  public RemoteCollection reopen() {
+    return new RemoteCollection(
+        connection, name, Definition.of(definition(connection), false), read);
+  }
+
+  /**
+   * A column of this handle whose name, or that of one of its fields, is another's in a later one.
+   */
+  public Optional<String> nameReusedIn(RemoteCollection later) {
+    Map<List<String>, Integer> laterIds = later.columnIds();
+    return columnIds().entrySet().stream()
+        .filter(own -> !laterIds.getOrDefault(own.getKey(), own.getValue()).equals(own.getValue()))
+        .map(own -> own.getKey().get(0))
+        .findFirst();
   }
 
   /**
@@ -557,7 +570,7 @@ public final class RemoteCollection implements VectorCollection {
    * it had when this object was made.
    */
   public CollectionSchema currentSchema() {
-    return definition(connection).collection().toSpec().schema();
+    return reopen().schema();
   }
 
   /** Transactions in two phases, and bulk commits of segments. */

@@ -37,6 +37,7 @@ import io.vicinal.api.internal.LastWrite;
 import io.vicinal.api.internal.MergedPage;
 import io.vicinal.api.internal.PresentAddress;
 import io.vicinal.api.internal.QueryEmbedder;
+import io.vicinal.api.internal.schema.ColumnIds;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.WriteBatches;
@@ -183,6 +184,12 @@ public final class ShardedCollection implements VectorCollection {
       SchemaHistory schemas = first.newest().schemas();
       schemas.version(schemaId).requireNamesOf(schemas.version(earlierId), isRead);
     }
+  }
+
+  /** The ids of this handle's columns, as {@link ColumnIds#toList} has them. */
+  public List<Integer> columnIds() {
+    SchemaVersion version = first.newest().version(snapshot, schemaId);
+    return version.ids().toList(version.schema());
   }
 
   /** The UUID that the collection was created or restored with. Splits keep it. */

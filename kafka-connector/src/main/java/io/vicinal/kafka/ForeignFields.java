@@ -8,13 +8,13 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.internal.schema.ColumnIds;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,12 +77,10 @@ final class ForeignFields {
     } else if (type instanceof AttributeType.Map map) {
       collect(path, map.value(), paths);
     } else if (type instanceof AttributeType.Struct struct) {
-      struct.fields().forEach(field -> collect(child(path, field.name()), field.type(), paths));
+      struct
+          .fields()
+          .forEach(field -> collect(ColumnIds.child(path, field.name()), field.type(), paths));
     }
-  }
-
-  private static List<String> child(List<String> path, String name) {
-    return Stream.concat(path.stream(), Stream.of(name)).toList();
   }
 
   /** Whether only other schemas have a column of that name. */

@@ -57,7 +57,7 @@ final class PastSchemas {
       left.removeAll(gone);
       if (left.equals(next.attributes())
           && before.key().equals(next.key())
-          && earlier.in(current).reusedName().isEmpty()) {
+          && earlier.in(current).nameReusedIn(current).isEmpty()) {
         gone.forEach(attribute -> dropped.add(attribute.name()));
       }
     }

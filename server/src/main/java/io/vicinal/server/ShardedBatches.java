@@ -74,6 +74,11 @@ final class ShardedBatches implements BatchDatabase {
     }
 
     @Override
+    public List<Integer> columnIds() {
+      return sharded.columnIds();
+    }
+
+    @Override
     public BatchCollection atSchema(int id) {
       return new Batches(sharded.atSchema(id), cluster);
     }

@@ -128,9 +128,10 @@ class SchemaEvolutionTest {
 
     assertRefused(ErrorCode.UNKNOWN_FIELD, () -> attributes(old), "'a'", "another column");
     assertThat(old.get(ONE, Projection.of("n"))).hasSize(1);
-    assertThat(old.reusedName()).contains("a");
-    RemoteCollection swapped = database.collection("reused");
-    assertThat(swapped.reusedName()).isEmpty();
+    RemoteCollection swapped = old.reopen();
+    assertThat(old.nameReusedIn(swapped)).contains("a");
+    assertThat(swapped.columnIds()).containsEntry(List.of("b"), old.columnIds().get(List.of("a")));
+    assertThat(swapped.nameReusedIn(swapped)).isEmpty();
 
     RemoteCollection alike =
         database.updateSchema(
@@ -139,7 +140,7 @@ class SchemaEvolutionTest {
                 new SchemaChange.Drop("n"),
                 new SchemaChange.Add(new Attribute("n", ScalarType.INT32))));
     assertThat(alike.schema()).isEqualTo(swapped.schema());
-    assertThat(swapped.reusedName()).contains("n");
+    assertThat(swapped.nameReusedIn(alike)).contains("n");
   }
 
   @Test

@@ -16,12 +16,14 @@ import org.jspecify.annotations.Nullable;
  * @param members of a federation; absent otherwise
  * @param uuid of the collection; absent for a federation, and unless the client has asked for it
  * @param schemaId the number of the schema within that collection; absent unless asked for
+ * @param columnIds those of its columns and their fields, in the catalog's order; as the uuid
  */
 public record CollectionDefinition(
     CollectionDocument collection,
     @Nullable List<FederationMemberDocument> members,
     @Nullable UUID uuid,
-    @Nullable Integer schemaId) {
+    @Nullable Integer schemaId,
+    @Nullable List<Integer> columnIds) {
   /** Refuses a document without a collection. */
   public CollectionDefinition {
     collection = Required.present(collection, "collection");
@@ -33,17 +35,23 @@ public record CollectionDefinition(
         CollectionDocument.of(collection.spec()),
         FederationMemberDocument.allOf(collection),
         null,
+        null,
         null);
   }
 
   /** This definition with the number of its schema. */
   public CollectionDefinition withSchemaId(int id) {
-    return new CollectionDefinition(collection, members, uuid, id);
+    return new CollectionDefinition(collection, members, uuid, id, columnIds);
+  }
+
+  /** This definition with the ids of its columns. */
+  public CollectionDefinition withColumnIds(List<Integer> ids) {
+    return new CollectionDefinition(collection, members, uuid, schemaId, ids);
   }
 
   /** This definition with the identity of its schema. */
   public CollectionDefinition with(SchemaKey key) {
-    return new CollectionDefinition(collection, members, key.uuid(), key.id());
+    return new CollectionDefinition(collection, members, key.uuid(), key.id(), columnIds);
   }
 
   /** The identity of its schema, if the node has told it. */

@@ -16,13 +16,15 @@ import org.jspecify.annotations.Nullable;
  * @param members of a federation; absent otherwise
  * @param uuid of the collection; absent for a federation, and unless the client has asked for it
  * @param schemaId the number of the schema within that collection; absent unless asked for
+ * @param columnIds those of its columns and their fields, in the catalog's order; as the uuid
  */
 public record CollectionDescription(
     CollectionDocument collection,
     CollectionStatistics statistics,
     @Nullable List<FederationMemberDocument> members,
     @Nullable UUID uuid,
-    @Nullable Integer schemaId) {
+    @Nullable Integer schemaId,
+    @Nullable List<Integer> columnIds) {
   /** Refuses a document that lacks one of the two. */
   public CollectionDescription {
     collection = Required.present(collection, "collection");
@@ -31,7 +33,7 @@ public record CollectionDescription(
 
   /** Of a collection that is no federation. */
   public CollectionDescription(CollectionDocument collection, CollectionStatistics statistics) {
-    this(collection, statistics, null, null, null);
+    this(collection, statistics, null, null, null, null);
   }
 
   /** The description of a collection, which is asked for its counts. */
@@ -41,21 +43,28 @@ public record CollectionDescription(
         collection.statistics(),
         FederationMemberDocument.allOf(collection),
         null,
+        null,
         null);
   }
 
   /** This description with the number of its schema. */
   public CollectionDescription withSchemaId(int id) {
-    return new CollectionDescription(collection, statistics, members, uuid, id);
+    return new CollectionDescription(collection, statistics, members, uuid, id, columnIds);
+  }
+
+  /** This description with the ids of its columns. */
+  public CollectionDescription withColumnIds(List<Integer> ids) {
+    return new CollectionDescription(collection, statistics, members, uuid, schemaId, ids);
   }
 
   /** This description with the identity of its schema. */
   public CollectionDescription with(SchemaKey key) {
-    return new CollectionDescription(collection, statistics, members, key.uuid(), key.id());
+    return new CollectionDescription(
+        collection, statistics, members, key.uuid(), key.id(), columnIds);
   }
 
   /** All of it but the counts. */
   public CollectionDefinition definition() {
-    return new CollectionDefinition(collection, members, uuid, schemaId);
+    return new CollectionDefinition(collection, members, uuid, schemaId, columnIds);
   }
 }

@@ -39,6 +39,11 @@ record GuardedBatches(BatchCollection inner, Caller caller) implements BatchColl
   }
 
   @Override
+  public List<Integer> columnIds() {
+    return inner.columnIds();
+  }
+
+  @Override
   public BatchCollection atSchema(int id) {
     return new GuardedBatches(inner.atSchema(id), caller);
   }

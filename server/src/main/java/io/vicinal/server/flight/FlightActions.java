@@ -31,7 +31,6 @@ import io.vicinal.protocol.collection.CompactionDocument;
 import io.vicinal.protocol.collection.FederationDocument;
 import io.vicinal.protocol.collection.NewAttributes;
 import io.vicinal.protocol.collection.NewName;
-import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.protocol.collection.SchemaUpdate;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.records.DeleteDocument;
@@ -54,8 +53,6 @@ import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
 import io.vicinal.server.flight.search.SearchAction;
 import java.util.List;
-import java.util.Optional;
-import java.util.UUID;
 import java.util.function.BiFunction;
 import org.apache.arrow.flight.ActionType;
 import org.apache.arrow.memory.BufferAllocator;
@@ -235,22 +232,31 @@ final class FlightActions {
   /** Of a collection that this call has made or altered. */
   private CollectionDescription describe(VectorCollection made) {
     CollectionDescription description = CollectionDescription.of(made);
-    Optional<UUID> uuid =
-        tellsSchemaIds ? batches.collection(made.name()).uuid() : Optional.empty();
-    return uuid.map(each -> description.with(new SchemaKey(each, made.schemaId())))
-        .orElse(description);
+    return tellsSchemaIds
+        ? identify(description, batches.collection(made.name()).atSchema(made.schemaId()))
+        : description;
   }
 
   private CollectionDescription describe(BatchCollection found) {
     CollectionDescription description = CollectionDescription.of(found.collection());
-    return tellsSchemaIds
-        ? found.schemaKey().map(description::with).orElse(description)
-        : description;
+    return tellsSchemaIds ? identify(description, found) : description;
+  }
+
+  private static CollectionDescription identify(
+      CollectionDescription description, BatchCollection found) {
+    return found
+        .schemaKey()
+        .map(key -> description.with(key).withColumnIds(found.columnIds()))
+        .orElse(description);
   }
 
   private CollectionDefinition define(BatchCollection found) {
     CollectionDefinition definition = CollectionDefinition.of(found.collection());
-    return tellsSchemaIds ? found.schemaKey().map(definition::with).orElse(definition) : definition;
+    return found
+        .schemaKey()
+        .filter(key -> tellsSchemaIds)
+        .map(key -> definition.with(key).withColumnIds(found.columnIds()))
+        .orElse(definition);
   }
 
   private SnapshotList snapshots(CollectionReference asked) {

@@ -46,6 +46,11 @@ final class MeasuredBatches implements BatchCollection {
   }
 
   @Override
+  public List<Integer> columnIds() {
+    return inner.columnIds();
+  }
+
+  @Override
   public BatchCollection atSchema(int id) {
     return new MeasuredBatches(inner.atSchema(id), metrics);
   }

@@ -83,7 +83,7 @@ public record PinnedCollection(
         .mapToObj(id -> id == present.schemaId() ? present : present.atSchema(id))
         .flatMap(later -> KeptColumns.firstChanged(pinned.schema(), later.schema()).stream())
         .findFirst()
-        .or(pinned::reusedName);
+        .or(() -> pinned.nameReusedIn(present));
   }
 
   /** An endpoint that is read in the pinned schema, whatever changes before its task runs. */

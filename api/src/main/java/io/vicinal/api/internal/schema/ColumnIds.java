@@ -29,6 +29,26 @@ public record ColumnIds(Map<List<String>, Integer> byPath, int last) {
     return new ColumnIds(Map.of(), 0).fitting(schema);
   }
 
+  /**
+   * The inverse of {@link #toList}.
+   *
+   * @throws IllegalArgumentException unless there is an id for each path
+   */
+  public static ColumnIds fromList(CollectionSchema schema, List<Integer> ids, int last) {
+    List<List<String>> paths = paths(schema);
+    if (ids.size() != paths.size()) {
+      throw new IllegalArgumentException(ids.size() + " ids for " + paths.size() + " columns");
+    }
+    Map<List<String>, Integer> byPath = new HashMap<>();
+    paths.forEach(path -> byPath.put(path, ids.get(byPath.size())));
+    return new ColumnIds(byPath, last);
+  }
+
+  /** The ids in the order of a schema's {@link #paths}. */
+  public List<Integer> toList(CollectionSchema schema) {
+    return paths(schema).stream().map(this::of).toList();
+  }
+
   /** The id of a path that the schema has. */
   public int of(List<String> path) {
     Integer id = byPath.get(path);
@@ -91,7 +111,8 @@ public record ColumnIds(Map<List<String>, Integer> byPath, int last) {
     }
   }
 
-  static List<String> child(List<String> path, String name) {
+  /** The path of a field of the column or struct at a path. */
+  public static List<String> child(List<String> path, String name) {
     return Stream.concat(path.stream(), Stream.of(name)).toList();
   }
 }

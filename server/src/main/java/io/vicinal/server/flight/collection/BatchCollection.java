@@ -63,6 +63,11 @@ public interface BatchCollection {
    */
   default void requireNamesOf(int schemaId, IntPredicate isRead) {}
 
+  /** The ids of this handle's columns; none where there is no {@link #uuid}. */
+  default List<Integer> columnIds() {
+    return List.of();
+  }
+
   /** The identity of this handle's schema; none where there is no {@link #uuid}. */
   default Optional<SchemaKey> schemaKey() {
     return uuid().map(uuid -> new SchemaKey(uuid, collection().schemaId()));
