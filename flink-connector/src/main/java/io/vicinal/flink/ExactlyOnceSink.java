@@ -55,7 +55,7 @@ final class ExactlyOnceSink<IN> extends VicinalSink<IN>
             TaskServices.of(context),
             allocator ->
                 new StagingTransport(options, transactions.timeout(), owner, watch, allocator));
-    return new StagingWriter<>(writer, watch, context.getTaskInfo(), target());
+    return new StagingWriter<>(writer, watch, context.getTaskInfo(), options());
   }
 
   @Override

@@ -7,6 +7,8 @@ import io.vicinal.formats.KeyEvidence;
 import java.io.Serializable;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Turns an element of a stream into a change of the collection. Called by one thread at a time, and
@@ -30,6 +32,13 @@ public interface MutationConverter<T> extends Serializable {
   default void open(CollectionSchema schema, KeyEvidence keys) {
     open(schema);
   }
+
+  /**
+   * Called before {@code open}. A converter that drops fields which the schema lacks gives the
+   * listener all field names of such a row, and one that wraps another passes the listener on. The
+   * sink then stops before it loses the values of a renamed column.
+   */
+  default void reportUnknownFields(Consumer<Set<?>> listener) {}
 
   /**
    * The change that an element stands for. It is written before the next call, so that the element

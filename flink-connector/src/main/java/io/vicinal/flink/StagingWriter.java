@@ -25,10 +25,11 @@ final class StagingWriter<IN> extends WatchedWriter<IN>
   private final MutationWriter<IN> writer;
   private final Target target;
 
-  StagingWriter(MutationWriter<IN> writer, CollectionWatch watch, TaskInfo task, Target target) {
-    super(writer, watch, task);
+  StagingWriter(
+      MutationWriter<IN> writer, CollectionWatch watch, TaskInfo task, SinkOptions options) {
+    super(writer, watch, task, options);
     this.writer = writer;
-    this.target = target;
+    this.target = options.target();
   }
 
   @Override

@@ -73,6 +73,10 @@ public sealed class VicinalSink<IN>
     return new VicinalSinkBuilder<>();
   }
 
+  final SinkOptions options() {
+    return options;
+  }
+
   /** Where it writes. */
   final Target target() {
     return options.target();
@@ -86,7 +90,10 @@ public sealed class VicinalSink<IN>
   @Override
   public StatefulSinkWriter<IN, KnownCollection> restoreWriter(
       WriterInitContext context, Collection<KnownCollection> state) throws IOException {
-    CollectionWatch watch = resumption.watch(target(), state);
+    boolean restarted =
+        context.getRestoredCheckpointId().isEmpty() && context.getTaskInfo().getAttemptNumber() > 0;
+    CollectionWatch watch = resumption.watch(target(), state, restarted);
+    converter.reportUnknownFields(watch::noteUnknownAmong);
     WatchedWriter<IN> writer = writer(context, watch);
     watch.start(options.patience(), context.getMailboxExecutor());
     return writer;
@@ -102,7 +109,8 @@ public sealed class VicinalSink<IN>
     return new WatchedWriter<>(
         open(task, allocator -> new FlightTransport(options, task.writer(), watch, allocator)),
         watch,
-        context.getTaskInfo());
+        context.getTaskInfo(),
+        options);
   }
 
   final MutationWriter<IN> open(TaskServices task, Function<BufferAllocator, Transport> transport)

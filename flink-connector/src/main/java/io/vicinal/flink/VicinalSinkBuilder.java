@@ -8,7 +8,9 @@ import io.vicinal.flink.batch.Batching;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.Target;
 import io.vicinal.flink.transaction.TransactionOptions;
+import io.vicinal.protocol.collection.SchemaKey;
 import java.time.Duration;
+import java.util.UUID;
 import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,7 @@ public final class VicinalSinkBuilder<IN> {
   private @Nullable CollectionSchema absentSchema;
   private OnReplacedCollection onReplaced = OnReplacedCollection.WARN;
   private String schemaTag = "";
+  private @Nullable String schemaKey;
   private DeliveryGuarantee guarantee = DeliveryGuarantee.AT_LEAST_ONCE;
   private @Nullable String transactionalId;
   private Duration transactionTimeout = TransactionOptions.DEFAULT_TIMEOUT;
@@ -146,6 +149,16 @@ public final class VicinalSinkBuilder<IN> {
   }
 
   /**
+   * Says which schema the converter's names belong to, by {@code knownUuid()} and {@code
+   * schemaId()} of a {@code RemoteCollection}. A sink whose state names no schema begins in this
+   * one, and otherwise in the current one. It has no effect on a collection with another UUID.
+   */
+  public VicinalSinkBuilder<IN> setSchema(UUID collectionUuid, int schemaId) {
+    schemaKey = new SchemaKey(collectionUuid, schemaId).toString();
+    return this;
+  }
+
+  /**
    * At least once unless set. Exactly once needs {@link #setTransactionalId}, and checkpoints if
    * the stream has no end. {@code NONE} would gain nothing, and is at least once, too.
    */
@@ -197,7 +210,7 @@ public final class VicinalSinkBuilder<IN> {
             new Batching(batchRows, batchBytes, flushInterval, maxInFlight),
             new Patience(retryTimeout, requestTimeout));
     MutationConverter<IN> changes = required(converter, "setConverter");
-    Resumption resumption = new Resumption(onReplaced, schemaTag);
+    Resumption resumption = new Resumption(onReplaced, schemaTag, schemaKey);
     if (guarantee != DeliveryGuarantee.EXACTLY_ONCE) {
       return new VicinalSink<>(options, resumption, changes, invalidRecords);
     }

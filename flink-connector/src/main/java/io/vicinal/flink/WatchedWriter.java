@@ -2,6 +2,7 @@ package io.vicinal.flink;
 
 import io.vicinal.flink.connection.CollectionWatch;
 import io.vicinal.flink.connection.KnownCollection;
+import io.vicinal.flink.connection.PatientCalls;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -13,13 +14,16 @@ sealed class WatchedWriter<IN> implements StatefulSinkWriter<IN, KnownCollection
     permits StagingWriter {
   private final MutationWriter<IN> writer;
   private final CollectionWatch watch;
+  private final PatientCalls calls;
 
   /** Flink deals entries out to the subtasks of a rescaled job, and each of them needs one. */
   private final int copies;
 
-  WatchedWriter(MutationWriter<IN> writer, CollectionWatch watch, TaskInfo task) {
+  WatchedWriter(
+      MutationWriter<IN> writer, CollectionWatch watch, TaskInfo task, SinkOptions options) {
     this.writer = writer;
     this.watch = watch;
+    this.calls = new PatientCalls(options.target(), options.patience());
     this.copies =
         (task.getMaxNumberOfParallelSubtasks() - 1) / task.getNumberOfParallelSubtasks() + 1;
   }
@@ -32,6 +36,7 @@ sealed class WatchedWriter<IN> implements StatefulSinkWriter<IN, KnownCollection
   @Override
   public void flush(boolean endOfInput) throws IOException, InterruptedException {
     writer.flush(endOfInput);
+    watch.requireNoLostFields(calls);
   }
 
   @Override
@@ -43,7 +48,8 @@ sealed class WatchedWriter<IN> implements StatefulSinkWriter<IN, KnownCollection
 
   @Override
   public void close() throws IOException {
-    try (watch) {
+    try (watch;
+        calls) {
       writer.close();
     }
   }

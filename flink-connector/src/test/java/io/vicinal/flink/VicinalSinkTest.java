@@ -13,6 +13,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.SchemaChange;
+import io.vicinal.api.TypeText;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.flink.batch.Batching;
@@ -20,13 +21,19 @@ import io.vicinal.flink.connection.CollectionWatch;
 import io.vicinal.flink.connection.KnownCollection;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.Target;
+import io.vicinal.flink.kafka.KafkaMessages;
+import io.vicinal.formats.Message;
+import io.vicinal.formats.MessageFormat;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
@@ -36,6 +43,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The sink in a MiniCluster, against a node in the same process. {@link VicinalSinkIT} has what
@@ -77,6 +86,78 @@ final class VicinalSinkTest {
         .map(tag -> new CollectionWatch(target, state, CollectionWatch.Reaction.FAIL, tag))
         .map(watch -> watch.inWriterSchema(node.collection("evolving")).schemaId())
         .containsExactly(2, 3);
+  }
+
+  @Test
+  void aSinkThatRestartsWithoutStateTakesItsDeclaredSchemaOrStopsAtAMovedName() {
+    RemoteCollection first = node.create(CollectionSpec.of("points", KeyedChanges.SCHEMA));
+    Attribute again = new Attribute("version", ScalarType.INT64);
+    Function<Optional<String>, Map<List<String>, Integer>> restart =
+        schema -> {
+          Target target = Target.of(node.uri(), null, "points", null);
+          return new Resumption(OnReplacedCollection.FAIL, "", schema.orElse(null))
+              .watch(target, List.of(), true)
+              .inWriterSchema(node.collection("points"))
+              .columnIds();
+        };
+    String declared = first.knownUuid().orElseThrow() + ":0";
+
+    node.database()
+        .updateSchema(
+            "points", List.of(new SchemaChange.Drop("version"), new SchemaChange.Add(again)));
+    assertThat(restart.apply(Optional.empty())).isEqualTo(first.reopen().columnIds());
+    node.database()
+        .updateSchema(
+            "points",
+            List.of(new SchemaChange.Rename("version", "old"), new SchemaChange.Add(again)));
+
+    assertThat(restart.apply(Optional.of(declared))).isEqualTo(first.columnIds());
+    assertThatThrownBy(() -> restart.apply(Optional.empty()))
+        .hasStackTraceContaining("which column 'version'")
+        .hasStackTraceContaining("in schema 1. Submit the job again");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'NEW': 1, 'r': {'x': 1}", "'a': 1, 'r': {'y': 1}"})
+  void aSinkThatIgnoresUnknownFieldsStopsAtTheNewNameOfAColumn(String fields) throws Exception {
+    List<Attribute> columns =
+        List.of(
+            new Attribute("a", ScalarType.INT32),
+            new Attribute("r", TypeText.parse("struct<x: int32>")));
+    CollectionSchema schema =
+        new CollectionSchema(IdType.INT64, KeyedChanges.SCHEMA.vectorFields(), columns);
+    UUID uuid = node.create(CollectionSpec.of("points", schema)).knownUuid().orElseThrow();
+    node.database()
+        .updateSchema(
+            "points",
+            List.of(
+                new SchemaChange.Rename("a", "new"),
+                new SchemaChange.Rename(List.of("r", "x"), "y")));
+
+    writeMessageInFirstSchema(uuid, "'a': 7, 'new': 7, 'other': 0, 'r': {'x': 8, 'y': 8}");
+
+    assertThat(node.records("points").get("1").attributes())
+        .isEqualTo(Map.of("new", 7, "r", Map.of("y", 8)));
+    assertThatThrownBy(() -> writeMessageInFirstSchema(uuid, fields))
+        .hasStackTraceContaining("it is the new name of");
+  }
+
+  private void writeMessageInFirstSchema(UUID uuid, String fields) throws Exception {
+    MessageFormat format = MessageFormat.of(Map.of("unknown-fields", "ignore", "id-field", "id"));
+    String json = "{'id': 1, 'v': [1, 2], %s}".formatted(fields).replace('\'', '"');
+    StreamExecutionEnvironment env = StreamExecutionEnvironment.getExecutionEnvironment();
+    env.setParallelism(1);
+    env.fromData(json)
+        .map(text -> new Message("docs", 0, 0, null, text.getBytes(StandardCharsets.UTF_8)))
+        .returns(KafkaMessages.deserializer().getProducedType())
+        .sinkTo(
+            VicinalSink.<Message>builder()
+                .setUri(node.uri())
+                .setCollection("points")
+                .setSchema(uuid, 0)
+                .setConverter(KafkaMessages.converter(format))
+                .build());
+    env.execute();
   }
 
   @Test

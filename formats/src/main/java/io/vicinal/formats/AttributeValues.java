@@ -35,10 +35,13 @@ final class AttributeValues {
   private final BinaryValues binaries;
   private final EncodedNumbers numbers;
   private final UnknownFields unknownFields;
+  private final DecodingListener listener;
   private final boolean keepsStrings;
 
-  AttributeValues(FormatOptions options, Attribute column, Ambiguities ambiguities) {
+  AttributeValues(
+      FormatOptions options, Attribute column, Ambiguities ambiguities, DecodingListener listener) {
     this.column = column;
+    this.listener = listener;
     this.times = new TemporalValues(options, column.name(), ambiguities);
     this.binaries = new BinaryValues(options.binaryEncoding, ambiguities);
     this.numbers = new EncodedNumbers(options, column.name(), ambiguities);
@@ -136,6 +139,8 @@ final class AttributeValues {
         }
       } else if (unknownFields == UnknownFields.FAIL) {
         throw names.unknown(source, field.getValue());
+      } else {
+        listener.unknownAmong(given.keySet());
       }
     }
     return struct;

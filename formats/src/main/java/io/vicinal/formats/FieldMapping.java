@@ -65,7 +65,8 @@ final class FieldMapping {
         .attributes()
         .forEach(
             column ->
-                attributes.put(column.name(), new AttributeValues(options, column, ambiguities)));
+                attributes.put(
+                    column.name(), new AttributeValues(options, column, ambiguities, listener)));
     Set<String> names = new TreeSet<>(schema.fieldNames());
     names.remove(schema.idColumn());
     options.renames.forEach((source, target) -> checkRename(source, target, names));
@@ -214,6 +215,7 @@ final class FieldMapping {
     }
     if (!unknown.isEmpty()) {
       unknownFields.check(unknown, fields, id.id(), mode, parts::has);
+      listener.unknownAmong(fields.keySet());
     }
     warnings.note(fields, unknown);
     VectorRecord record = new VectorRecord(id.id(), parts.dense, parts.sparse, parts.values);

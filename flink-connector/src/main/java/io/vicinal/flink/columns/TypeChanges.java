@@ -4,10 +4,10 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.AttributeType.Struct;
 import io.vicinal.api.SchemaChange;
+import io.vicinal.api.internal.schema.ColumnIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.flink.table.api.ValidationException;
 
 /** Finds the changes that give an attribute another type. Fields of structs go by their names. */
@@ -59,11 +59,11 @@ public final class TypeChanges {
                   + " their values. Add and drop in two statements, or rename by updateSchema")
               .formatted(dropped, String.join(".", path), added));
     }
-    dropped.forEach(name -> changes.add(new SchemaChange.Drop(child(path, name))));
+    dropped.forEach(name -> changes.add(new SchemaChange.Drop(ColumnIds.child(path, name))));
     List<Struct.Field> fields = new ArrayList<>();
     Optional<String> previous = Optional.empty();
     for (Struct.Field field : wanted.fields()) {
-      List<String> inner = child(path, field.name());
+      List<String> inner = ColumnIds.child(path, field.name());
       AttributeType type = field.type();
       if (added.contains(field.name())) {
         changes.add(
@@ -83,9 +83,5 @@ public final class TypeChanges {
         .map(Struct.Field::name)
         .filter(name -> other.findField(name).isEmpty())
         .toList();
-  }
-
-  private static List<String> child(List<String> path, String name) {
-    return Stream.concat(path.stream(), Stream.of(name)).toList();
   }
 }

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +33,7 @@ public final class CollectionWatch implements AutoCloseable {
   private final Target target;
   private final Reaction onReplaced;
   private final WriterSchema schema;
+  private final UnknownFields unknownFields;
   private volatile @Nullable UUID known;
   private final CountDownLatch closed = new CountDownLatch(1);
   private @Nullable Thread poller;
@@ -47,16 +49,28 @@ public final class CollectionWatch implements AutoCloseable {
    *
    * @param restored a writer's state, of which entries for other names are ignored
    * @param tag see {@link KnownCollection#tag}
+   * @param initial for a writer whose state names no schema
    */
   public CollectionWatch(
-      Target target, Collection<KnownCollection> restored, Reaction onReplaced, String tag) {
+      Target target,
+      Collection<KnownCollection> restored,
+      Reaction onReplaced,
+      String tag,
+      InitialSchema initial) {
     // Looking at a collection must not create it.
     this.target = new Target(target.uri(), target.apiKey(), target.collection(), null);
     this.onReplaced = onReplaced;
     List<KnownCollection> own =
         restored.stream().filter(entry -> entry.name().equals(target.collection())).toList();
     own.forEach(entry -> known = entry.uuid());
-    this.schema = new WriterSchema(this.target, own, tag);
+    this.schema = new WriterSchema(this.target, own, tag, initial);
+    this.unknownFields = new UnknownFields(this.target, schema);
+  }
+
+  /** The same for a writer that begins in the current schema. */
+  public CollectionWatch(
+      Target target, Collection<KnownCollection> restored, Reaction onReplaced, String tag) {
+    this(target, restored, onReplaced, tag, InitialSchema.CURRENT);
   }
 
   /** Polls until closed, and fails the task through its mailbox. For the task's thread. */
@@ -78,7 +92,7 @@ public final class CollectionWatch implements AutoCloseable {
             () -> {
               throw e;
             },
-            "report a replaced collection");
+            "report a changed collection");
       }
     }
   }
@@ -86,7 +100,12 @@ public final class CollectionWatch implements AutoCloseable {
   private void pollOnce(PatientCalls calls) {
     UUID before = known;
     try {
-      calls.attempt(this::check);
+      calls.attempt(
+          collection -> {
+            Optional<UUID> found = check(collection);
+            unknownFields.check(collection);
+            return found;
+          });
     } catch (VicinalException e) {
       switch (e.code()) {
         case WRITER_REPLACED -> throw e;
@@ -111,6 +130,18 @@ public final class CollectionWatch implements AutoCloseable {
   /** The collection in the schema that this job writes; see {@link WriterSchema}. */
   public RemoteCollection inWriterSchema(RemoteCollection current) {
     return schema.select(current);
+  }
+
+  /** Takes the field names of a row that has lost unknown fields; see {@link UnknownFields}. */
+  public void noteUnknownAmong(Set<?> fields) {
+    unknownFields.note(fields);
+  }
+
+  /** Fails if a row so far has lost the value of a renamed column. */
+  public void requireNoLostFields(PatientCalls calls) throws InterruptedException {
+    if (!unknownFields.isChecked()) {
+      calls.run(unknownFields::check);
+    }
   }
 
   /** Ignores an answer that another thread's has overtaken. */

@@ -4,8 +4,11 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Printable;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.client.RemoteCollection;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
@@ -20,21 +23,27 @@ import org.slf4j.LoggerFactory;
 final class WriterSchema {
   private static final Logger LOG = LoggerFactory.getLogger(WriterSchema.class);
 
-  private record Kept(UUID uuid, int id) {}
+  /** The ids are empty until the writer has connected. */
+  private record Kept(UUID uuid, int id, Map<List<String>, Integer> columnIds) {}
+
+  /** A column or a field of a struct that has another name. */
+  record Rename(String from, String to) {}
 
   private final Target target;
   private final String tag;
+  private final InitialSchema initial;
   private volatile @Nullable Kept kept;
   private volatile boolean opened;
 
   /** Subtasks may have begun in different schemas; the earliest is that of the job's columns. */
-  WriterSchema(Target target, List<KnownCollection> restored, String tag) {
+  WriterSchema(Target target, List<KnownCollection> restored, String tag, InitialSchema initial) {
     this.target = target;
     this.tag = tag;
+    this.initial = initial;
     this.kept =
         restored.stream()
             .filter(entry -> entry.withTag(tag).schemaId().isPresent())
-            .map(entry -> new Kept(entry.uuid(), entry.schemaId().getAsInt()))
+            .map(entry -> new Kept(entry.uuid(), entry.schemaId().getAsInt(), Map.of()))
             .min(Comparator.comparingInt(Kept::id))
             .orElse(null);
   }
@@ -45,12 +54,18 @@ final class WriterSchema {
     if (uuid.isEmpty()) {
       return current;
     }
-    Kept before = kept;
+    Optional<Integer> id =
+        Optional.ofNullable(kept)
+            .filter(before -> before.uuid().equals(uuid.get()))
+            .map(Kept::id)
+            .or(() -> initial.idIn(uuid.get()));
     RemoteCollection selected = current;
-    if (before != null && before.uuid().equals(uuid.get()) && before.id() != current.schemaId()) {
-      selected = opened ? current.atSchema(before.id()) : resume(current, before.id());
+    if (id.isEmpty() && !opened) {
+      initial.requireUnambiguous(current, target);
+    } else if (id.isPresent() && id.get() != current.schemaId()) {
+      selected = opened ? current.atSchema(id.get()) : resume(current, id.get());
     }
-    kept = new Kept(uuid.get(), selected.schemaId());
+    kept = new Kept(uuid.get(), selected.schemaId(), selected.columnIds());
     opened = true;
     return selected;
   }
@@ -63,7 +78,7 @@ final class WriterSchema {
     }
     while (selected.schemaId() < current.schemaId()) {
       RemoteCollection next = current.atSchema(selected.schemaId() + 1);
-      if (!takesOver(next, selected) || next.reusedName().isPresent()) {
+      if (!takesOver(next, selected) || next.nameReusedIn(current).isPresent()) {
         LOG.warn(
             "The job goes on writing {} in schema {}, with the columns {}. To use those of schema"
                 + " {}, change the table's columns or 'sink.schema-tag'",
@@ -79,7 +94,7 @@ final class WriterSchema {
   }
 
   private static boolean takesOver(RemoteCollection later, RemoteCollection earlier) {
-    return onlyTakesMore(later.schema(), earlier.schema()) && earlier.reusedName().isEmpty();
+    return onlyTakesMore(later.schema(), earlier.schema()) && earlier.nameReusedIn(later).isEmpty();
   }
 
   private static boolean onlyTakesMore(CollectionSchema next, CollectionSchema before) {
@@ -90,6 +105,27 @@ final class WriterSchema {
             .<SchemaChange>map(column -> new SchemaChange.MakeNullable(column.name()))
             .toList();
     return next.continues(before) || next.continues(SchemaChange.applyAll(before, relaxed));
+  }
+
+  /** The writer's columns and fields that have another name in a later schema. */
+  List<Rename> renamesIn(RemoteCollection later) {
+    Kept now = kept;
+    if (now == null || !later.knownUuid().equals(Optional.of(now.uuid()))) {
+      return List.of();
+    }
+    Map<Integer, String> names = new HashMap<>();
+    later.columnIds().forEach((path, id) -> names.put(id, path.get(path.size() - 1)));
+    List<Rename> renames = new ArrayList<>();
+    now.columnIds()
+        .forEach(
+            (path, id) -> {
+              String former = path.get(path.size() - 1);
+              String present = names.getOrDefault(id, former);
+              if (!present.equals(former)) {
+                renames.add(new Rename(former, present));
+              }
+            });
+    return renames;
   }
 
   /** What a checkpoint keeps of the collection with that UUID. */

@@ -11,6 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.catalog.ResolvedSchema;
 import org.apache.flink.table.data.ArrayData;
@@ -79,6 +81,11 @@ final class MessageRows {
     @Override
     public void open(CollectionSchema schema, KeyEvidence keys) {
       messages.open(schema, keys);
+    }
+
+    @Override
+    public void reportUnknownFields(Consumer<Set<?>> listener) {
+      messages.reportUnknownFields(listener);
     }
 
     @Override

@@ -1,24 +1,52 @@
 package io.vicinal.flink.table;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.Printable;
+import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
+import io.vicinal.flink.VicinalSinkBuilder;
 import io.vicinal.flink.columns.RowMutations;
 import io.vicinal.flink.connection.ConnectorClassLoader;
 import io.vicinal.flink.connection.Target;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.apache.flink.table.api.ValidationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Holds what the planner has learned of a collection, and checks a sink's columns against it. */
-record PlannedCollection(Target target, CollectionSchema schema, int schemaId) {
+record PlannedCollection(
+    Target target, CollectionSchema schema, Optional<UUID> uuid, int schemaId) {
   private static final Logger LOG = LoggerFactory.getLogger(PlannedCollection.class);
 
   /** How long planning waits for a node. */
   static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /** Asks the node; none if that does not answer, or the collection is yet to be created. */
+  static Optional<PlannedCollection> find(Target target) {
+    try (RemoteDatabase database = RemoteDatabase.connect(target.connection(TIMEOUT, 1))) {
+      if (target.absent() == null || database.collectionNames().contains(target.collection())) {
+        RemoteCollection found = database.collection(target.collection());
+        return Optional.of(
+            new PlannedCollection(target, found.schema(), found.knownUuid(), found.schemaId()));
+      }
+    } catch (VicinalException e) {
+      if (e.category() != ErrorCategory.UNAVAILABLE) {
+        throw new ValidationException(e.getMessage(), e);
+      }
+      LOG.warn("the table is checked when the job starts, as now {}", e.getMessage());
+    }
+    return Optional.empty();
+  }
+
+  /** Tells a sink that its names are those of this schema. */
+  void declareTo(VicinalSinkBuilder<?> sink) {
+    uuid.ifPresent(known -> sink.setSchema(known, schemaId));
+  }
 
   /**
    * Refuses rows that fit no schema of the collection. Those of an earlier one may belong to a job

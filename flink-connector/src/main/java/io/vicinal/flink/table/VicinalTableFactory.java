@@ -2,10 +2,8 @@ package io.vicinal.flink.table;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
-import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
-import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.flink.columns.KeyNames;
 import io.vicinal.flink.columns.Misfits;
@@ -81,7 +79,8 @@ public final class VicinalTableFactory
     TableColumns table = columns(context.getCatalogTable());
     Target target = target(options, null);
     Optional<CollectionSchema> schema =
-        ConnectorClassLoader.call(() -> find(target)).map(PlannedCollection::schema);
+        ConnectorClassLoader.call(() -> PlannedCollection.find(target))
+            .map(PlannedCollection::schema);
     checkProperties(context, schema);
     Optional<CollectionSchema> read =
         schema.map(found -> snapshotSchema(target, options).orElse(found));
@@ -159,7 +158,7 @@ public final class VicinalTableFactory
             ? NewCollection.ofSink(context.getCatalogTable())
             : null;
     Optional<PlannedCollection> present =
-        ConnectorClassLoader.call(() -> find(target(options, absent)));
+        ConnectorClassLoader.call(() -> PlannedCollection.find(target(options, absent)));
     checkProperties(context, present.map(PlannedCollection::schema));
     return new VicinalTableSink(
         options,
@@ -196,22 +195,5 @@ public final class VicinalTableFactory
               .formatted(declared.get(), VicinalTableOptions.PRIMARY_KEY.key(), option.get()));
     }
     return declared.get();
-  }
-
-  /** That of the collection; none if the node does not answer, or it is yet to be created. */
-  private static Optional<PlannedCollection> find(Target target) {
-    try (RemoteDatabase database =
-        RemoteDatabase.connect(target.connection(PlannedCollection.TIMEOUT, 1))) {
-      if (target.absent() == null || database.collectionNames().contains(target.collection())) {
-        RemoteCollection found = database.collection(target.collection());
-        return Optional.of(new PlannedCollection(target, found.schema(), found.schemaId()));
-      }
-    } catch (VicinalException e) {
-      if (e.category() != ErrorCategory.UNAVAILABLE) {
-        throw new ValidationException(e.getMessage(), e);
-      }
-      LOG.warn("the table is checked when the job starts, as now {}", e.getMessage());
-    }
-    return Optional.empty();
   }
 }

@@ -212,6 +212,7 @@ final class VicinalTableSink
             .setConverter(rows)
             .setInvalidRecordHandler(
                 origin.isEmpty() ? invalidRecords() : new RowOrigins(invalidRecords(), origin));
+    present.ifPresent(collection -> collection.declareTo(builder));
     if (absent != null) {
       builder.setCreateCollection(absent);
     }
