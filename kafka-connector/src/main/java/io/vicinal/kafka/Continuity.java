@@ -1,8 +1,8 @@
 package io.vicinal.kafka;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.StoredFact;
 import io.vicinal.client.RemoteCollection;
 import java.util.List;
 import org.apache.kafka.common.IsolationLevel;
@@ -21,22 +21,15 @@ record Continuity(Brokers brokers, String group, TopicPartition partition, Uuid 
   }
 
   /** Offsets say nothing of a topic that was made anew, so the collection keeps this, too. */
-  long fingerprint() {
-    return (topicId.getLeastSignificantBits() >>> 1) | 1;
-  }
-
-  void storeFingerprint(RemoteCollection collection) {
-    storedFingerprint().raise(collection, fingerprint());
-  }
-
-  private StoredFact storedFingerprint() {
-    return new StoredFact(WriterIds.ofTopic(group, partition.topic()));
+  TransactionId fingerprint() {
+    return new TransactionId(
+        WriterIds.ofTopic(group, partition.topic()), (topicId.getLeastSignificantBits() >>> 1) | 1);
   }
 
   /** Whether the collection has the fingerprint; fails if it has that of a former topic. */
   boolean isKnownTo(RemoteCollection collection) {
-    long known = storedFingerprint().count(collection);
-    if (known != 0 && known != fingerprint()) {
+    long known = collection.lastCommitted(fingerprint().writer());
+    if (known != 0 && known != fingerprint().number()) {
       throw madeAnew();
     }
     return known != 0;

@@ -8,7 +8,6 @@ import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriterClaim;
-import io.vicinal.api.internal.StoredFact;
 import io.vicinal.client.RemoteCollection;
 import java.util.HashSet;
 import java.util.List;
@@ -78,8 +77,8 @@ public final class StoredOffsets {
 
   /** Whether release 0.1.0 began to read the topic for the group. */
   static boolean isUpgraded(VectorCollection collection, String group, String topic) {
-    return new StoredFact(WriterIds.ofTopic(group, topic)).count(collection) != 0
-        && new StoredFact(WriterIds.ofNewReader(group, topic)).count(collection) == 0;
+    return collection.lastCommitted(WriterIds.ofTopic(group, topic)) != 0
+        && collection.lastCommitted(WriterIds.ofNewReader(group, topic)) == 0;
   }
 
   Position read(TopicPartition partition) {
@@ -235,8 +234,8 @@ public final class StoredOffsets {
     RemoteCollection collection = collection(continuity.partition());
     // First, since a fingerprint without it is the first release's.
     String mark = WriterIds.ofNewReader(options.group(), continuity.partition().topic());
-    new StoredFact(mark).raise(collection, 1);
-    continuity.storeFingerprint(collection);
+    collection.commit(new TransactionId(mark, 1), List.of());
+    collection.commit(continuity.fingerprint(), List.of());
   }
 
   private void storeIfAbsent(TopicPartition partition, long offset) {

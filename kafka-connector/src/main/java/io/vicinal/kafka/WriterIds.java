@@ -6,8 +6,8 @@ import java.util.UUID;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Names the writers that hold a group's offsets, and its facts. Collections keep them for ever:
- * whoever changes them has every topic read again.
+ * The ids of the writers that hold a group's offsets. Collections keep them for ever: whoever
+ * changes them has every topic read again.
  */
 final class WriterIds {
   /** Leaves room for a slash and any int32. */
@@ -20,12 +20,12 @@ final class WriterIds {
     return stem(group, partition.topic()) + "/" + partition.partition();
   }
 
-  /** The fact that tells the topic from another of the same name. */
+  /** The writer whose number tells the topic from another of the same name. */
   static String ofTopic(String group, String topic) {
     return stem(group, topic) + "/id";
   }
 
-  /** A fact that is known unless the first release began to read the topic for the group. */
+  /** Has a number unless the first release began to read the topic for the group. */
   static String ofNewReader(String group, String topic) {
     return stem(group, topic) + "/new";
   }

@@ -133,9 +133,7 @@ public record Books(Platform platform, String name) {
         });
     collection().commit(new TransactionId(writer(group, partition), rows.size()), rows);
     try (Brokers brokers = Brokers.open(platform.client())) {
-      long fingerprint = Continuity.of(brokers, group, partition(0)).fingerprint();
-      String writer = WriterIds.ofTopic(group, partition(0).topic());
-      collection().commit(new TransactionId(writer, fingerprint), List.of());
+      collection().commit(Continuity.of(brokers, group, partition(0)).fingerprint(), List.of());
     }
   }
 

@@ -1,8 +1,10 @@
 package io.vicinal.api.internal;
 
 import io.vicinal.api.CommitSummary;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VicinalException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,11 +45,15 @@ public record StoredFact(String name) {
       }
       Map<String, String> facts = new HashMap<>(last.properties());
       facts.put(name, Long.toString(count));
-      if (TransactionId.characters(facts) > TransactionId.MAX_PROPERTY_CHARACTERS) {
+      try {
+        if (commits(collection, new TransactionId(WRITER, last.number() + 1, facts))) {
+          return true;
+        }
+      } catch (VicinalException e) {
+        if (e.code() != ErrorCode.TOO_LARGE) {
+          throw e;
+        }
         break;
-      }
-      if (commits(collection, new TransactionId(WRITER, last.number() + 1, facts))) {
-        return true;
       }
     }
     return commits(collection, new TransactionId(name, count));
