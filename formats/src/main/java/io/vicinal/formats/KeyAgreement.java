@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 final class KeyAgreement {
   private static final Logger logger = LoggerFactory.getLogger(KeyAgreement.class);
 
-  /** Each takes one of the collection's few thousand writers. */
+  /** Each takes room among the collection's facts. */
   private static final int NAMED_STRAYS = 8;
 
   /** Each costs an exception, so keys are not read after so many in a row, unless some were ids. */
@@ -76,7 +76,8 @@ final class KeyAgreement {
 
   /** Takes note of what the key of a row with an id would name in a tombstone. */
   void note(RecordId id, Supplier<RecordId> key) {
-    if ((unreadable >= MAX_UNREADABLE && evidence.cachedCount(agreement) == 0)
+    boolean deletesUnasked = options.tombstonesGiven && options.tombstones == Tombstones.DELETE;
+    if ((unreadable >= MAX_UNREADABLE && !deletesUnasked && evidence.cachedCount(agreement) == 0)
         || (warned && evidence.cachedCount(strayCount) > NAMED_STRAYS)) {
       return;
     }
@@ -181,7 +182,7 @@ final class KeyAgreement {
     if (evidence.cachedCount(strayCount) == 0) {
       return;
     }
-    if (strays.contains(key) || evidence.count(stray(key)) > 0) {
+    if (evidence.count(stray(key)) > 0) {
       throw refusal(key, Remedy.NONE);
     }
     if (!options.tombstonesGiven) {

@@ -32,7 +32,7 @@ final class KeylessTombstones {
     if (!followsDelete && Long.bitCount(++unexplained) == 1) {
       logger.warn(
           "{}: a tombstone without a key is passed over, though this reader has not seen a delete"
-              + " just before it ({} so far). Set {} to 'fail' to refuse tombstones, or to 'ignore'",
+              + " just before it ({} so far). The option {}=ignore ends this warning",
           Printable.of(tombstone.toString()),
           unexplained,
           FormatOptions.TOMBSTONES);
