@@ -3,12 +3,11 @@ package io.vicinal.flink;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
+import io.vicinal.formats.ColumnAliases;
 import io.vicinal.formats.KeyEvidence;
 import java.io.Serializable;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * Turns an element of a stream into a change of the collection. Called by one thread at a time, and
@@ -34,11 +33,14 @@ public interface MutationConverter<T> extends Serializable {
   }
 
   /**
-   * Called before {@code open}. A converter that drops fields which the schema lacks gives the
-   * listener all field names of such a row, and one that wraps another passes the listener on. The
-   * sink then stops before it loses the values of a renamed column.
+   * Offers the other names of the columns, before {@code open}. A converter that decodes messages
+   * takes them, and one that hands messages on passes the offer on.
+   *
+   * @return whether it uses them
    */
-  default void reportUnknownFields(Consumer<Set<?>> listener) {}
+  default boolean useAliases(ColumnAliases aliases) {
+    return false;
+  }
 
   /**
    * The change that an element stands for. It is written before the next call, so that the element

@@ -5,10 +5,12 @@ import io.vicinal.flink.compat.FlinkRelease;
 import io.vicinal.flink.compat.WriterSink;
 import io.vicinal.flink.connection.CollectionWatch;
 import io.vicinal.flink.connection.KnownCollection;
+import io.vicinal.flink.connection.RenameWatch;
 import io.vicinal.flink.connection.Target;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
@@ -90,10 +92,10 @@ public sealed class VicinalSink<IN>
   @Override
   public StatefulSinkWriter<IN, KnownCollection> restoreWriter(
       WriterInitContext context, Collection<KnownCollection> state) throws IOException {
-    boolean restarted =
-        context.getRestoredCheckpointId().isEmpty() && context.getTaskInfo().getAttemptNumber() > 0;
-    CollectionWatch watch = resumption.watch(target(), state, restarted);
-    converter.reportUnknownFields(watch::noteUnknownAmong);
+    boolean restarted = context.getTaskInfo().getAttemptNumber() > 0;
+    Optional<RenameWatch> renames =
+        Optional.of(new RenameWatch(target())).filter(converter::useAliases);
+    CollectionWatch watch = resumption.watch(target(), state, restarted, renames);
     WatchedWriter<IN> writer = writer(context, watch);
     watch.start(options.patience(), context.getMailboxExecutor());
     return writer;

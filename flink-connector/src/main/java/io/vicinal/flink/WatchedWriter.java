@@ -23,7 +23,7 @@ sealed class WatchedWriter<IN> implements StatefulSinkWriter<IN, KnownCollection
       MutationWriter<IN> writer, CollectionWatch watch, TaskInfo task, SinkOptions options) {
     this.writer = writer;
     this.watch = watch;
-    this.calls = new PatientCalls(options.target(), options.patience());
+    this.calls = new PatientCalls(options.target().existing(), options.patience());
     this.copies =
         (task.getMaxNumberOfParallelSubtasks() - 1) / task.getNumberOfParallelSubtasks() + 1;
   }

@@ -118,8 +118,8 @@ final class FlinkPageTest {
             .filter(name -> name.startsWith("set"))
             .toList();
     List<String> expected = new ArrayList<>(SETTERS.values());
-    // In SQL, the table's columns are the converter.
-    expected.add("setConverter");
+    // In SQL, the table's columns are the converter, and the planner finds their schema.
+    expected.addAll(List.of("setConverter", "setSchema"));
     assertThat(setters).containsExactlyInAnyOrderElementsOf(expected);
   }
 

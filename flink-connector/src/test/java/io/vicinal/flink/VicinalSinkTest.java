@@ -20,6 +20,8 @@ import io.vicinal.flink.batch.Batching;
 import io.vicinal.flink.connection.CollectionWatch;
 import io.vicinal.flink.connection.KnownCollection;
 import io.vicinal.flink.connection.Patience;
+import io.vicinal.flink.connection.PatientCalls;
+import io.vicinal.flink.connection.RenameWatch;
 import io.vicinal.flink.connection.Target;
 import io.vicinal.flink.kafka.KafkaMessages;
 import io.vicinal.formats.Message;
@@ -32,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -96,7 +99,7 @@ final class VicinalSinkTest {
         schema -> {
           Target target = Target.of(node.uri(), null, "points", null);
           return new Resumption(OnReplacedCollection.FAIL, "", schema.orElse(null))
-              .watch(target, List.of(), true)
+              .watch(target, List.of(), true, Optional.empty())
               .inWriterSchema(node.collection("points"))
               .columnIds();
         };
@@ -117,44 +120,82 @@ final class VicinalSinkTest {
         .hasStackTraceContaining("in schema 1. Submit the job again");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"'NEW': 1, 'r': {'x': 1}", "'a': 1, 'r': {'y': 1}"})
-  void aSinkThatIgnoresUnknownFieldsStopsAtTheNewNameOfAColumn(String fields) throws Exception {
+  private UUID createWithStructs() {
     List<Attribute> columns =
         List.of(
             new Attribute("a", ScalarType.INT32),
-            new Attribute("r", TypeText.parse("struct<x: int32>")));
+            new Attribute("b", ScalarType.INT32),
+            new Attribute("r", TypeText.parse("list<struct<x: int32>>")));
     CollectionSchema schema =
         new CollectionSchema(IdType.INT64, KeyedChanges.SCHEMA.vectorFields(), columns);
-    UUID uuid = node.create(CollectionSpec.of("points", schema)).knownUuid().orElseThrow();
-    node.database()
-        .updateSchema(
-            "points",
-            List.of(
-                new SchemaChange.Rename("a", "new"),
-                new SchemaChange.Rename(List.of("r", "x"), "y")));
-
-    writeMessageInFirstSchema(uuid, "'a': 7, 'new': 7, 'other': 0, 'r': {'x': 8, 'y': 8}");
-
-    assertThat(node.records("points").get("1").attributes())
-        .isEqualTo(Map.of("new", 7, "r", Map.of("y", 8)));
-    assertThatThrownBy(() -> writeMessageInFirstSchema(uuid, fields))
-        .hasStackTraceContaining("it is the new name of");
+    return node.create(CollectionSpec.of("points", schema)).knownUuid().orElseThrow();
   }
 
-  private void writeMessageInFirstSchema(UUID uuid, String fields) throws Exception {
+  private void alter(SchemaChange... changes) {
+    node.database().updateSchema("points", List.of(changes));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void aMessageMayHaveAnyNameThatAColumnHasHad(int schemaOfJob) throws Exception {
+    UUID uuid = createWithStructs();
+    alter(new SchemaChange.Rename("a", "between"), new SchemaChange.Rename(List.of("r", "x"), "y"));
+    alter(new SchemaChange.Drop("b"), new SchemaChange.Rename("between", "b"));
+
+    writeMessages(
+        uuid,
+        schemaOfJob,
+        "'id': 1, 'a': 7, 'r': [{'x': 8}]",
+        "'id': 2, 'BETWEEN': 7, 'other': 0, 'r': [{'y': 8}]",
+        "'id': 3, 'b': 7, 'r': [{'x': 8, 'y': 8}]",
+        "'id': 4, 'a': null, 'b': 7, 'r': [{'Y': 8}]");
+
+    assertThat(node.records("points").values())
+        .hasSize(4)
+        .extracting(VectorRecord::attributes)
+        .containsOnly(Map.of("b", 7, "r", List.of(Map.of("y", 8))));
+  }
+
+  @Test
+  void aRowThatLostTheNewNameOfAColumnBeforeTheWatchKnewItFailsTheCheckpoint() throws Exception {
+    createWithStructs();
+    Target target = Target.of(node.uri(), null, "points", null);
+    RenameWatch renames = new RenameWatch(target);
+    CollectionWatch watch =
+        new Resumption(OnReplacedCollection.FAIL, "", null)
+            .watch(target, List.of(), false, Optional.of(renames));
+    watch.inWriterSchema(node.collection("points"));
+    try (PatientCalls calls = new PatientCalls(target, Patience.DEFAULT)) {
+      alter(new SchemaChange.Rename("a", "both"));
+      renames.unknownAmong(Set.of("a", "both", "other"));
+      watch.requireNoLostFields(calls);
+      assertThat(renames.byParent()).isEqualTo(Map.of(List.of(), Map.of("both", "a")));
+
+      alter(new SchemaChange.Rename("b", "new"));
+      renames.unknownAmong(Set.of("a", "new"));
+      assertThatThrownBy(() -> watch.requireNoLostFields(calls))
+          .hasMessageContainingAll("field 'new'", "name of 'b'", "restart");
+
+      alter(new SchemaChange.Add(new Attribute("b", ScalarType.INT32)));
+      assertThatThrownBy(() -> watch.requireNoLostFields(calls))
+          .hasStackTraceContaining("a new column has taken that name");
+    }
+  }
+
+  private void writeMessages(UUID uuid, int schemaId, String... rows) throws Exception {
     MessageFormat format = MessageFormat.of(Map.of("unknown-fields", "ignore", "id-field", "id"));
-    String json = "{'id': 1, 'v': [1, 2], %s}".formatted(fields).replace('\'', '"');
+
     StreamExecutionEnvironment env = StreamExecutionEnvironment.getExecutionEnvironment();
     env.setParallelism(1);
-    env.fromData(json)
+    env.fromData(rows)
+        .map(fields -> "{'v': [1, 2], %s}".formatted(fields).replace('\'', '"'))
         .map(text -> new Message("docs", 0, 0, null, text.getBytes(StandardCharsets.UTF_8)))
         .returns(KafkaMessages.deserializer().getProducedType())
         .sinkTo(
             VicinalSink.<Message>builder()
                 .setUri(node.uri())
                 .setCollection("points")
-                .setSchema(uuid, 0)
+                .setSchema(uuid, schemaId)
                 .setConverter(KafkaMessages.converter(format))
                 .build());
     env.execute();

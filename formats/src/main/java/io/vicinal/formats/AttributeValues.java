@@ -35,13 +35,13 @@ final class AttributeValues {
   private final BinaryValues binaries;
   private final EncodedNumbers numbers;
   private final UnknownFields unknownFields;
-  private final DecodingListener listener;
+  private final ColumnAliases aliases;
   private final boolean keepsStrings;
 
   AttributeValues(
-      FormatOptions options, Attribute column, Ambiguities ambiguities, DecodingListener listener) {
+      FormatOptions options, Attribute column, Ambiguities ambiguities, ColumnAliases aliases) {
     this.column = column;
-    this.listener = listener;
+    this.aliases = aliases;
     this.times = new TemporalValues(options, column.name(), ambiguities);
     this.binaries = new BinaryValues(options.binaryEncoding, ambiguities);
     this.numbers = new EncodedNumbers(options, column.name(), ambiguities);
@@ -140,7 +140,7 @@ final class AttributeValues {
       } else if (unknownFields == UnknownFields.FAIL) {
         throw names.unknown(source, field.getValue());
       } else {
-        listener.unknownAmong(given.keySet());
+        aliases.unknownAmong(given.keySet());
       }
     }
     return struct;

@@ -1,7 +1,6 @@
 package io.vicinal.formats;
 
 import java.util.List;
-import java.util.Set;
 
 /** Is told, while a row is decoded, what a caller may want to show of it. */
 public interface DecodingListener {
@@ -10,9 +9,6 @@ public interface DecodingListener {
 
   /** An option drops this field. */
   default void ignored(String field) {}
-
-  /** A row, or a struct in it, has these fields, some of which the collection lacks. */
-  default void unknownAmong(Set<?> fields) {}
 
   /** The row may be meant as a delete, and is not read as one. The warning names the remedies. */
   default void mayBeDelete(String warning, List<Suggestion> remedies) {}

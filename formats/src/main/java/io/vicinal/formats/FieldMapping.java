@@ -43,6 +43,8 @@ final class FieldMapping {
 
   private final FieldNames dropped;
   private final DecodingListener listener;
+  private final ColumnAliases aliases;
+  private final AliasedFields aliased;
   private final FieldPaths paths;
   private final UnknownFieldRules unknownFields;
   private final MappingWarnings warnings;
@@ -53,7 +55,10 @@ final class FieldMapping {
       FormatOptions options,
       CollectionSchema schema,
       DecodingListener listener,
-      Ambiguities ambiguities) {
+      Ambiguities ambiguities,
+      ColumnAliases aliases) {
+    this.aliases = aliases;
+    this.aliased = new AliasedFields(options, schema, aliases);
     this.ambiguities = ambiguities;
     this.listener = listener;
     this.dropped = FieldNames.of(options.ignoredFields);
@@ -66,7 +71,7 @@ final class FieldMapping {
         .forEach(
             column ->
                 attributes.put(
-                    column.name(), new AttributeValues(options, column, ambiguities, listener)));
+                    column.name(), new AttributeValues(options, column, ambiguities, aliases)));
     Set<String> names = new TreeSet<>(schema.fieldNames());
     names.remove(schema.idColumn());
     options.renames.forEach((source, target) -> checkRename(source, target, names));
@@ -100,7 +105,7 @@ final class FieldMapping {
     return warnings;
   }
 
-  /** The fields of a message with the nested values that options name. */
+  /** The fields of a message by the schema's names, with the nested values that options name. */
   Map<?, ?> flatten(Map<?, ?> fields) {
     return flatten(fields, WriteMode.UPSERT);
   }
@@ -109,7 +114,8 @@ final class FieldMapping {
    * The same of a database's row, whose columns come whole: a patch, which a placeholder also makes
    * of it, has to clear what a column has lost.
    */
-  Map<?, ?> flatten(Map<?, ?> row, WriteMode mode) {
+  Map<?, ?> flatten(Map<?, ?> fields, WriteMode mode) {
+    Map<?, ?> row = aliased.rename(fields);
     Map<?, ?> flat = paths.flatten(row);
     return !paths.isEmpty() && (mode != WriteMode.UPSERT || hasPlaceholder(flat))
         ? paths.withMissingAsNull(row, flat)
@@ -215,7 +221,7 @@ final class FieldMapping {
     }
     if (!unknown.isEmpty()) {
       unknownFields.check(unknown, fields, id.id(), mode, parts::has);
-      listener.unknownAmong(fields.keySet());
+      aliases.unknownAmong(fields.keySet());
     }
     warnings.note(fields, unknown);
     VectorRecord record = new VectorRecord(id.id(), parts.dense, parts.sparse, parts.values);

@@ -59,8 +59,9 @@ public final class MessageDecoder {
       FormatOptions options,
       CollectionSchema schema,
       DecodingListener listener,
-      KeyEvidence evidence) {
-    this(options, schema, listener, evidence, options.registry.map(SchemaRegistry::new));
+      KeyEvidence evidence,
+      ColumnAliases aliases) {
+    this(options, schema, listener, evidence, aliases, options.registry.map(SchemaRegistry::new));
   }
 
   MessageDecoder(
@@ -68,6 +69,7 @@ public final class MessageDecoder {
       CollectionSchema schema,
       DecodingListener listener,
       KeyEvidence evidence,
+      ColumnAliases aliases,
       Optional<SchemaRegistry> registry) {
     requireChoiceOfTombstones(options, schema);
     this.evidence = evidence;
@@ -76,7 +78,7 @@ public final class MessageDecoder {
     this.schema = schema;
     this.ambiguities = new Ambiguities(options, evidence);
     this.ids = new RecordIds(options, schema, ambiguities);
-    this.mapping = new FieldMapping(options, schema, listener, ambiguities);
+    this.mapping = new FieldMapping(options, schema, listener, ambiguities, aliases);
     this.envelopes = new DebeziumEnvelopes(options, schema, ids, mapping, ambiguities, evidence);
     this.rows = new FlatRows(options, schema, ids, mapping, ambiguities, evidence);
     this.deletes = new MergedDeletes(options, schema);

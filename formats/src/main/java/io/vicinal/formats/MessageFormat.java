@@ -95,6 +95,14 @@ public final class MessageFormat implements Serializable {
   /** As {@link #decoder(CollectionSchema)}, with both. */
   public MessageDecoder decoder(
       CollectionSchema schema, DecodingListener listener, KeyEvidence evidence) {
-    return new MessageDecoder(new FormatOptions(options), schema, listener, evidence);
+    return new MessageDecoder(
+        new FormatOptions(options), schema, listener, evidence, ColumnAliases.NONE);
+  }
+
+  /** As {@link #decoder(CollectionSchema, KeyEvidence)}, which also knows renamed columns. */
+  public MessageDecoder decoder(
+      CollectionSchema schema, KeyEvidence evidence, ColumnAliases aliases) {
+    return new MessageDecoder(
+        new FormatOptions(options), schema, DecodingListener.NONE, evidence, aliases);
   }
 }

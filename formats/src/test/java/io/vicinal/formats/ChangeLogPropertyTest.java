@@ -552,6 +552,7 @@ class ChangeLogPropertyTest {
                     schema,
                     DecodingListener.NONE,
                     remembers ? KeyEvidence.in(destination) : KeyEvidence.inMemory(),
+                    ColumnAliases.NONE,
                     parsed.registry.flatMap(unused -> registry));
           }
           decide(decoder, door, start, message).ifPresent(destination.unwritten::add);

@@ -244,4 +244,15 @@ class JsonMessagesTest {
                     "meta",
                     "{\"at\":[\"1970-01-01T00:00:00Z\"]}")));
   }
+
+  @Test
+  void aRenamedColumnAlsoTakesItsOwnNameOnRequest() {
+    MessageDecoder decoder = decoder("rename.old=title", "rename.title=title");
+
+    assertThat(List.of("'old': 'x'", "'title': 'x'", "'old': null, 'title': 'x'"))
+        .map(fields -> decoder.decode(json("7", "{'v': [1, 2.5], %s}".formatted(fields))))
+        .containsOnly(Docs.upsert(Map.of("title", "x")));
+    assertRefused(decoder, json("7", "{'v': [1, 2.5], 'old': 'x', 'title': 'y'}"))
+        .contains("field 'title' and another name", "ignore-fields");
+  }
 }

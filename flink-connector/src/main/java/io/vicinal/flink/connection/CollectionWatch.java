@@ -8,7 +8,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -33,7 +32,7 @@ public final class CollectionWatch implements AutoCloseable {
   private final Target target;
   private final Reaction onReplaced;
   private final WriterSchema schema;
-  private final UnknownFields unknownFields;
+  private final Optional<RenameWatch> renames;
   private volatile @Nullable UUID known;
   private final CountDownLatch closed = new CountDownLatch(1);
   private @Nullable Thread poller;
@@ -50,27 +49,29 @@ public final class CollectionWatch implements AutoCloseable {
    * @param restored a writer's state, of which entries for other names are ignored
    * @param tag see {@link KnownCollection#tag}
    * @param initial for a writer whose state names no schema
+   * @param renames of a writer whose elements name their fields
    */
   public CollectionWatch(
       Target target,
       Collection<KnownCollection> restored,
       Reaction onReplaced,
       String tag,
-      InitialSchema initial) {
+      InitialSchema initial,
+      Optional<RenameWatch> renames) {
     // Looking at a collection must not create it.
-    this.target = new Target(target.uri(), target.apiKey(), target.collection(), null);
+    this.target = target.existing();
     this.onReplaced = onReplaced;
     List<KnownCollection> own =
         restored.stream().filter(entry -> entry.name().equals(target.collection())).toList();
     own.forEach(entry -> known = entry.uuid());
     this.schema = new WriterSchema(this.target, own, tag, initial);
-    this.unknownFields = new UnknownFields(this.target, schema);
+    this.renames = renames;
   }
 
   /** The same for a writer that begins in the current schema. */
   public CollectionWatch(
       Target target, Collection<KnownCollection> restored, Reaction onReplaced, String tag) {
-    this(target, restored, onReplaced, tag, InitialSchema.CURRENT);
+    this(target, restored, onReplaced, tag, InitialSchema.CURRENT, Optional.empty());
   }
 
   /** Polls until closed, and fails the task through its mailbox. For the task's thread. */
@@ -103,12 +104,12 @@ public final class CollectionWatch implements AutoCloseable {
       calls.attempt(
           collection -> {
             Optional<UUID> found = check(collection);
-            unknownFields.check(collection);
+            renames.ifPresent(watch -> watch.check(collection));
             return found;
           });
     } catch (VicinalException e) {
       switch (e.code()) {
-        case WRITER_REPLACED -> throw e;
+        case WRITER_REPLACED, CONDITION_FAILED -> throw e;
         case UNKNOWN_COLLECTION -> advance(before, null);
         default -> LOG.debug("Cannot check {}; a write would report the same", target, e);
       }
@@ -129,18 +130,15 @@ public final class CollectionWatch implements AutoCloseable {
 
   /** The collection in the schema that this job writes; see {@link WriterSchema}. */
   public RemoteCollection inWriterSchema(RemoteCollection current) {
-    return schema.select(current);
-  }
-
-  /** Takes the field names of a row that has lost unknown fields; see {@link UnknownFields}. */
-  public void noteUnknownAmong(Set<?> fields) {
-    unknownFields.note(fields);
+    RemoteCollection selected = schema.select(current);
+    renames.ifPresent(watch -> watch.begin(selected, current));
+    return selected;
   }
 
   /** Fails if a row so far has lost the value of a renamed column. */
   public void requireNoLostFields(PatientCalls calls) throws InterruptedException {
-    if (!unknownFields.isChecked()) {
-      calls.run(unknownFields::check);
+    if (renames.isPresent() && !renames.get().isChecked()) {
+      calls.run(renames.get()::check);
     }
   }
 

@@ -47,6 +47,11 @@ public record Target(
     return apiKey == null ? options : options.withApiKey(apiKey);
   }
 
+  /** The same, which is never created. */
+  public Target existing() {
+    return new Target(uri, apiKey, collection, null);
+  }
+
   /** The collection, which is created first if it is to be. */
   RemoteCollection openIn(RemoteDatabase database) {
     if (absent == null || database.collectionNames().contains(collection)) {

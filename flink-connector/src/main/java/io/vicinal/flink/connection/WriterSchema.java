@@ -4,11 +4,8 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Printable;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.client.RemoteCollection;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
@@ -23,11 +20,7 @@ import org.slf4j.LoggerFactory;
 final class WriterSchema {
   private static final Logger LOG = LoggerFactory.getLogger(WriterSchema.class);
 
-  /** The ids are empty until the writer has connected. */
-  private record Kept(UUID uuid, int id, Map<List<String>, Integer> columnIds) {}
-
-  /** A column or a field of a struct that has another name. */
-  record Rename(String from, String to) {}
+  private record Kept(UUID uuid, int id) {}
 
   private final Target target;
   private final String tag;
@@ -43,7 +36,7 @@ final class WriterSchema {
     this.kept =
         restored.stream()
             .filter(entry -> entry.withTag(tag).schemaId().isPresent())
-            .map(entry -> new Kept(entry.uuid(), entry.schemaId().getAsInt(), Map.of()))
+            .map(entry -> new Kept(entry.uuid(), entry.schemaId().getAsInt()))
             .min(Comparator.comparingInt(Kept::id))
             .orElse(null);
   }
@@ -65,7 +58,7 @@ final class WriterSchema {
     } else if (id.isPresent() && id.get() != current.schemaId()) {
       selected = opened ? current.atSchema(id.get()) : resume(current, id.get());
     }
-    kept = new Kept(uuid.get(), selected.schemaId(), selected.columnIds());
+    kept = new Kept(uuid.get(), selected.schemaId());
     opened = true;
     return selected;
   }
@@ -105,27 +98,6 @@ final class WriterSchema {
             .<SchemaChange>map(column -> new SchemaChange.MakeNullable(column.name()))
             .toList();
     return next.continues(before) || next.continues(SchemaChange.applyAll(before, relaxed));
-  }
-
-  /** The writer's columns and fields that have another name in a later schema. */
-  List<Rename> renamesIn(RemoteCollection later) {
-    Kept now = kept;
-    if (now == null || !later.knownUuid().equals(Optional.of(now.uuid()))) {
-      return List.of();
-    }
-    Map<Integer, String> names = new HashMap<>();
-    later.columnIds().forEach((path, id) -> names.put(id, path.get(path.size() - 1)));
-    List<Rename> renames = new ArrayList<>();
-    now.columnIds()
-        .forEach(
-            (path, id) -> {
-              String former = path.get(path.size() - 1);
-              String present = names.getOrDefault(id, former);
-              if (!present.equals(former)) {
-                renames.add(new Rename(former, present));
-              }
-            });
-    return renames;
   }
 
   /** What a checkpoint keeps of the collection with that UUID. */

@@ -3,15 +3,13 @@ package io.vicinal.flink.kafka;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
 import io.vicinal.flink.MutationConverter;
-import io.vicinal.formats.DecodingListener;
+import io.vicinal.formats.ColumnAliases;
 import io.vicinal.formats.KeyEvidence;
 import io.vicinal.formats.Message;
 import io.vicinal.formats.MessageDecoder;
 import io.vicinal.formats.MessageFormat;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes messages for the collection that the sink has found. */
@@ -20,7 +18,7 @@ final class MessageConverter implements MutationConverter<Message> {
 
   private final MessageFormat format;
   private transient @Nullable MessageDecoder decoder;
-  private transient @Nullable DecodingListener listener;
+  private transient @Nullable ColumnAliases aliases;
 
   MessageConverter(MessageFormat format) {
     this.format = format;
@@ -33,19 +31,13 @@ final class MessageConverter implements MutationConverter<Message> {
 
   @Override
   public void open(CollectionSchema schema, KeyEvidence keys) {
-    decoder =
-        format.decoder(schema, Objects.requireNonNullElse(listener, DecodingListener.NONE), keys);
+    decoder = format.decoder(schema, keys, Objects.requireNonNullElse(aliases, ColumnAliases.NONE));
   }
 
   @Override
-  public void reportUnknownFields(Consumer<Set<?>> sink) {
-    listener =
-        new DecodingListener() {
-          @Override
-          public void unknownAmong(Set<?> fields) {
-            sink.accept(fields);
-          }
-        };
+  public boolean useAliases(ColumnAliases offered) {
+    aliases = offered;
+    return true;
   }
 
   @Override

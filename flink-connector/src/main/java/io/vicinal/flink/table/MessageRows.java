@@ -5,14 +5,13 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
 import io.vicinal.flink.InvalidRecordHandler;
 import io.vicinal.flink.MutationConverter;
+import io.vicinal.formats.ColumnAliases;
 import io.vicinal.formats.KeyEvidence;
 import io.vicinal.formats.Message;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Consumer;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.catalog.ResolvedSchema;
 import org.apache.flink.table.data.ArrayData;
@@ -84,8 +83,8 @@ final class MessageRows {
     }
 
     @Override
-    public void reportUnknownFields(Consumer<Set<?>> listener) {
-      messages.reportUnknownFields(listener);
+    public boolean useAliases(ColumnAliases aliases) {
+      return messages.useAliases(aliases);
     }
 
     @Override

@@ -1,0 +1,128 @@
+package io.vicinal.flink.connection;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Printable;
+import io.vicinal.api.VicinalException;
+import io.vicinal.client.RemoteCollection;
+import io.vicinal.formats.ColumnAliases;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.flink.runtime.execution.SuppressRestartsException;
+
+/**
+ * Tells a converter of messages the other names of its columns, so that producers can change to a
+ * new name when they like. Thread safe.
+ *
+ * <p>It learns of a rename only at its next check. If a row has lost a field of the new name by
+ * then, the task fails before its checkpoint, and the row is read again.
+ */
+public final class RenameWatch implements ColumnAliases {
+  private final Target target;
+
+  /** The field names of the rows that have lost unknown fields since the last check. */
+  private final Set<Set<?>> unchecked = ConcurrentHashMap.newKeySet();
+
+  private volatile Map<List<String>, Map<String, String>> aliases = Map.of();
+
+  /** Those that every row since the last check was read with. */
+  private Map<List<String>, Map<String, String>> settled = Map.of();
+
+  private NameHistory history = new NameHistory();
+  private Optional<UUID> uuid = Optional.empty();
+  private Map<List<String>, Integer> columns = Map.of();
+
+  /** A watch that knows no other names until its writer has connected. */
+  public RenameWatch(Target target) {
+    this.target = target;
+  }
+
+  @Override
+  public Map<List<String>, Map<String, String>> byParent() {
+    return aliases;
+  }
+
+  @Override
+  public void unknownAmong(Set<?> fields) {
+    if (!unchecked.contains(fields)) {
+      unchecked.add(new HashSet<>(fields));
+    }
+  }
+
+  /** Takes the handle that the writer has connected with. */
+  synchronized void begin(RemoteCollection writing, RemoteCollection current) {
+    if (!writing.knownUuid().equals(uuid)) {
+      uuid = writing.knownUuid();
+      history = new NameHistory();
+    }
+    boolean isFirst = columns.isEmpty();
+    columns = writing.columnIds();
+    follow(current);
+    settled = isFirst ? aliases : settled;
+  }
+
+  /** Asks the node for renames, and fails if a row so far may have lost a value. */
+  synchronized void check(RemoteCollection collection) {
+    Map<List<String>, Map<String, String>> before = aliases;
+    // First, so that the node knows of any rename before these rows. Later ones are noted anew.
+    List<Set<?>> rows = List.copyOf(unchecked);
+    rows.forEach(unchecked::remove);
+    try {
+      follow(collection.reopen());
+      aliases.forEach((parent, names) -> requireNoneLost(parent, names, rows));
+      settled = before;
+    } catch (RuntimeException e) {
+      unchecked.addAll(rows);
+      throw e;
+    }
+  }
+
+  /** Whether no row has lost a field since the last check; waits for one that is under way. */
+  synchronized boolean isChecked() {
+    return unchecked.isEmpty();
+  }
+
+  private void follow(RemoteCollection current) {
+    if (uuid.isPresent() && uuid.equals(current.knownUuid())) {
+      history.follow(current);
+      history.lostBy(columns).ifPresent(this::refuseReusedName);
+      aliases = history.aliasesOf(columns);
+    }
+  }
+
+  private void refuseReusedName(List<String> path) {
+    String message =
+        ("Cannot write field '%s' to %s: a new column has taken that name, and this job knows only"
+                + " the former one. Restore the job with another 'sink.schema-tag'")
+            .formatted(String.join(".", path), target);
+    throw new SuppressRestartsException(
+        new VicinalException(ErrorCode.INVALID_CONFIGURATION, Printable.of(message)));
+  }
+
+  private void requireNoneLost(List<String> parent, Map<String, String> names, List<Set<?>> rows) {
+    Map<String, String> known = settled.getOrDefault(parent, Map.of());
+    names.forEach(
+        (alias, own) -> {
+          if (!known.containsKey(alias)
+              && rows.stream().anyMatch(row -> has(row, alias) && !has(row, own))) {
+            throw missed(alias, own);
+          }
+        });
+  }
+
+  private VicinalException missed(String alias, String own) {
+    String message =
+        ("Cannot write field '%s' to %s: it came before this job had learned that it is the new"
+                + " name of '%s'. A restart from the last checkpoint writes it")
+            .formatted(alias, target, own);
+    return new VicinalException(ErrorCode.CONDITION_FAILED, Printable.of(message));
+  }
+
+  private static boolean has(Set<?> row, String name) {
+    return row.stream().anyMatch(field -> name.equalsIgnoreCase(String.valueOf(field)));
+  }
+}

@@ -1,0 +1,21 @@
+package io.vicinal.formats;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Tells a decoder the other names that the columns of its schema have had, or have got since. */
+public interface ColumnAliases {
+  /** Those of columns that were never renamed. */
+  ColumnAliases NONE = Map::of;
+
+  /**
+   * The decoder's name for each other name. It is asked for each row, and may change.
+   *
+   * @return by the path of a struct in the decoder's schema, which is empty for columns
+   */
+  Map<List<String>, Map<String, String>> byParent();
+
+  /** Is told all fields of a row, or of a struct in it, that has lost unknown ones. */
+  default void unknownAmong(Set<?> fields) {}
+}
