@@ -191,9 +191,6 @@ final class FormatOptions {
   /** From the names of a message to those of the collection. */
   final Map<String, String> renames = new TreeMap<>();
 
-  /** The source of each column that {@code rename.COLUMN=COLUMN} also fills by its own name. */
-  final Map<String, String> secondSources = new TreeMap<>();
-
   /** By the names of the collection; they go before {@link #timestampUnit}. */
   final Map<String, ChronoUnit> unitsOfFields = new TreeMap<>();
 
@@ -258,24 +255,12 @@ final class FormatOptions {
         .orElse(target);
   }
 
-  private void addRename(String source, String column) {
-    String first = sourceOf(column);
-    if (!renames.containsValue(column)) {
-      renames.put(source, column);
-    } else if (source.equals(column)) {
-      secondSources.put(column, first);
-    } else if (first.equals(column)) {
-      renames.remove(column);
-      renames.put(source, column);
-      secondSources.put(column, source);
-    } else {
-      throw refused(RENAME + source, "is a second source of '" + column + "'; expected one");
-    }
-  }
-
   private void take(String name, String value) {
     if (name.startsWith(RENAME) && name.length() > RENAME.length()) {
-      addRename(name.substring(RENAME.length()), value);
+      if (renames.containsValue(value)) {
+        throw refused(name, "is a second source of '" + value + "'; expected one");
+      }
+      renames.put(name.substring(RENAME.length()), value);
     } else if (name.startsWith(UNIT_OF_FIELD)) {
       unitsOfFields.put(name.substring(UNIT_OF_FIELD.length()), choice(name, UNITS).orElseThrow());
     } else if (!ALL_NAMES.contains(name)) {

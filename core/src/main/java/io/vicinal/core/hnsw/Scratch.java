@@ -13,7 +13,13 @@ import org.jspecify.annotations.Nullable;
 final class Scratch {
   static final int[] NO_NODES = {};
 
-  final VisitedNodes visited = new VisitedNodes();
+  /** These take a byte a row, so all indexes share a few. */
+  private static final ScratchPool<VisitedNodes> IDLE_VISITED =
+      new ScratchPool<>(ScratchPool.sharedSlots(), VisitedNodes::new);
+
+  private static final VisitedNodes WHILE_IDLE = new VisitedNodes();
+
+  VisitedNodes visited = WHILE_IDLE;
   final CandidatePool pool = new CandidatePool();
   final Rescoring reranking = new Rescoring(pool);
   private final CandidatePool reranked = new CandidatePool();
@@ -115,12 +121,15 @@ final class Scratch {
 
     Scratch borrow() {
       Scratch scratch = idle.borrow();
+      scratch.visited = IDLE_VISITED.borrow();
       scratch.distances = 0;
       scratch.distancesOfCodes = 0;
       return scratch;
     }
 
     void giveBack(Scratch scratch) {
+      IDLE_VISITED.giveBack(scratch.visited);
+      scratch.visited = WHILE_IDLE;
       idle.giveBack(scratch);
     }
   }
