@@ -34,7 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -120,6 +119,22 @@ final class VicinalSinkTest {
         .hasStackTraceContaining("in schema 1. Submit the job again");
   }
 
+  @Test
+  void aRestoredSinkDoesNotTakeAColumnWhoseNameIsAnothersByNow() {
+    UUID uuid = createWithStructs();
+    SchemaChange add = new SchemaChange.Add(new Attribute("c", ScalarType.INT32));
+    Stream.of(add, new SchemaChange.Drop("c"), add).forEach(this::alter);
+    Target target = Target.of(node.uri(), null, "points", null);
+    List<KnownCollection> state =
+        List.of(new KnownCollection("points", uuid, OptionalInt.of(0), ""));
+
+    CollectionWatch watch = new CollectionWatch(target, state, CollectionWatch.Reaction.FAIL, "");
+
+    assertThat(watch.inWriterSchema(node.collection("points")).columnIds())
+        .containsAllEntriesOf(node.collection("points").atSchema(0).columnIds())
+        .doesNotContainValue(node.collection("points").atSchema(1).columnIds().get(List.of("c")));
+  }
+
   private UUID createWithStructs() {
     List<Attribute> columns =
         List.of(
@@ -167,12 +182,12 @@ final class VicinalSinkTest {
     watch.inWriterSchema(node.collection("points"));
     try (PatientCalls calls = new PatientCalls(target, Patience.DEFAULT)) {
       alter(new SchemaChange.Rename("a", "both"));
-      renames.unknownAmong(Set.of("a", "both", "other"));
+      renames.unknownAmong(Map.of("a", 1, "both", 1, "other", 1));
       watch.requireNoLostFields(calls);
       assertThat(renames.byParent()).isEqualTo(Map.of(List.of(), Map.of("both", "a")));
 
       alter(new SchemaChange.Rename("b", "new"));
-      renames.unknownAmong(Set.of("a", "new"));
+      renames.unknownAmong(Map.of("a", 1, "new", 1));
       assertThatThrownBy(() -> watch.requireNoLostFields(calls))
           .hasMessageContainingAll("field 'new'", "name of 'b'", "restart");
 

@@ -8,6 +8,7 @@ import io.vicinal.api.TypeText;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.convert.Policy;
 import io.vicinal.api.internal.convert.ScalarConverter;
+import io.vicinal.api.internal.schema.ColumnIds;
 import io.vicinal.formats.FormatOptions.JsonStrings;
 import io.vicinal.formats.FormatOptions.UnknownFields;
 import io.vicinal.formats.FormatOptions.ValueFormat;
@@ -31,6 +32,7 @@ final class AttributeValues {
 
   private final ScalarConverter scalars;
   private final Attribute column;
+  private final List<String> path;
   private final TemporalValues times;
   private final BinaryValues binaries;
   private final EncodedNumbers numbers;
@@ -41,6 +43,7 @@ final class AttributeValues {
   AttributeValues(
       FormatOptions options, Attribute column, Ambiguities ambiguities, ColumnAliases aliases) {
     this.column = column;
+    this.path = List.of(column.name());
     this.aliases = aliases;
     this.times = new TemporalValues(options, column.name(), ambiguities);
     this.binaries = new BinaryValues(options.binaryEncoding, ambiguities);
@@ -58,20 +61,21 @@ final class AttributeValues {
 
   Object of(@Nullable Object value) {
     return of(
+        path,
         column.type(),
         keepsStrings && value instanceof String text ? JsonValues.write(text) : value);
   }
 
-  private Object of(AttributeType type, @Nullable Object value) {
+  private Object of(List<String> at, AttributeType type, @Nullable Object value) {
     // The test for a class spares most columns that for an interface, which is slow to fail.
     if (!(type instanceof ScalarType) && type instanceof AttributeType.Array array) {
-      return list(array, value);
+      return list(at, array, value);
     }
     if (type instanceof AttributeType.Map map) {
-      return map(map, value);
+      return map(at, map, value);
     }
     if (type instanceof AttributeType.Struct struct) {
-      return struct(struct, value);
+      return struct(at, struct, value);
     }
     Object converted = value == null ? null : converted(type, StructuredTimes.plain(type, value));
     if (converted == null || !type.accepts(converted)) {
@@ -81,15 +85,16 @@ final class AttributeValues {
   }
 
   /** A null is left to the schema's check where the type may take it. */
-  private @Nullable Object inside(String place, AttributeType type, @Nullable Object value) {
+  private @Nullable Object inside(
+      String place, List<String> at, AttributeType type, @Nullable Object value) {
     try {
-      return value == null ? null : of(type, value);
+      return value == null ? null : of(at, type, value);
     } catch (VicinalException e) {
       throw Refusal.at(place, e);
     }
   }
 
-  private List<?> list(AttributeType.Array type, @Nullable Object value) {
+  private List<?> list(List<String> at, AttributeType.Array type, @Nullable Object value) {
     List<?> elements = PlainValues.elements(value);
     if (elements == null) {
       throw Refusal.of(value, "an array");
@@ -97,7 +102,8 @@ final class AttributeValues {
     List<@Nullable Object> list = new ArrayList<>(elements.size());
     try {
       for (Object element : elements) {
-        list.add(element == null && type.nullableElements() ? null : of(type.element(), element));
+        list.add(
+            element == null && type.nullableElements() ? null : of(at, type.element(), element));
       }
     } catch (VicinalException e) {
       throw Refusal.at("element " + list.size(), e);
@@ -105,7 +111,7 @@ final class AttributeValues {
     return list;
   }
 
-  private Map<?, ?> map(AttributeType.Map type, @Nullable Object value) {
+  private Map<?, ?> map(List<String> at, AttributeType.Map type, @Nullable Object value) {
     List<PlainValues.Entry> entries = PlainValues.entries(value);
     if (entries == null) {
       throw Refusal.of(value, "an object, or an array of keys with their values");
@@ -113,7 +119,7 @@ final class AttributeValues {
     Map<Object, @Nullable Object> map = new LinkedHashMap<>();
     for (PlainValues.Entry entry : entries) {
       String place = "key " + Refusal.show(entry.key());
-      map.put(of(type.key(), entry.key()), inside(place, type.value(), entry.value()));
+      map.put(of(at, type.key(), entry.key()), inside(place, at, type.value(), entry.value()));
     }
     if (map.size() < entries.size()) {
       throw Refusal.of("a map with a key twice; expected each once");
@@ -121,26 +127,31 @@ final class AttributeValues {
     return map;
   }
 
-  private Map<?, ?> struct(AttributeType.Struct type, @Nullable Object value) {
+  private Map<?, ?> struct(List<String> at, AttributeType.Struct type, @Nullable Object value) {
     if (!(value instanceof Map<?, ?> given)) {
       throw Refusal.of(value, "an object with the fields of " + type);
     }
     FieldNames names =
         FieldNames.of(type.fields().stream().map(AttributeType.Struct.Field::name).toList());
+    Map<List<String>, Map<String, String>> all = aliases.byParent();
+    Map<String, String> others = all.isEmpty() ? Map.of() : all.getOrDefault(at, Map.of());
     Map<String, Object> struct = new LinkedHashMap<>();
     for (Map.Entry<?, ?> field : given.entrySet()) {
       String source = String.valueOf(field.getKey());
-      String name = names.match(source, given);
+      String renamed = names.aliased(source, given, others);
+      String name = renamed == null ? names.match(source, given) : renamed;
       if (name != null) {
         AttributeType fieldType = type.findField(name).orElseThrow().type();
-        Object converted = inside("field '" + source + "'", fieldType, field.getValue());
+        // Only aliases need the path.
+        List<String> below = all.isEmpty() ? at : ColumnIds.child(at, name);
+        Object converted = inside("field '" + source + "'", below, fieldType, field.getValue());
         if (converted != null) {
-          struct.put(name, converted);
+          FieldNames.putOnce(struct, name, converted);
         }
       } else if (unknownFields == UnknownFields.FAIL) {
         throw names.unknown(source, field.getValue());
       } else {
-        aliases.unknownAmong(given.keySet());
+        aliases.unknownAmong(given);
       }
     }
     return struct;

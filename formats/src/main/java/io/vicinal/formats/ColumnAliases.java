@@ -2,7 +2,6 @@ package io.vicinal.formats;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /** Tells a decoder the other names that the columns of its schema have had, or have got since. */
 public interface ColumnAliases {
@@ -16,6 +15,6 @@ public interface ColumnAliases {
    */
   Map<List<String>, Map<String, String>> byParent();
 
-  /** Is told all fields of a row, or of a struct in it, that has lost unknown ones. */
-  default void unknownAmong(Set<?> fields) {}
+  /** Is shown a row, or a struct in it, that has unknown fields. */
+  default void unknownAmong(Map<?, ?> fields) {}
 }

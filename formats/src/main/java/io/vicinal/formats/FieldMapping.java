@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Fills the fields of a collection from those of a message, by name. */
@@ -44,7 +45,10 @@ final class FieldMapping {
   private final FieldNames dropped;
   private final DecodingListener listener;
   private final ColumnAliases aliases;
-  private final AliasedFields aliased;
+
+  /** The fields that options name, which are no aliases. */
+  private final FieldNames claimed;
+
   private final FieldPaths paths;
   private final UnknownFieldRules unknownFields;
   private final MappingWarnings warnings;
@@ -58,7 +62,7 @@ final class FieldMapping {
       Ambiguities ambiguities,
       ColumnAliases aliases) {
     this.aliases = aliases;
-    this.aliased = new AliasedFields(options, schema, aliases);
+
     this.ambiguities = ambiguities;
     this.listener = listener;
     this.dropped = FieldNames.of(options.ignoredFields);
@@ -92,6 +96,7 @@ final class FieldMapping {
     options.idField.ifPresent(named::add);
     options.deleteField.ifPresent(named::add);
     this.paths = new FieldPaths(named, targets.keySet(), unavailable);
+    this.claimed = FieldNames.of(Stream.concat(named.stream(), passed.stream()).toList());
     this.unknownFields =
         new UnknownFieldRules(options, schema, sources, targets.values(), listener, ambiguities);
     names.removeAll(schema.key().names());
@@ -105,7 +110,7 @@ final class FieldMapping {
     return warnings;
   }
 
-  /** The fields of a message by the schema's names, with the nested values that options name. */
+  /** The fields of a message with the nested values that options name. */
   Map<?, ?> flatten(Map<?, ?> fields) {
     return flatten(fields, WriteMode.UPSERT);
   }
@@ -114,8 +119,7 @@ final class FieldMapping {
    * The same of a database's row, whose columns come whole: a patch, which a placeholder also makes
    * of it, has to clear what a column has lost.
    */
-  Map<?, ?> flatten(Map<?, ?> fields, WriteMode mode) {
-    Map<?, ?> row = aliased.rename(fields);
+  Map<?, ?> flatten(Map<?, ?> row, WriteMode mode) {
     Map<?, ?> flat = paths.flatten(row);
     return !paths.isEmpty() && (mode != WriteMode.UPSERT || hasPlaceholder(flat))
         ? paths.withMissingAsNull(row, flat)
@@ -144,6 +148,14 @@ final class FieldMapping {
   }
 
   private @Nullable String target(Object field, Map<?, ?> fields) {
+    Map<String, String> others = aliases.byParent().getOrDefault(List.of(), Map.of());
+    if (!others.isEmpty() && claimed.match(String.valueOf(field), fields) == null) {
+      String column = sources.aliased(String.valueOf(field), fields, others);
+      if (column != null) {
+        // A column that takes no field of its own name takes none of its other names.
+        return column.equals(targets.get(column)) ? column : null;
+      }
+    }
     String exact = targets.get(field);
     if (exact != null) {
       return exact;
@@ -220,8 +232,8 @@ final class FieldMapping {
       }
     }
     if (!unknown.isEmpty()) {
+      aliases.unknownAmong(fields);
       unknownFields.check(unknown, fields, id.id(), mode, parts::has);
-      aliases.unknownAmong(fields.keySet());
     }
     warnings.note(fields, unknown);
     VectorRecord record = new VectorRecord(id.id(), parts.dense, parts.sparse, parts.values);
@@ -282,15 +294,15 @@ final class FieldMapping {
       AttributeValues column = attributes.get(target);
       try {
         if (value == null) {
-          nulls.add(target);
+          addNull(target);
         } else if (column != null) {
-          values.put(target, column.of(value));
+          put(values, target, column.of(value));
         } else {
           addVector(target, value);
         }
       } catch (VicinalException e) {
         VicinalException refusal = Refusal.at("field '" + source + "'", e);
-        if (!ignoresUnknown || targets.containsKey(source) || e.category() != ErrorCategory.USER) {
+        if (!ignoresUnknown || !isOtherCase(source) || e.category() != ErrorCategory.USER) {
           throw refusal;
         }
         // It has the column's name in another letter case, and may be an unknown field.
@@ -298,15 +310,31 @@ final class FieldMapping {
       }
     }
 
+    private boolean isOtherCase(String source) {
+      return !targets.containsKey(source)
+          && targets.keySet().stream().anyMatch(source::equalsIgnoreCase);
+    }
+
+    private void addNull(String target) {
+      if (!has(target)) {
+        nulls.add(target);
+      }
+    }
+
+    private <V> void put(Map<String, V> part, String target, V value) {
+      FieldNames.putOnce(part, target, value);
+      nulls.remove(target);
+    }
+
     /** Protobuf has no null for an array, and sends an empty one. */
     private void addVector(String target, Object value) {
       Optional<VectorField> field = schema.findVectorField(target);
       if (field.isEmpty()) {
-        sparse.put(target, vectors.sparse(value));
+        put(sparse, target, vectors.sparse(value));
       } else if (field.get().nullable() && PlainValues.size(value) == 0) {
-        nulls.add(target);
+        addNull(target);
       } else {
-        dense.put(target, vectors.dense(value));
+        put(dense, target, vectors.dense(value));
       }
     }
   }

@@ -45,6 +45,26 @@ final class FieldNames {
     return match != null && source.equals(find(match, fields)) ? match : null;
   }
 
+  /** The name that a field stands for as one of some aliases, or null. */
+  @Nullable String aliased(String source, Map<?, ?> fields, Map<String, String> aliases) {
+    if (aliases.containsKey(source) || aliases.isEmpty() || names.contains(source)) {
+      return aliases.get(source);
+    }
+    String alias = new FieldNames(aliases.keySet()).match(source, fields);
+    return alias == null ? null : aliases.get(alias);
+  }
+
+  /** Stores the value of a column or a field, which a message may have under two names. */
+  static <V> void putOnce(Map<String, V> values, String name, V value) {
+    V other = values.put(name, value);
+    if (other != null && !other.equals(value)) {
+      throw Refusal.advising(
+          "another field has a different value for '%s'; expected one of the two fields, or the"
+              + " other in %s",
+          name, Remedy.option(FormatOptions.IGNORE_FIELDS));
+    }
+  }
+
   /** What a message calls the field of that name, or null if it has none. */
   static @Nullable String find(String name, Map<?, ?> fields) {
     if (fields.containsKey(name)) {

@@ -250,17 +250,18 @@ final class FormatOptions {
   /** What messages call a field of the collection. */
   String sourceOf(String target) {
     return renames.keySet().stream()
-        .filter(source -> target.equals(renames.get(source)))
+        .filter(source -> target.equals(renames.get(source)) && !source.equals(target))
         .findFirst()
         .orElse(target);
   }
 
   private void take(String name, String value) {
     if (name.startsWith(RENAME) && name.length() > RENAME.length()) {
-      if (renames.containsValue(value)) {
+      String source = name.substring(RENAME.length());
+      if (!source.equals(value) && !sourceOf(value).equals(value)) {
         throw refused(name, "is a second source of '" + value + "'; expected one");
       }
-      renames.put(name.substring(RENAME.length()), value);
+      renames.put(source, value);
     } else if (name.startsWith(UNIT_OF_FIELD)) {
       unitsOfFields.put(name.substring(UNIT_OF_FIELD.length()), choice(name, UNITS).orElseThrow());
     } else if (!ALL_NAMES.contains(name)) {

@@ -246,6 +246,19 @@ class JsonMessagesTest {
   }
 
   @Test
+  void anAliasFillsItsColumnBesideTheNameAndAfterTheOptions() {
+    ColumnAliases aliases = () -> Map.of(List.of(), Map.of("vec", "v", "gone", "title"));
+    MessageDecoder decoder =
+        MessageFormat.of(Docs.options("delete-field=gone"))
+            .decoder(Docs.SCHEMA, KeyEvidence.inMemory(), aliases);
+
+    assertThat(List.of("'VEC': [1, 2.5]", "'vec': [1, 2.5], 'v': [1.0, 2.5], 'gone': false"))
+        .map(fields -> decoder.decode(json("7", "{" + fields + "}")))
+        .containsOnly(Docs.upsert(Map.of()));
+    assertThat(decoder.decode(json("7", "{'gone': true}"))).isInstanceOf(Mutation.Delete.class);
+  }
+
+  @Test
   void aRenamedColumnAlsoTakesItsOwnNameOnRequest() {
     MessageDecoder decoder = decoder("rename.old=title", "rename.title=title");
 
@@ -253,6 +266,6 @@ class JsonMessagesTest {
         .map(fields -> decoder.decode(json("7", "{'v': [1, 2.5], %s}".formatted(fields))))
         .containsOnly(Docs.upsert(Map.of("title", "x")));
     assertRefused(decoder, json("7", "{'v': [1, 2.5], 'old': 'x', 'title': 'y'}"))
-        .contains("field 'title' and another name", "ignore-fields");
+        .contains("field 'title': another field has a different value", "ignore-fields");
   }
 }

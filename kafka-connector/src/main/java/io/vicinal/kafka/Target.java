@@ -191,8 +191,8 @@ final class Target<M> implements AutoCloseable {
     return new VicinalException(
         ErrorCode.INVALID_RECORD,
         ("%s: field '%s' is not in the schema that collection %s is written in, and no earlier one"
-                + " takes the whole message. Set rename.%s to its column, or list it in"
-                + " ignore-fields")
+                + " takes the whole message. Set rename.%s to its column, with"
+                + " rename.COLUMN=COLUMN if messages also have that name, or list it in ignore-fields")
             .formatted(arrival.place(), field, destination.name(), field));
   }
 

@@ -24,7 +24,7 @@ import org.apache.flink.runtime.execution.SuppressRestartsException;
 public final class RenameWatch implements ColumnAliases {
   private final Target target;
 
-  /** The field names of the rows that have lost unknown fields since the last check. */
+  /** The names of the values in each row that has lost unknown fields since the last check. */
   private final Set<Set<?>> unchecked = ConcurrentHashMap.newKeySet();
 
   private volatile Map<List<String>, Map<String, String>> aliases = Map.of();
@@ -47,10 +47,10 @@ public final class RenameWatch implements ColumnAliases {
   }
 
   @Override
-  public void unknownAmong(Set<?> fields) {
-    if (!unchecked.contains(fields)) {
-      unchecked.add(new HashSet<>(fields));
-    }
+  public void unknownAmong(Map<?, ?> fields) {
+    Set<?> given = new HashSet<>(fields.keySet());
+    given.removeIf(name -> fields.get(name) == null);
+    unchecked.add(given);
   }
 
   /** Takes the handle that the writer has connected with. */
