@@ -129,6 +129,19 @@ def test_a_change_is_not_repeated_after_its_response_is_lost(books, name, proxy)
     assert_holds(books, BOOKS.rename_columns({"title": "note", "note": "title"}))
 
 
+def test_a_write_warns_if_its_name_passes_to_another_collection(db, books, name):
+    def pieces():
+        yield BOOKS.slice(0, 1)
+        db.rename_collection(name, f"{name}-old")
+        db.restore(f"{name}-old@before", name)
+        yield BOOKS.slice(1)
+
+    books.create_snapshot("before")
+    with pytest.warns(UserWarning, match="another collection has taken the name"):
+        books.upsert(pieces())
+    db.drop_collection(f"{name}-old")
+
+
 def test_a_collection_is_renamed_with_its_snapshots(db, books, name):
     books.create_snapshot("before")
 

@@ -453,13 +453,15 @@ class Collection:
         definition = self._definition()
         upload = Upload(self._connection, definition, fenced(self.name), Effect.IDEMPOTENT)
         try:
-            return WriteResult._of(*upload.send(changes(definition), total))
+            result = WriteResult._of(*upload.send(changes(definition), total))
         except BaseException as error:
             if isinstance(error, VicinalError):
                 error.written = upload.rows
             if upload.rows:
                 add_note(error, f"The first {upload.rows:,} rows were written to {self.name!r}.")
             raise
+        upload.warn_if_split(self.name)
+        return result
 
     def _change(self, changes: list[Change]) -> None:
         self._action("update-schema", Effect.UNREPEATABLE, changes=changes)

@@ -24,7 +24,7 @@ T = TypeVar("T")
 
 _LOG = logging.getLogger("vicinal")
 _DECORATION = re.compile(
-    r"^(Unknown error: )?(Flight|gRPC) [\w ,]+ with message: "
+    r"^(Unknown( error)?: )?(Flight|gRPC) [\w ,]+ with message: "
     r"|\. (gRPC client debug context|Client context|Detail): .*",
     re.DOTALL,
 )

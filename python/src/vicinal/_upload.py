@@ -1,6 +1,7 @@
 """Sends tables as pipelined DoPut batches, and resumes after the last acknowledged one."""
 
 import json
+import logging
 import re
 import uuid
 from collections.abc import Iterable
@@ -16,10 +17,12 @@ from vicinal._compat import Self
 from vicinal._connection import Connection, Effect
 from vicinal._definition import Definition
 from vicinal._progress import Progress
+from vicinal._warnings import warn
 from vicinal.errors import InvalidInputError, VicinalError
 
 MAX_BATCH_ROWS = 8192
 MAX_BATCH_BYTES = 4 << 20
+_LOG = logging.getLogger("vicinal")
 _IN_FLIGHT = 8
 _BATCH = re.compile(r"^batch (\d+): ")
 _ROW = re.compile(r"\brow (\d+)(?=[,:])")
@@ -69,6 +72,7 @@ class Upload:
         self._batch_rows = max(1, min(MAX_BATCH_ROWS, MAX_BATCH_BYTES // 2 // width))
         self._acknowledgements: list[dict[str, Any]] = []
         self.rows = 0
+        self._streams = 0
         # The row at which each batch of the current stream begins, and at which the last one ends.
         self._bounds = [0]
 
@@ -86,6 +90,21 @@ class Upload:
                         self._retry.after(error)
         return self._acknowledgements
 
+    def warn_if_split(self, name: str) -> None:
+        """Each stream finds its collection by name, which may have passed to another."""
+        if self._streams < 2 or not self._schema_key:
+            return
+        try:
+            present = Definition.fetch(self._connection, name).schema_key
+        except VicinalError as error:
+            _LOG.warning("could not check that %r is still the same collection: %s", name, error)
+            return
+        if present and present.partition(":")[0] != self._schema_key.partition(":")[0]:
+            warn(
+                f"another collection has taken the name {name!r} during this write, so some rows"
+                " may be in the former one; write them again, or use a transaction"
+            )
+
     def _check_key(self, table: pa.Table) -> None:
         """The node would name neither column nor row. Parts of a composite key may be empty."""
         name, *others = self._key
@@ -99,6 +118,7 @@ class Upload:
 
     def _stream(self, table: pa.Table, progress: Progress) -> None:
         bounds = self._bounds = [self.rows]
+        self._streams += 1
         with self._connection.call(self._effect) as client:
             options = self._connection.options_in(self._schema_key)
             writer, reader = client.do_put(self._descriptor, table.schema, options)
