@@ -171,7 +171,8 @@ final class SchemaEditor {
     String name = column.name();
     if (!(column instanceof Attribute attribute)) {
       throw invalid(
-          "Cannot change the vector '%s' to %s; add a column of that type",
+          "Cannot change the vector '%s' to %s; widen its components with widen-vector, or add a"
+              + " column of that type",
           name, TypeText.format(type));
     }
     requireWider(name, attribute.type(), type);
@@ -186,6 +187,13 @@ final class SchemaEditor {
   }
 
   static void requireWider(String name, AttributeType present, AttributeType wanted) {
+    boolean isContainer =
+        present instanceof AttributeType.Array || present instanceof AttributeType.Map;
+    if (isContainer && wanted.getClass() != present.getClass()) {
+      throw invalid(
+          "Cannot change '%s' from %s to %s; give the whole list or map type, with wider elements",
+          name, TypeText.format(present), TypeText.format(wanted));
+    }
     if (!Widening.holds(wanted, present)) {
       throw invalid(
           "Cannot change '%s' from %s to %s: not every value would fit; choose a wider type, or add"

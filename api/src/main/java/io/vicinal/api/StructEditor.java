@@ -39,7 +39,8 @@ final class StructEditor {
     }
     if (!(type instanceof Struct struct)) {
       throw SchemaEditor.invalid(
-          "Cannot change a field in '%s': it holds %s; name a struct",
+          "Cannot change a field in '%s': it holds %s; name a struct, or widen a list or map"
+              + " by its whole type",
           String.join(".", path.subList(0, depth)), TypeText.format(type));
     }
     StructEditor editor = new StructEditor(struct, path.subList(0, depth + 1));
@@ -108,7 +109,8 @@ final class StructEditor {
             () ->
                 new VicinalException(
                     ErrorCode.UNKNOWN_FIELD,
-                    "Cannot find field '%s' in '%s'; the fields are %s"
+                    ("Cannot find field '%s' in '%s'; the fields are %s. A path has no step for the"
+                            + " elements of a list or map")
                         .formatted(name, parent(), fields.stream().map(Field::name).toList())));
   }
 
