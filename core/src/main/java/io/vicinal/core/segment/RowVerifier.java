@@ -86,7 +86,12 @@ public final class RowVerifier {
       if (from == to) {
         return;
       }
-      bits(column.getValidityBuffer(), from, to);
+      // A bit that can only be 1 needs no checksum. A partial copy has yet to read it.
+      boolean isKnownValid =
+          to - from == 1 && !batch.isPartial() && batch.hasNoNulls(column) && !column.isNull(from);
+      if (!isKnownValid) {
+        bits(column.getValidityBuffer(), from, to);
+      }
       if (column instanceof BitVector) {
         bits(column.getDataBuffer(), from, to);
       } else if (column instanceof BaseFixedWidthVector fixed) {

@@ -12,7 +12,10 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import org.apache.arrow.flatbuf.Message;
 import org.apache.arrow.flatbuf.MessageHeader;
 import org.apache.arrow.flatbuf.RecordBatch;
@@ -24,6 +27,7 @@ import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorLoader;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.ipc.message.ArrowBlock;
+import org.apache.arrow.vector.ipc.message.ArrowFieldNode;
 import org.apache.arrow.vector.ipc.message.ArrowRecordBatch;
 import org.apache.arrow.vector.ipc.message.MessageSerializer;
 import org.apache.arrow.vector.types.pojo.Field;
@@ -56,6 +60,9 @@ final class StoredBatch {
 
   /** Whether its copy is counted among the {@link DecryptedRows}. */
   private volatile boolean isKept;
+
+  /** The loaded columns that have no null, by the verified header of the batch. */
+  private volatile Set<FieldVector> withoutNulls = Set.of();
 
   /**
    * What the batches of a file have in common.
@@ -219,6 +226,7 @@ final class StoredBatch {
       memory.getReferenceManager().retain();
       try (ArrowRecordBatch batch = MessageSerializer.deserializeRecordBatch(message, body)) {
         new VectorLoader(root).load(batch);
+        withoutNulls = withoutNulls(root, batch.getNodes());
       }
       loaded = true;
       return root;
@@ -233,6 +241,27 @@ final class StoredBatch {
         root.close();
       }
     }
+  }
+
+  private static Set<FieldVector> withoutNulls(VectorSchemaRoot root, List<ArrowFieldNode> nodes) {
+    Set<FieldVector> found = Collections.newSetFromMap(new IdentityHashMap<>());
+    int node = 0;
+    for (FieldVector column : root.getFieldVectors()) {
+      if (nodes.get(node).getNullCount() == 0) {
+        found.add(column);
+      }
+      node += nodeCount(column.getField());
+    }
+    return found;
+  }
+
+  private static int nodeCount(Field field) {
+    return 1 + field.getChildren().stream().mapToInt(StoredBatch::nodeCount).sum();
+  }
+
+  /** Whether a column was written without a null. False where that is not known. */
+  boolean hasNoNulls(FieldVector column) {
+    return withoutNulls.contains(column);
   }
 
   /** A batch of all columns, which takes over those that are stored. The others are null. */
