@@ -192,7 +192,8 @@ final class Target<M> implements AutoCloseable {
         ErrorCode.INVALID_RECORD,
         ("%s: field '%s' is not in the schema that collection %s is written in, and no earlier one"
                 + " takes the whole message. Set rename.%s to its column, with"
-                + " rename.COLUMN=COLUMN if messages also have that name, or list it in ignore-fields")
+                + " rename.COLUMN=COLUMN if messages also have that name, or list it in"
+                + " ignore-fields")
             .formatted(arrival.place(), field, destination.name(), field));
   }
 
