@@ -86,12 +86,6 @@ public final class RowVerifier {
       if (from == to) {
         return;
       }
-      // A bit that can only be 1 needs no checksum. A partial copy has yet to read it.
-      boolean isKnownValid =
-          to - from == 1 && !batch.isPartial() && batch.hasNoNulls(column) && !column.isNull(from);
-      if (!isKnownValid) {
-        bits(column.getValidityBuffer(), from, to);
-      }
       if (column instanceof BitVector) {
         bits(column.getDataBuffer(), from, to);
       } else if (column instanceof BaseFixedWidthVector fixed) {
@@ -111,6 +105,12 @@ public final class RowVerifier {
         column.getChildrenFromFields().forEach(child -> values(child, from, to));
       } else {
         throw new IllegalStateException("no field has the column " + column.getField());
+      }
+      // A bit that can only be 1 needs no checksum. A partial copy has yet to read it.
+      boolean isKnownValid =
+          to - from == 1 && !batch.isPartial() && batch.hasNoNulls(column) && !column.isNull(from);
+      if (!isKnownValid) {
+        bits(column.getValidityBuffer(), from, to);
       }
     }
 
