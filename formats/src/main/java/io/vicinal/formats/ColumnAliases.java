@@ -9,7 +9,7 @@ public interface ColumnAliases {
   ColumnAliases NONE = Map::of;
 
   /**
-   * The decoder's name for each other name. It is asked for each row, and may change.
+   * The decoder's name for each other name. It may change between messages.
    *
    * @return by the path of a struct in the decoder's schema, which is empty for columns
    */

@@ -33,7 +33,7 @@ final class DebeziumEnvelopes {
     this.mode = options.writeMode;
     ValueFormat flat = options.format.isConfluent() ? ValueFormat.AVRO_CONFLUENT : ValueFormat.JSON;
     this.orFlatFormat = Remedy.of(", or %s if it is a row", Remedy.set(FormatOptions.FORMAT, flat));
-    this.nulls = new DoubtfulNulls(options, schema, ambiguities);
+    this.nulls = new DoubtfulNulls(options, schema, mapping, ambiguities);
     this.mongo = new MongoEvents(options, ids, mapping);
   }
 

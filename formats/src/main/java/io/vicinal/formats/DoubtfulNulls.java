@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The columns for which Debezium has no {@linkplain UnavailableValue placeholder}: pgvector's, and
@@ -31,21 +32,25 @@ final class DoubtfulNulls {
           ScalarType.DATE,
           LogicalType.UUID);
 
-  /** As messages call them. */
   private final List<String> columns;
 
   /** Those of them that are no vectors. */
   private final List<String> arrays;
 
+  private final FieldMapping mapping;
   private final Ambiguities ambiguities;
 
-  DoubtfulNulls(FormatOptions options, CollectionSchema schema, Ambiguities ambiguities) {
+  DoubtfulNulls(
+      FormatOptions options,
+      CollectionSchema schema,
+      FieldMapping mapping,
+      Ambiguities ambiguities) {
+    this.mapping = mapping;
     this.ambiguities = ambiguities;
     this.arrays =
         schema.attributes().stream()
             .filter(attribute -> lacksPlaceholder(attribute.type()))
             .map(Attribute::name)
-            .map(options::sourceOf)
             .toList();
     Stream<String> vectors =
         Stream.concat(
@@ -54,7 +59,7 @@ final class DoubtfulNulls {
     this.columns =
         options.replicaIdentity == ReplicaIdentity.FULL
             ? List.of()
-            : Stream.concat(vectors.map(options::sourceOf), arrays.stream()).toList();
+            : Stream.concat(vectors, arrays.stream()).toList();
   }
 
   private static boolean lacksPlaceholder(AttributeType type) {
@@ -70,9 +75,9 @@ final class DoubtfulNulls {
 
   /** Refuses a row that may come from an update, if it has such a null. */
   void refuseIn(Map<?, ?> row) {
-    for (String column : columns) {
-      String field = FieldNames.find(column, row);
-      if (field != null && (row.get(field) == null || ProtobufValues.isUnset(row.get(field)))) {
+    for (Object field : row.keySet()) {
+      String column = isNull(row.get(field)) ? mapping.target(field, row) : null;
+      if (column != null && columns.contains(column) && !isFilled(column, row)) {
         VicinalException refusal =
             Refusal.advising(
                 "null in '%s', which may be a large value that an update left alone; expected a"
@@ -84,5 +89,16 @@ final class DoubtfulNulls {
         ambiguities.refuseOrWarn(FormatOptions.REPLICA_IDENTITY, refusal);
       }
     }
+  }
+
+  /** A row may have a column under two names. */
+  private boolean isFilled(String column, Map<?, ?> row) {
+    return row.entrySet().stream()
+        .anyMatch(
+            each -> !isNull(each.getValue()) && column.equals(mapping.target(each.getKey(), row)));
+  }
+
+  private static boolean isNull(@Nullable Object value) {
+    return value == null || ProtobufValues.isUnset(value);
   }
 }

@@ -120,10 +120,29 @@ final class FieldMapping {
    * of it, has to clear what a column has lost.
    */
   Map<?, ?> flatten(Map<?, ?> row, WriteMode mode) {
-    Map<?, ?> flat = paths.flatten(row);
+    Map<?, ?> flat = paths.isEmpty() ? row : withPathsIntoAliases(row, paths.flatten(row));
     return !paths.isEmpty() && (mode != WriteMode.UPSERT || hasPlaceholder(flat))
         ? paths.withMissingAsNull(row, flat)
         : flat;
+  }
+
+  /** A path that begins with a column's name also leads into the column's other names. */
+  private Map<?, ?> withPathsIntoAliases(Map<?, ?> row, Map<?, ?> flattened) {
+    Map<String, String> others = aliases.byParent().getOrDefault(List.of(), Map.of());
+    if (others.isEmpty()) {
+      return flattened;
+    }
+    Map<Object, @Nullable Object> flat = new LinkedHashMap<>(flattened);
+    row.forEach(
+        (field, value) -> {
+          String column = sources.aliased(String.valueOf(field), row, others);
+          if (column != null && value != null && paths.leadsInto(column)) {
+            Map<?, ?> lifted = new LinkedHashMap<>(paths.flatten(Map.of(column, value)));
+            lifted.remove(column);
+            lifted.forEach(flat::putIfAbsent);
+          }
+        });
+    return flat;
   }
 
   /** Whether any field holds Debezium's placeholder, also one that is dropped. */
@@ -147,7 +166,8 @@ final class FieldMapping {
     return target != null && !attributes.containsKey(target);
   }
 
-  private @Nullable String target(Object field, Map<?, ?> fields) {
+  /** The column that a field of a message fills, or null. */
+  @Nullable String target(Object field, Map<?, ?> fields) {
     Map<String, String> others = aliases.byParent().getOrDefault(List.of(), Map.of());
     if (!others.isEmpty() && claimed.match(String.valueOf(field), fields) == null) {
       String column = sources.aliased(String.valueOf(field), fields, others);

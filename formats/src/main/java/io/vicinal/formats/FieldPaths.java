@@ -44,6 +44,11 @@ final class FieldPaths {
     return below.isEmpty();
   }
 
+  /** Whether a path begins with that field. */
+  boolean leadsInto(String field) {
+    return below.containsKey(field);
+  }
+
   /** Flattened fields, with null for each path that leads into a field and finds nothing. */
   Map<?, ?> withMissingAsNull(Map<?, ?> fields, Map<?, ?> flattened) {
     Map<Object, @Nullable Object> flat = new LinkedHashMap<>(flattened);

@@ -59,7 +59,7 @@ final class FlatRows {
     this.format = options.format;
     this.ownFields =
         FieldNames.of(Stream.concat(options.ignoredFields.stream(), deleteField.stream()).toList());
-    this.nulls = new DoubtfulNulls(options, schema, ambiguities);
+    this.nulls = new DoubtfulNulls(options, schema, mapping, ambiguities);
     this.idFieldIsMongos = options.idField.filter(MongoEvents::isId).isPresent();
   }
 

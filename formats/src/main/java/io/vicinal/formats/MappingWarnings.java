@@ -35,6 +35,7 @@ final class MappingWarnings {
   /** For the names of all fields that fill a column. */
   MappingWarnings(FormatOptions options, Collection<String> sources) {
     this.renamed = new TreeSet<>(options.renames.keySet());
+    renamed.removeIf(source -> source.equals(options.renames.get(source)));
     this.expected = new TreeSet<>(sources);
     this.deleteField = options.deleteField;
   }

@@ -21,6 +21,7 @@ import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -256,6 +257,25 @@ class JsonMessagesTest {
         .map(fields -> decoder.decode(json("7", "{" + fields + "}")))
         .containsOnly(Docs.upsert(Map.of()));
     assertThat(decoder.decode(json("7", "{'gone': true}"))).isInstanceOf(Mutation.Delete.class);
+  }
+
+  @Test
+  void aPathAndTheGuardOfLargeValuesFollowAnAlias() {
+    ColumnAliases aliases = () -> Map.of(List.of(), Map.of("vec", "v", "labels", "tags"));
+    Function<String, MessageDecoder> decoders =
+        option ->
+            MessageFormat.of(Docs.options(option))
+                .decoder(Docs.SCHEMA, KeyEvidence.inMemory(), aliases);
+
+    assertThat(
+            decoders
+                .apply("rename.tags[0]=title")
+                .decode(json("7", "{'v': [1, 2.5], 'labels': ['x']}")))
+        .isEqualTo(Docs.upsert(Map.of("title", "x", "tags", List.of("x"))));
+    assertRefused(
+            decoders.apply("format=debezium-json"),
+            json("7", "{'op': 'u', 'after': {'vec': null}}"))
+        .contains("null in 'vec'", "REPLICA IDENTITY FULL");
   }
 
   @Test

@@ -24,8 +24,8 @@ import org.apache.flink.runtime.execution.SuppressRestartsException;
 public final class RenameWatch implements ColumnAliases {
   private final Target target;
 
-  /** The names of the values in each row that has lost unknown fields since the last check. */
-  private final Set<Set<?>> unchecked = ConcurrentHashMap.newKeySet();
+  /** The rows that have lost unknown fields since the last check. */
+  private final Set<Fields> unchecked = ConcurrentHashMap.newKeySet();
 
   private volatile Map<List<String>, Map<String, String>> aliases = Map.of();
 
@@ -48,9 +48,9 @@ public final class RenameWatch implements ColumnAliases {
 
   @Override
   public void unknownAmong(Map<?, ?> fields) {
-    Set<?> given = new HashSet<>(fields.keySet());
-    given.removeIf(name -> fields.get(name) == null);
-    unchecked.add(given);
+    Set<?> filled = new HashSet<>(fields.keySet());
+    filled.removeIf(name -> fields.get(name) == null);
+    unchecked.add(new Fields(new HashSet<>(fields.keySet()), filled));
   }
 
   /** Takes the handle that the writer has connected with. */
@@ -69,7 +69,7 @@ public final class RenameWatch implements ColumnAliases {
   synchronized void check(RemoteCollection collection) {
     Map<List<String>, Map<String, String>> before = aliases;
     // First, so that the node knows of any rename before these rows. Later ones are noted anew.
-    List<Set<?>> rows = List.copyOf(unchecked);
+    List<Fields> rows = List.copyOf(unchecked);
     rows.forEach(unchecked::remove);
     try {
       follow(collection.reopen());
@@ -103,12 +103,11 @@ public final class RenameWatch implements ColumnAliases {
         new VicinalException(ErrorCode.INVALID_CONFIGURATION, Printable.of(message)));
   }
 
-  private void requireNoneLost(List<String> parent, Map<String, String> names, List<Set<?>> rows) {
+  private void requireNoneLost(List<String> parent, Map<String, String> names, List<Fields> rows) {
     Map<String, String> known = settled.getOrDefault(parent, Map.of());
     names.forEach(
         (alias, own) -> {
-          if (!known.containsKey(alias)
-              && rows.stream().anyMatch(row -> has(row, alias) && !has(row, own))) {
+          if (!known.containsKey(alias) && rows.stream().anyMatch(row -> row.needs(alias, own))) {
             throw missed(alias, own);
           }
         });
@@ -122,7 +121,15 @@ public final class RenameWatch implements ColumnAliases {
     return new VicinalException(ErrorCode.CONDITION_FAILED, Printable.of(message));
   }
 
-  private static boolean has(Set<?> row, String name) {
-    return row.stream().anyMatch(field -> name.equalsIgnoreCase(String.valueOf(field)));
+  /** The names in a row, and those of them that are not null. */
+  private record Fields(Set<?> all, Set<?> filled) {
+    /** Whether an alias says what the column's own name does not. In a patch, a null does. */
+    boolean needs(String alias, String own) {
+      return (has(all, alias) && !has(all, own)) || (has(filled, alias) && !has(filled, own));
+    }
+
+    private static boolean has(Set<?> names, String name) {
+      return names.stream().anyMatch(field -> name.equalsIgnoreCase(String.valueOf(field)));
+    }
   }
 }
