@@ -10,6 +10,7 @@ import io.vicinal.api.ScalarType;
 import io.vicinal.flink.InvalidRecordHandler;
 import io.vicinal.flink.MutationConverter;
 import io.vicinal.flink.VicinalSink;
+import io.vicinal.flink.VicinalSinkBuilder;
 import io.vicinal.flink.columns.VectorOptions;
 import io.vicinal.flink.connection.CollectionWatch;
 import io.vicinal.flink.connection.KnownCollection;
@@ -108,7 +109,7 @@ record Destination(Configuration options, ZoneId zone) implements Serializable {
     destination.nullVectors();
     destination.types();
     destination.extraColumns();
-    destination.sink("any", row -> new Mutation.Delete(RecordId.of(0)), "");
+    destination.builder("any", row -> new Mutation.Delete(RecordId.of(0))).build();
     return destination;
   }
 
@@ -149,17 +150,25 @@ record Destination(Configuration options, ZoneId zone) implements Serializable {
     return options.get(TYPES);
   }
 
-  <T> VicinalSink<T> sink(String collection, MutationConverter<T> converter, String schemaTag) {
+  /** A pipeline changes its collections itself, so its names are those of the current schema. */
+  <T> VicinalSink<T> sink(String collection, MutationConverter<T> converter, String schemaTag)
+      throws InterruptedException {
+    VicinalSinkBuilder<T> sink = builder(collection, converter).setSchemaTag(schemaTag);
+    try (PatientCalls calls = calls(collection, null)) {
+      calls.run(now -> now.knownUuid().ifPresent(uuid -> sink.setSchema(uuid, now.schemaId())));
+    }
+    return sink.build();
+  }
+
+  private <T> VicinalSinkBuilder<T> builder(String collection, MutationConverter<T> converter) {
     return VicinalTableOptions.<T>sinkBuilder(options)
         .setCollection(collection)
-        .setSchemaTag(schemaTag)
         .setConverter(converter)
         .setInvalidRecordHandler(
             switch (options.get(INVALID_RECORDS)) {
               case FAIL -> InvalidRecordHandler.fail();
               case SKIP -> InvalidRecordHandler.skip();
-            })
-        .build();
+            });
   }
 
   /**
