@@ -299,7 +299,10 @@ class RollingUpgradeIT {
     }
   }
 
-  /** Has a node hear that the others support no later version than release 0.2.0 does. */
+  /**
+   * Has a node hear that the others support no later version than release 0.2.0 does. It hears that
+   * both from their answers and from their questions.
+   */
   private static final class Version15 extends ForwardingLogs {
     Version15(ReplicatedLogs logs) {
       super(logs);
@@ -309,16 +312,21 @@ class RollingUpgradeIT {
     public Peers peers() {
       return (node, request) ->
           isVersions(request)
-              ? super.peers().ask(node, request).thenApply(Version15::lowered)
+              ? super.peers().ask(node, loweredQuestion(request)).thenApply(Version15::lowered)
               : super.peers().ask(node, request);
+    }
+
+    private static ByteBuffer loweredQuestion(ByteBuffer request) {
+      PeerRequest asked = PeerRequest.decode(request);
+      return new PeerRequest(asked.kind(), asked.group(), lowered(asked.body())).encode();
     }
 
     private static boolean isVersions(ByteBuffer request) {
       return PeerRequest.decode(request).kind() == PeerRequest.Kind.VERSIONS;
     }
 
-    private static ByteBuffer lowered(ByteBuffer answer) {
-      VersionMessage said = VersionMessage.decode(answer);
+    private static ByteBuffer lowered(ByteBuffer message) {
+      VersionMessage said = VersionMessage.decode(message);
       return new VersionMessage(said.node(), 15, said.promised(), said.agreed(), said.members())
           .encode();
     }
