@@ -150,8 +150,9 @@ public final class VicinalSinkBuilder<IN> {
 
   /**
    * Says which schema the converter's names belong to, by {@code knownUuid()} and {@code
-   * schemaId()} of a {@code RemoteCollection}. A sink whose state names no schema begins in this
-   * one, and otherwise in the current one. It has no effect on a collection with another UUID.
+   * schemaId()} of a {@code RemoteCollection}. A new sink begins in this schema; without this call
+   * it begins in the current one. A restored sink goes on in the schema of its state. The call has
+   * no effect on a collection with another UUID.
    */
   public VicinalSinkBuilder<IN> setSchema(UUID collectionUuid, int schemaId) {
     schemaKey = new SchemaKey(collectionUuid, schemaId).toString();

@@ -38,6 +38,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.flink.connector.base.DeliveryGuarantee;
+import org.apache.flink.runtime.execution.SuppressRestartsException;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.test.junit5.MiniClusterExtension;
 import org.junit.jupiter.api.AfterEach;
@@ -195,6 +196,39 @@ final class VicinalSinkTest {
       assertThatThrownBy(() -> watch.requireNoLostFields(calls))
           .hasStackTraceContaining("a new column has taken that name");
     }
+  }
+
+  @Test
+  void aNameThatPassesToAnotherColumnStopsTheJobOnlyIfRowsCameMeanwhile() throws Exception {
+    createWithStructs();
+    Target target = Target.of(node.uri(), null, "points", null);
+    RenameWatch renames = new RenameWatch(target);
+    CollectionWatch watch =
+        new Resumption(OnReplacedCollection.FAIL, "", null)
+            .watch(target, List.of(), false, Optional.of(renames));
+    watch.inWriterSchema(node.collection("points"));
+    try (PatientCalls calls = new PatientCalls(target, Patience.DEFAULT)) {
+      assertThat(renames.byParent()).isEmpty();
+      watch.requireNoLostFields(calls);
+
+      swapNames();
+      watch.inWriterSchema(node.collection("points"));
+      assertThat(renames.byParent().get(List.of())).containsEntry("a", "b").containsEntry("b", "a");
+      watch.requireNoLostFields(calls);
+
+      assertThat(renames.byParent()).isNotEmpty();
+      swapNames();
+      assertThatThrownBy(() -> watch.requireNoLostFields(calls))
+          .isInstanceOf(SuppressRestartsException.class)
+          .hasStackTraceContaining("that name passed to another column");
+    }
+  }
+
+  private void swapNames() {
+    alter(
+        new SchemaChange.Rename("a", "between"),
+        new SchemaChange.Rename("b", "a"),
+        new SchemaChange.Rename("between", "b"));
   }
 
   private void writeMessages(UUID uuid, int schemaId, String... rows) throws Exception {
