@@ -44,7 +44,7 @@ public final class BlockFile implements ReadableFile {
   /** A bit for each block that was verified. Written without a lock: a lost bit costs one CRC. */
   private final int[] verified;
 
-  private @Nullable CachedInput cached;
+  private volatile @Nullable CachedInput cached;
 
   private BlockFile(
       ReadableFile file,
@@ -148,6 +148,24 @@ public final class BlockFile implements ReadableFile {
     }
   }
 
+  /**
+   * Verifies a few bytes of a mapped file as they are now, by comparing them with their copy in the
+   * block cache. Where the same blocks come again and again, that is faster than a checksum.
+   */
+  public void verifyByCopy(long from, int count) {
+    byte[] expected = new byte[count];
+    cached().getBytes(from, expected, count);
+    byte[] found = expected.clone();
+    try {
+      copy(from, found, count);
+      if (!Arrays.equals(found, expected)) {
+        verify(from, from + count, new BitSet(), from);
+      }
+    } catch (InternalError e) {
+      throw report.apply(new DamagedFileException(location, from, count + " bytes", unreadable(e)));
+    }
+  }
+
   /** Verifies those blocks of the bytes {@code from} to {@code to − 1} that never were. */
   public void verifyOnce(long from, long to) {
     for (int block = (int) (from / BLOCK_BYTES); (long) block * BLOCK_BYTES < to; block++) {
@@ -172,7 +190,7 @@ public final class BlockFile implements ReadableFile {
       }
     } catch (InternalError e) {
       // The JVM throws this some time after a page could not be read, perhaps during the report.
-      throw damaged(start, expected, "a truncated file or a disk error: " + e.getMessage());
+      throw damaged(start, expected, unreadable(e));
     }
     verified[block / Integer.SIZE] |= 1 << block;
     return copy;
@@ -193,13 +211,22 @@ public final class BlockFile implements ReadableFile {
     }
   }
 
+  private static String unreadable(InternalError e) {
+    return "a truncated file or a disk error: " + e.getMessage();
+  }
+
   private VicinalException damaged(long start, int checksum, String found) {
     String expected = "a block with CRC32C " + HexFormat.of().toHexDigits(checksum);
     return report.apply(new DamagedFileException(location, start, expected, found));
   }
 
   /** Reads verified copies of its blocks, which later damage to the file does not reach. */
-  public synchronized CachedInput cached() {
+  public CachedInput cached() {
+    CachedInput known = cached;
+    return known == null ? startCaching() : known;
+  }
+
+  private synchronized CachedInput startCaching() {
     if (cached == null) {
       cached = new CachedInput(this, cache);
     }

@@ -26,6 +26,9 @@ public final class RowVerifier {
   /** A reader of single rows has so many verified at once, which is about as cheap as one. */
   private static final int RUN_ROWS = 16;
 
+  /** Of a hit: a long, or the two offsets of a value. */
+  private static final int MOST_COMPARED_BYTES = Long.BYTES;
+
   private final Map<StoredBatch, ChunkCheck> chunks = new HashMap<>();
 
   /** Verifies the id and some columns of the selected rows. */
@@ -44,6 +47,20 @@ public final class RowVerifier {
       ChunkCheck check = check(batch);
       check.values(chunk.ids(), from, to);
       columns.forEach(column -> check.values(chunk.unverified(column.getName()), from, to));
+    }
+  }
+
+  /**
+   * Verifies some columns of a row that a search has found. Hits lie all over a segment, so their
+   * ids, offsets and scalars are compared with cached copies, which take a few bytes a row.
+   */
+  public static void verifyHit(RowChunk chunk, List<Field> columns, int row) {
+    StoredBatch batch = chunk.mapped();
+    if (batch != null) {
+      ChunkCheck check = new ChunkCheck(batch, MOST_COMPARED_BYTES);
+      for (Field column : columns) {
+        check.values(chunk.unverified(column.getName()), row, row + 1);
+      }
     }
   }
 
@@ -78,8 +95,16 @@ public final class RowVerifier {
     private final StoredBatch batch;
     private final BitSet seen = new BitSet();
 
+    /** Ranges of at most so many bytes are verified by their cached copies. */
+    private final int comparedBytes;
+
     ChunkCheck(StoredBatch batch) {
+      this(batch, 0);
+    }
+
+    ChunkCheck(StoredBatch batch, int comparedBytes) {
       this.batch = batch;
+      this.comparedBytes = comparedBytes;
     }
 
     void values(FieldVector column, int from, int to) {
@@ -119,7 +144,11 @@ public final class RowVerifier {
     }
 
     private void elements(ArrowBuf buffer, long width, int from, int to) {
-      batch.verify(buffer, from * width, to * width, seen);
+      if ((to - from) * width <= comparedBytes) {
+        batch.verifyByCopy(buffer, from * width, to * width);
+      } else {
+        batch.verify(buffer, from * width, to * width, seen);
+      }
     }
   }
 }

@@ -142,6 +142,15 @@ final class StoredBatch {
     }
   }
 
+  /** The same, as {@link BlockFile#verifyByCopy}. */
+  void verifyByCopy(ArrowBuf buffer, long from, long to) {
+    if (partial != null) {
+      verifyOnce(buffer, from, to);
+    } else if (holds(buffer, from, to)) {
+      source.file().verifyByCopy(position(buffer) + from, (int) (to - from));
+    }
+  }
+
   /** The same, as {@link BlockFile#verifyOnce}. */
   void verifyOnce(ArrowBuf buffer, long from, long to) {
     if (holds(buffer, from, to)) {

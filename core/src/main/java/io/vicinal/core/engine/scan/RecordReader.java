@@ -18,7 +18,7 @@ public record RecordReader(RecordBatches batches) {
     int inChunk = row - rows.start(index);
     try (RowChunk chunk = rows.chunks().get(index).open()) {
       if (columns().size() > 1) {
-        new RowVerifier().verify(chunk, columns(), inChunk, inChunk + 1);
+        RowVerifier.verifyHit(chunk, columns(), inChunk);
       }
       return read(chunk, inChunk);
     }
