@@ -2,6 +2,8 @@ package io.vicinal.api;
 
 import io.vicinal.api.internal.TombstoneRules;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -231,10 +233,18 @@ public record CollectionSchema(
   /** The columns of the table in their declared order; those of the key are attributes here. */
   public List<TableColumn> columns() {
     Map<String, TableColumn> byName = new HashMap<>();
-    Stream.of(key().columns(), vectorFields, sparseFields, attributes)
-        .flatMap(List::stream)
-        .forEach(column -> byName.put(column.name(), column));
-    return layout.order().stream().map(byName::get).toList();
+    // No streams: every request over REST asks for them.
+    for (List<? extends TableColumn> kind :
+        List.of(key().columns(), vectorFields, sparseFields, attributes)) {
+      for (TableColumn column : kind) {
+        byName.put(column.name(), column);
+      }
+    }
+    List<TableColumn> columns = new ArrayList<>(byName.size());
+    for (String name : layout.order()) {
+      columns.add(byName.get(name));
+    }
+    return Collections.unmodifiableList(columns);
   }
 
   /**

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.exc.InputCoercionException;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -69,6 +70,7 @@ public final class Json {
   private static final ObjectWriter STREAM_WRITER =
       MAPPER
           .writer()
+          .with(StreamWriteFeature.USE_FAST_DOUBLE_WRITER.mappedFeature())
           .without(JsonGenerator.Feature.AUTO_CLOSE_TARGET)
           .without(JsonGenerator.Feature.AUTO_CLOSE_JSON_CONTENT);
 

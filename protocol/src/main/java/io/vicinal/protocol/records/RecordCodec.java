@@ -15,6 +15,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.RecordPatch;
 import io.vicinal.api.SparseField;
 import io.vicinal.api.SparseVector;
+import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
@@ -23,6 +24,7 @@ import io.vicinal.arrow.Faults;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.json.UnknownKeys;
 import io.vicinal.protocol.json.VectorNode;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,17 +48,17 @@ public final class RecordCodec {
   private final IdCodec ids;
 
   /** The columns that are shown as attributes, in the order of the table. */
-  private final List<Attribute> shown;
+  private final List<Attribute> shown = new ArrayList<>();
 
   /** The codec of a schema. */
   public RecordCodec(CollectionSchema schema) {
     this.schema = schema;
     this.ids = new IdCodec(schema);
-    this.shown =
-        schema.columns().stream()
-            .filter(column -> column instanceof Attribute && !isPlainId(column.name()))
-            .map(Attribute.class::cast)
-            .toList();
+    for (TableColumn column : schema.columns()) {
+      if (column instanceof Attribute attribute && !isPlainId(attribute.name())) {
+        shown.add(attribute);
+      }
+    }
   }
 
   /** A record as JSON; {@code vectors} and {@code attributes} are left out where empty. */
