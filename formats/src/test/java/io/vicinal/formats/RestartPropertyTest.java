@@ -8,6 +8,7 @@ import io.vicinal.api.IdType;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import io.vicinal.testkit.ExactDatabase;
+import io.vicinal.testkit.Seed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +67,7 @@ class RestartPropertyTest {
   @ParameterizedTest
   @MethodSource("topics")
   void aRestartBeforeEachMessageChangesNothing(Map<String, String> options, List<Message> kinds) {
-    long seed = Long.getLong("vicinal.seed", System.nanoTime());
+    long seed = Seed.ofRun().value();
     Random random = new Random(seed);
     MessageFormat format = MessageFormat.of(options);
     List<String> all = new ArrayList<>();

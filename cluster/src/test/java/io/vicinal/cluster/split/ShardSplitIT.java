@@ -199,7 +199,7 @@ class ShardSplitIT {
     for (String node : NODES) {
       ShardedCollection points = cluster.node(node).collection("points");
       points.awaitLatest();
-      ShardSplitTest.assertHas(points, written);
+      ShardSplitTest.assertHas(points.atSchema(1), written);
     }
   }
 

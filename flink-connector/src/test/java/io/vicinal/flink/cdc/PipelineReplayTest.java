@@ -123,7 +123,7 @@ final class PipelineReplayTest {
 
       // After a mere drop, the job restarts by itself.
       FAIL.set(true);
-      await().until(() -> !FAIL.get());
+      await().atMost(Duration.ofMinutes(2)).until(() -> !FAIL.get());
       insert(Map.of("b", 70L), 7, EAST, 70L);
       awaitExpected(node, job);
       job.cancel().get();

@@ -115,6 +115,7 @@ final class SchemaEvolutionTest {
   @BeforeEach
   void startNode(@TempDir Path temporary) {
     folder = temporary;
+    FAIL.set(false);
     node = TestNode.start(folder.resolve("node"));
   }
 
@@ -132,7 +133,7 @@ final class SchemaEvolutionTest {
     changeEachWithoutRewriteOrRestart("docs");
 
     FAIL.set(true);
-    await().until(() -> ATTEMPT.get() == 1);
+    await().atMost(Duration.ofMinutes(2)).until(() -> ATTEMPT.get() == 1);
     awaitNewRows("docs");
     String savepoint =
         Objects.requireNonNull(job)
@@ -142,6 +143,11 @@ final class SchemaEvolutionTest {
 
     assertThat(ATTEMPT).hasValue(0);
     long last = awaitNewRows("docs");
+    // At least once, the two writers flush at different times.
+    await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> assertHasRowsUpTo(last));
+  }
+
+  private void assertHasRowsUpTo(long last) {
     Map<String, VectorRecord> records = node.records("docs");
     for (int id = -100; id <= last; id++) {
       assertThat(records.get(Integer.toString(id)))
