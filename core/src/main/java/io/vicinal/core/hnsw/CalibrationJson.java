@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.VectorField;
+import io.vicinal.core.index.RecallCurves;
 import io.vicinal.core.io.StoredJson;
 
 /** Writes and reads a {@link RecallCalibration} as the metadata of a stored index. */
@@ -14,22 +15,7 @@ final class CalibrationJson {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     ArrayNode logarithms = json.putArray("rankLogarithms");
     calibration.profile().logarithms().forEach(logarithms::add);
-    ArrayNode curves = json.putArray("recall");
-    for (RecallCurve curve : calibration.recall()) {
-      ObjectNode node = curves.addObject();
-      node.put("k", curve.k());
-      ArrayNode points = node.putArray("points");
-      curve
-          .points()
-          .forEach(
-              point ->
-                  points
-                      .addObject()
-                      .put("ef", point.ef())
-                      .put("trials", point.trials())
-                      .put("recall", point.recall())
-                      .put("error", point.error()));
-    }
+    new RecallCurves(calibration.recall()).writeTo(json);
     return json;
   }
 
@@ -43,20 +29,10 @@ final class CalibrationJson {
       return new RecallCalibration(
           vectors,
           RankProfile.of(json.decimals("rankLogarithms")),
-          json.list("recall").stream().map(CalibrationJson::readCurve).toList());
+          RecallCurves.read(json).recall());
     } catch (IllegalArgumentException e) {
       throw json.damaged(
           "a recall calibration of '" + field.name() + "'", String.valueOf(e.getMessage()));
     }
-  }
-
-  private static RecallCurve readCurve(StoredJson json) {
-    return new RecallCurve(
-        json.integer("k"), json.list("points").stream().map(CalibrationJson::readPoint).toList());
-  }
-
-  private static RecallCurve.Point readPoint(StoredJson json) {
-    return new RecallCurve.Point(
-        json.integer("ef"), json.integer("trials"), json.decimal("recall"), json.decimal("error"));
   }
 }

@@ -1,9 +1,10 @@
 package io.vicinal.core.hnsw;
 
+import io.vicinal.core.index.RecallCurve;
+import io.vicinal.core.index.RecallCurves;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
-import java.util.function.Function;
 
 /**
  * Holds what a recall calibration measured: how far neighbors are, and the recall at each ef.
@@ -18,11 +19,6 @@ import java.util.function.Function;
  * @param recall curves by growing k; empty if not known
  */
 public record RecallCalibration(int rows, RankProfile profile, List<RecallCurve> recall) {
-  /** More than products of float64 are off. */
-  private static final double ROUNDING = 1e-9;
-
-  /** Until a recall is known to a millionth. */
-  private static final int HALVINGS = 20;
 
   /** No trials. */
   public static final RecallCalibration NONE =
@@ -30,13 +26,7 @@ public record RecallCalibration(int rows, RankProfile profile, List<RecallCurve>
 
   /** Copies the list, and refuses one that is not by growing k. */
   public RecallCalibration {
-    recall = List.copyOf(recall);
-    for (int i = 1; i < recall.size(); i++) {
-      if (recall.get(i).k() <= recall.get(i - 1).k()) {
-        throw new IllegalArgumentException(
-            "recall of " + recall.get(i).k() + " neighbours after " + recall.get(i - 1).k());
-      }
-    }
+    recall = new RecallCurves(recall).recall();
   }
 
   /** These with another profile. */
@@ -49,84 +39,13 @@ public record RecallCalibration(int rows, RankProfile profile, List<RecallCurve>
     return profile.slack(k, ef);
   }
 
-  /**
-   * The width of a search for k neighbours that finds so much of them; empty if none is known to.
-   * Between two curves, the logarithm of the width is a line over that of k; beyond the last, the
-   * width grows with k.
-   */
+  /** See {@link RecallCurves#width}. */
   OptionalInt width(int k, double target) {
-    int next = 0;
-    while (next < recall.size() && recall.get(next).k() < k) {
-      next++;
-    }
-    if (next == recall.size()) {
-      return next == 0 ? OptionalInt.empty() : beyond(recall.get(next - 1), k, target);
-    }
-    RecallCurve above = recall.get(next);
-    OptionalDouble most = above.width(target);
-    if (next == 0 || above.k() == k || most.isEmpty()) {
-      return rounded(most, k);
-    }
-    return rounded(between(recall.get(next - 1), above, k, curve -> curve.width(target)), k);
+    return new RecallCurves(recall).width(k, target);
   }
 
-  private static OptionalInt beyond(RecallCurve last, int k, double target) {
-    OptionalDouble width = last.width(target);
-    return width.isEmpty()
-        ? OptionalInt.empty()
-        : rounded(OptionalDouble.of(width.getAsDouble() * k / last.k()), k);
-  }
-
-  private static OptionalInt rounded(OptionalDouble width, int k) {
-    return width.isEmpty()
-        ? OptionalInt.empty()
-        : OptionalInt.of((int) Math.max(k, Math.ceil(width.getAsDouble() - ROUNDING)));
-  }
-
-  /**
-   * About the recall of searches for k neighbours of that width; empty if there were no trials, or
-   * none so narrow. Where k was not tried, it is that for which {@link #width} comes to this width.
-   */
+  /** See {@link RecallCurves#recall(int, int)}. */
   OptionalDouble recall(int k, int ef) {
-    int next = 0;
-    while (next < recall.size() - 1 && recall.get(next).k() < k) {
-      next++;
-    }
-    if (recall.isEmpty()) {
-      return OptionalDouble.empty();
-    }
-    RecallCurve above = recall.get(next);
-    OptionalDouble most = recall(above, k, ef);
-    if (next == 0 || above.k() <= k || most.isEmpty()) {
-      return most;
-    }
-    RecallCurve below = recall.get(next - 1);
-    double low = 0;
-    double high = 1;
-    for (int halving = 0; halving < HALVINGS; halving++) {
-      double middle = (low + high) / 2;
-      OptionalDouble width = between(below, above, k, curve -> curve.triedWidth(middle));
-      boolean isReached = width.isPresent() && width.getAsDouble() <= ef;
-      low = isReached ? middle : low;
-      high = isReached ? high : middle;
-    }
-    return low == 0 ? OptionalDouble.empty() : OptionalDouble.of(low);
-  }
-
-  /** The width for k neighbours, of those for fewer and for more: a line over the logarithms. */
-  private static OptionalDouble between(
-      RecallCurve below, RecallCurve above, int k, Function<RecallCurve, OptionalDouble> widths) {
-    OptionalDouble least = widths.apply(below);
-    OptionalDouble most = widths.apply(above);
-    if (least.isEmpty() || most.isEmpty()) {
-      return OptionalDouble.empty();
-    }
-    double part = Math.log(k / (double) below.k()) / Math.log(above.k() / (double) below.k());
-    double ratio = most.getAsDouble() / least.getAsDouble();
-    return OptionalDouble.of(least.getAsDouble() * Math.pow(ratio, part));
-  }
-
-  private static OptionalDouble recall(RecallCurve curve, int k, int ef) {
-    return curve.recall((int) ((long) ef * curve.k() / k));
+    return new RecallCurves(recall).recall(k, ef);
   }
 }

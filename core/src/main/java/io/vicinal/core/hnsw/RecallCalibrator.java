@@ -2,6 +2,7 @@ package io.vicinal.core.hnsw;
 
 import io.vicinal.api.Metric;
 import io.vicinal.api.SearchEffort;
+import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.vector.IndexVectors;
 import java.util.List;
 import java.util.OptionalDouble;

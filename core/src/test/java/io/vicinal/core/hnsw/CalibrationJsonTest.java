@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.Metric;
 import io.vicinal.api.VectorField;
+import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.StoredJson;
 import java.util.Collections;

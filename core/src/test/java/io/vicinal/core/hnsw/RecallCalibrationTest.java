@@ -9,6 +9,7 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.Quantization;
 import io.vicinal.api.SearchEffort;
 import io.vicinal.api.SearchEffort.RecallTarget;
+import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.vector.ClusteredVectors;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.SearchPlan;

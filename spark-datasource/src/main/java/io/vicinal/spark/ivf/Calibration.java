@@ -1,10 +1,10 @@
 package io.vicinal.spark.ivf;
 
-import io.vicinal.core.ivf.GraphCosts;
-import io.vicinal.core.ivf.IvfCosts;
-import io.vicinal.core.ivf.ProbeCalibration;
-import io.vicinal.core.ivf.ReductionChoice;
-import io.vicinal.core.ivf.SampledRecall;
+import io.vicinal.core.join.GraphCosts;
+import io.vicinal.core.join.IvfCosts;
+import io.vicinal.core.join.ProbeCalibration;
+import io.vicinal.core.join.ReductionChoice;
+import io.vicinal.core.join.SampledRecall;
 import io.vicinal.spark.neighbors.CellRdd;
 import io.vicinal.spark.neighbors.JoinTask;
 import io.vicinal.spark.neighbors.TargetScan;

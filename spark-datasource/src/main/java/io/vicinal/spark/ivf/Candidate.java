@@ -1,6 +1,6 @@
 package io.vicinal.spark.ivf;
 
-import io.vicinal.core.ivf.SampledRecall;
+import io.vicinal.core.join.SampledRecall;
 import java.util.Locale;
 import org.apache.spark.rdd.RDD;
 import org.apache.spark.sql.catalyst.InternalRow;

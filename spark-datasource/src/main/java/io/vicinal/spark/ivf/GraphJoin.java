@@ -1,8 +1,8 @@
 package io.vicinal.spark.ivf;
 
-import io.vicinal.core.ivf.GraphCosts;
-import io.vicinal.core.ivf.IvfCosts;
-import io.vicinal.core.ivf.SampledRecall;
+import io.vicinal.core.join.GraphCosts;
+import io.vicinal.core.join.IvfCosts;
+import io.vicinal.core.join.SampledRecall;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.spark.neighbors.Cell;
 import io.vicinal.spark.neighbors.CellRdd;

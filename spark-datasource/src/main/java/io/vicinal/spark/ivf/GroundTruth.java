@@ -2,9 +2,9 @@ package io.vicinal.spark.ivf;
 
 import io.vicinal.api.Metric;
 import io.vicinal.core.distance.FloatOrder;
-import io.vicinal.core.ivf.ProbeCalibration;
-import io.vicinal.core.ivf.SampledRecall;
-import io.vicinal.core.ivf.SampledRecall.Difficulty;
+import io.vicinal.core.join.ProbeCalibration;
+import io.vicinal.core.join.SampledRecall;
+import io.vicinal.core.join.SampledRecall.Difficulty;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.neighbors.CellRdd;

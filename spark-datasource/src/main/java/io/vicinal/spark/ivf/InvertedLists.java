@@ -1,8 +1,8 @@
 package io.vicinal.spark.ivf;
 
 import io.vicinal.api.Metric;
-import io.vicinal.core.ivf.CoarseQuantizer;
-import io.vicinal.core.ivf.IvfCosts;
+import io.vicinal.core.join.CoarseQuantizer;
+import io.vicinal.core.join.IvfCosts;
 import io.vicinal.spark.neighbors.SideReader;
 import java.io.Serializable;
 import java.util.ArrayList;

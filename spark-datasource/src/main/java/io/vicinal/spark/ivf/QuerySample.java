@@ -1,6 +1,6 @@
 package io.vicinal.spark.ivf;
 
-import io.vicinal.core.ivf.IvfCosts;
+import io.vicinal.core.join.IvfCosts;
 import io.vicinal.spark.neighbors.JoinTask;
 import io.vicinal.spark.neighbors.SideReader;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.vicinal.spark.ivf;
 
 import io.vicinal.api.Metric;
-import io.vicinal.core.ivf.IvfCosts;
-import io.vicinal.core.ivf.ProbeCalibration;
+import io.vicinal.core.join.IvfCosts;
+import io.vicinal.core.join.ProbeCalibration;
 import io.vicinal.spark.interop.Functions;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.neighbors.JoinKeys;

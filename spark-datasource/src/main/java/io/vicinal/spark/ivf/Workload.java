@@ -1,6 +1,6 @@
 package io.vicinal.spark.ivf;
 
-import io.vicinal.core.ivf.IvfCosts;
+import io.vicinal.core.join.IvfCosts;
 import java.util.Arrays;
 
 /** The CPU seconds that the queries will cost in each shard, estimated from a sample. */

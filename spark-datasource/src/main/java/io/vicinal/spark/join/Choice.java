@@ -1,7 +1,7 @@
 package io.vicinal.spark.join;
 
 import io.vicinal.api.SearchMode;
-import io.vicinal.core.ivf.GraphCosts;
+import io.vicinal.core.join.GraphCosts;
 import io.vicinal.spark.ivf.IvfPlanner;
 import io.vicinal.spark.ivf.IvfSettings;
 import io.vicinal.spark.neighbors.JoinKeys;

@@ -1,7 +1,7 @@
 package io.vicinal.spark.join;
 
 import io.vicinal.api.SearchMode;
-import io.vicinal.core.ivf.IvfCosts;
+import io.vicinal.core.join.IvfCosts;
 import io.vicinal.spark.ivf.IvfPlanner;
 import java.util.OptionalDouble;
 

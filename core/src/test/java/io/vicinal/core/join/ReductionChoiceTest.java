@@ -1,4 +1,4 @@
-package io.vicinal.core.ivf;
+package io.vicinal.core.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

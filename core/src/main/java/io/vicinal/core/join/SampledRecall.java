@@ -1,4 +1,4 @@
-package io.vicinal.core.ivf;
+package io.vicinal.core.join;
 
 /** Averages the recall of sampled queries, each with the same weight. For one thread. */
 public final class SampledRecall {

@@ -1,6 +1,6 @@
-package io.vicinal.core.ivf;
+package io.vicinal.core.join;
 
-import io.vicinal.core.ivf.SampledRecall.Difficulty;
+import io.vicinal.core.join.SampledRecall.Difficulty;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,19 +1,31 @@
-package io.vicinal.core.ivf;
+package io.vicinal.core.kmeans;
 
 import io.vicinal.core.distance.MetricDistance;
 import java.nio.FloatBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/** Lloyd's k-means; spherical under cosine. It runs on the common fork-join pool. */
-final class KMeans {
-  static final int ITERATIONS = 5;
+/** Lloyd's k-means; spherical under cosine. The result does not depend on the threads. */
+public final class KMeans {
+  /** Runs on the common fork-join pool. */
+  public static final KMeans PARALLEL = new KMeans(IntStream::parallel);
+
+  /** Runs on the caller's thread. */
+  public static final KMeans SEQUENTIAL = new KMeans(IntStream::sequential);
+
+  /** The rounds of assigning vectors and moving centroids. */
+  public static final int ITERATIONS = 5;
 
   /** Vectors that a thread takes at a time. */
   private static final int SHARE = 1024;
 
-  private KMeans() {}
+  private final UnaryOperator<IntStream> threads;
+
+  private KMeans(UnaryOperator<IntStream> threads) {
+    this.threads = threads;
+  }
 
   /**
    * At most so many centroids. They start at distinct vectors, so a dense region gets more of them,
@@ -21,7 +33,7 @@ final class KMeans {
    *
    * @param sample prepared vectors in random order, one at least
    */
-  static float[][] centroids(MetricDistance metric, List<float[]> sample, int count) {
+  public float[][] centroids(MetricDistance metric, List<float[]> sample, int count) {
     float[][] centroids =
         sample.stream()
             .map(FloatBuffer::wrap)
@@ -41,10 +53,10 @@ final class KMeans {
   }
 
   /** The nearest centroid of each vector. */
-  static int[] assign(float[][] centroids, List<float[]> vectors) {
+  public int[] assign(float[][] centroids, List<float[]> vectors) {
     CentroidScores scores = CentroidScores.byDistance(centroids);
-    return IntStream.range(0, (vectors.size() + SHARE - 1) / SHARE)
-        .parallel()
+    return threads
+        .apply(IntStream.range(0, (vectors.size() + SHARE - 1) / SHARE))
         .mapToObj(i -> vectors.subList(i * SHARE, Math.min(vectors.size(), (i + 1) * SHARE)))
         .flatMap(share -> Arrays.stream(scores.best(share, 1)))
         .mapToInt(best -> best[0])

@@ -1,4 +1,4 @@
-package io.vicinal.core.ivf;
+package io.vicinal.core.kmeans;
 
 import io.vicinal.core.distance.FloatOrder;
 import io.vicinal.core.distance.Kernels;
@@ -9,13 +9,14 @@ import java.util.List;
  * Orders centroids by recursive balanced bisection, so that each range of them is a compact region.
  * The lists that a query probes then fall into few ranges.
  */
-final class LocalityOrder {
+public final class LocalityOrder {
   private static final int LEAF = 8;
   private static final int ROUNDS = 3;
 
   private LocalityOrder() {}
 
-  static void sort(List<float[]> centroids) {
+  /** Sorts them in place. */
+  public static void sort(List<float[]> centroids) {
     if (centroids.size() <= LEAF) {
       return;
     }

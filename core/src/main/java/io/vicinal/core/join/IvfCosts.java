@@ -1,5 +1,6 @@
-package io.vicinal.core.ivf;
+package io.vicinal.core.join;
 
+import io.vicinal.core.kmeans.KMeans;
 import java.io.Serializable;
 
 /**

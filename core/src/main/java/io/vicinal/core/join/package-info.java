@@ -3,6 +3,6 @@
  * of probes, and the cost model. See decision 0064.
  */
 @NullMarked
-package io.vicinal.core.ivf;
+package io.vicinal.core.join;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.vicinal.core.ivf;
+package io.vicinal.core.kmeans;
 
 import io.vicinal.core.distance.Kernels;
 import io.vicinal.core.distance.TileKernels;
@@ -13,7 +13,7 @@ import java.util.function.Function;
  * JIT compiler: tiles add their products in order, and nothing is summed across lanes. A retried
  * task relies on that to put each row into the same list.
  */
-final class CentroidScores {
+public final class CentroidScores {
   private static final int BLOCK = 32;
   private static final int CENTRE_SAMPLE = 15;
 
@@ -46,7 +46,7 @@ final class CentroidScores {
   }
 
   /** By Euclidean distance. */
-  static CentroidScores byDistance(float[][] centroids) {
+  public static CentroidScores byDistance(float[][] centroids) {
     float[] median = new float[centroids[0].length];
     float[] some = new float[CENTRE_SAMPLE];
     for (int i = 0; i < median.length; i++) {
@@ -60,17 +60,17 @@ final class CentroidScores {
   }
 
   /** By inner product, the largest first. */
-  static CentroidScores byProduct(float[][] centroids) {
+  public static CentroidScores byProduct(float[][] centroids) {
     return new CentroidScores(centroids, new float[centroids[0].length], 0);
   }
 
   /** For each vector its best centroids, the very best first: so many, or all. */
-  int[][] best(List<float[]> vectors, int count) {
+  public int[][] best(List<float[]> vectors, int count) {
     return choose(vectors, new Selection(penalties.length, count)::least);
   }
 
   /** As {@link #best}, all in order. */
-  int[][] ranked(List<float[]> vectors, int count) {
+  public int[][] ranked(List<float[]> vectors, int count) {
     return choose(vectors, new Selection(penalties.length, count)::sorted);
   }
 

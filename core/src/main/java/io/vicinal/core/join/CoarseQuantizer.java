@@ -1,7 +1,10 @@
-package io.vicinal.core.ivf;
+package io.vicinal.core.join;
 
 import io.vicinal.api.Metric;
 import io.vicinal.core.distance.MetricDistance;
+import io.vicinal.core.kmeans.CentroidScores;
+import io.vicinal.core.kmeans.KMeans;
+import io.vicinal.core.kmeans.LocalityOrder;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.List;
@@ -37,10 +40,10 @@ public final class CoarseQuantizer implements Serializable {
   /** Learns at most so many lists from a sample of targets, which is in random order. */
   public static CoarseQuantizer train(Metric metric, List<float[]> sample, int lists) {
     List<float[]> prepared = prepared(metric, sample);
-    float[][] centroids = KMeans.centroids(MetricDistance.of(metric), prepared, lists);
+    float[][] centroids = KMeans.PARALLEL.centroids(MetricDistance.of(metric), prepared, lists);
     LocalityOrder.sort(Arrays.asList(centroids));
     double[] shares = new double[centroids.length];
-    for (int list : KMeans.assign(centroids, prepared)) {
+    for (int list : KMeans.PARALLEL.assign(centroids, prepared)) {
       shares[list] += 1.0 / sample.size();
     }
     return new CoarseQuantizer(metric, centroids, shares);

@@ -1,9 +1,10 @@
-package io.vicinal.core.ivf;
+package io.vicinal.core.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.Metric;
 import io.vicinal.core.distance.MetricDistance;
+import io.vicinal.core.kmeans.CentroidScores;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

@@ -1,4 +1,4 @@
-package io.vicinal.core.hnsw;
+package io.vicinal.core.index;
 
 import java.util.List;
 import java.util.OptionalDouble;
@@ -52,18 +52,18 @@ public record RecallCurve(int k, List<Point> points) {
   }
 
   /** What the recall of queries of the kind is above with a confidence of about 95 %. */
-  double safe(Point point) {
+  public double safe(Point point) {
     double most = Math.max(CONFIDENCE * point.error(), NONE_MISSED / point.trials() / k);
     return point.recall() - most;
   }
 
   /** The least width whose recall is safely at the target; empty if none that was tried is. */
-  OptionalDouble width(double target) {
+  public OptionalDouble width(double target) {
     return width(target, this::safe);
   }
 
   /** The least width whose recall was that in the trials; empty if none was so wide. */
-  OptionalDouble triedWidth(double recall) {
+  public OptionalDouble triedWidth(double recall) {
     return width(recall, Point::recall);
   }
 
@@ -87,7 +87,7 @@ public record RecallCurve(int k, List<Point> points) {
   }
 
   /** About the recall of a width; empty if no narrower one was tried. */
-  OptionalDouble recall(int ef) {
+  public OptionalDouble recall(int ef) {
     for (int i = 0; i < points.size(); i++) {
       Point point = points.get(i);
       if (point.ef() >= ef) {

@@ -1,4 +1,4 @@
-package io.vicinal.core.ivf;
+package io.vicinal.core.kmeans;
 
 import io.vicinal.core.distance.FloatOrder;
 import io.vicinal.core.distance.Quickselect;

@@ -1,4 +1,4 @@
-package io.vicinal.core.ivf;
+package io.vicinal.core.join;
 
 import java.io.Serializable;
 

@@ -1,7 +1,7 @@
-package io.vicinal.core.ivf;
+package io.vicinal.core.join;
 
-import static io.vicinal.core.ivf.SampledRecall.Difficulty.ORDINARY;
-import static io.vicinal.core.ivf.SampledRecall.Difficulty.TRIVIAL;
+import static io.vicinal.core.join.SampledRecall.Difficulty.ORDINARY;
+import static io.vicinal.core.join.SampledRecall.Difficulty.TRIVIAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.IntStream;
