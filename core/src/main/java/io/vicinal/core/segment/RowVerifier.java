@@ -26,8 +26,8 @@ public final class RowVerifier {
   /** A reader of single rows has so many verified at once, which is about as cheap as one. */
   private static final int RUN_ROWS = 16;
 
-  /** Of a hit: a long, or the two offsets of a value. */
-  private static final int MOST_COMPARED_BYTES = Long.BYTES;
+  /** A buffer with more bytes a row would take too much of the block cache. */
+  private static final int NARROW_BYTES = 32;
 
   private final Map<StoredBatch, ChunkCheck> chunks = new HashMap<>();
 
@@ -51,13 +51,13 @@ public final class RowVerifier {
   }
 
   /**
-   * Verifies some columns of a row that a search has found. Hits lie all over a segment, so their
-   * ids, offsets and scalars are compared with cached copies, which take a few bytes a row.
+   * Verifies some columns of a row that a search has found. Hits lie all over a segment, so narrow
+   * buffers are compared with their cached copies: ids, offsets, scalars and short texts.
    */
   public static void verifyHit(RowChunk chunk, List<Field> columns, int row) {
     StoredBatch batch = chunk.mapped();
     if (batch != null) {
-      ChunkCheck check = new ChunkCheck(batch, MOST_COMPARED_BYTES);
+      ChunkCheck check = new ChunkCheck(batch, (long) NARROW_BYTES * chunk.rowCount());
       for (Field column : columns) {
         check.values(chunk.unverified(column.getName()), row, row + 1);
       }
@@ -95,14 +95,14 @@ public final class RowVerifier {
     private final StoredBatch batch;
     private final BitSet seen = new BitSet();
 
-    /** Ranges of at most so many bytes are verified by their cached copies. */
-    private final int comparedBytes;
+    /** Buffers of at most so many bytes are verified by their cached copies. */
+    private final long comparedBytes;
 
     ChunkCheck(StoredBatch batch) {
       this(batch, 0);
     }
 
-    ChunkCheck(StoredBatch batch, int comparedBytes) {
+    ChunkCheck(StoredBatch batch, long comparedBytes) {
       this.batch = batch;
       this.comparedBytes = comparedBytes;
     }
@@ -144,7 +144,7 @@ public final class RowVerifier {
     }
 
     private void elements(ArrowBuf buffer, long width, int from, int to) {
-      if ((to - from) * width <= comparedBytes) {
+      if (buffer.capacity() <= comparedBytes) {
         batch.verifyByCopy(buffer, from * width, to * width);
       } else {
         batch.verify(buffer, from * width, to * width, seen);
