@@ -55,6 +55,7 @@ class Vector:
     recall_target: float | None = None
     quantization: str | None = None
     storage: str | None = None
+    index: str | None = None
 
 
 Vectors: TypeAlias = str | Sequence[str] | Mapping[str, int | Vector]
@@ -177,6 +178,7 @@ def vector_document(declared: Vector) -> dict[str, Any]:
             "recallTarget": declared.recall_target,
             "quantization": declared.quantization,
             "storage": declared.storage,
+            "index": declared.index,
         }
     )
 

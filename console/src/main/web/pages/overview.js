@@ -51,11 +51,7 @@ function fieldTable({ fields, statistics }) {
     ["Quantization", ({ dimension, quantization = "auto" }) => (dimension ? quantization : "–")],
     ["Model", ({ model }) => model ?? "–"],
     ["Memory", ({ memory }) => (memory ? bytes(d3.sum(Object.values(memory))) : "–"), "number"],
-    [
-      "Calibrated recall",
-      ({ triedRecall }) => (triedRecall ? Number(triedRecall).toFixed(3) : "–"),
-      "number",
-    ],
+    ["Recall", ({ triedRecall }) => (triedRecall ? Number(triedRecall).toFixed(3) : "–"), "number"],
   ]);
 }
 

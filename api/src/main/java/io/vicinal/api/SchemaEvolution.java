@@ -123,8 +123,9 @@ final class SchemaEvolution {
     return (next instanceof VectorField field && earlier instanceof VectorField before)
         ? field
             .withSearchDefaults(before.hnsw().efSearch(), before.recallTarget())
+            .with(IndexType.AUTO)
             .with(before.storage())
-            .equals(before)
+            .equals(before.with(IndexType.AUTO))
         : next.equals(earlier);
   }
 

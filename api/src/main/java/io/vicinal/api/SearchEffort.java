@@ -19,8 +19,9 @@ public sealed interface SearchEffort {
 
   /**
    * The least width that finds so much, as the index knows from trials on rows of its own that were
-   * held out: a mean over queries like the rows, not a promise for each query. Where no width does,
-   * or none was tried yet, all rows are compared.
+   * held out: a mean over queries, not a promise for each. A collection checks a sample of real
+   * queries, and widens its searches if they find less. Where no width does, or none was tried yet,
+   * all rows are compared.
    *
    * @param recall the share of the true neighbours wanted, {@value #LEAST}..{@value #MOST}; exact
    *     search finds all

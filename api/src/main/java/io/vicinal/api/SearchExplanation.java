@@ -62,7 +62,7 @@ public record SearchExplanation(int rounds, List<Segment> segments) {
     FILTERED_WALK,
     /** Walk from match to match, over at most one other record: some may not be reached. */
     TWO_HOP_WALK,
-    /** Score the records that share an index with a sparse query. */
+    /** Scan inverted lists: those of a sparse query's indices, or the nearest of an IVF index. */
     POSTINGS
   }
 
@@ -81,8 +81,8 @@ public record SearchExplanation(int rounds, List<Segment> segments) {
    *     is wanted, so that every match is compared
    * @param recallTarget what the width is to find; empty if it was given itself
    * @param source who gave width or target
-   * @param recall the share of the neighbours that is found without a filter, on average, as trials
-   *     of the segment say; empty if it was not tried
+   * @param recall the share of the neighbours that is found without a filter, on average: as checks
+   *     of real queries say, or else trials of the segment; empty if it was not tried
    */
   public record Width(
       OptionalInt ef, OptionalDouble recallTarget, Source source, OptionalDouble recall) {}

@@ -60,8 +60,8 @@ public interface VectorDatabase extends AutoCloseable {
    * Gives a collection what a function makes of its present schema, atomically: no alteration that
    * others make meanwhile is lost. The result {@linkplain CollectionSchema#continues continues} the
    * schema: more nullable attributes or vector fields, another order of columns, other comments,
-   * properties, {@link Storage} or {@linkplain VectorField#withSearchDefaults defaults of
-   * searches}. It is done as {@link #addAttributes} is.
+   * properties, {@link IndexType}, {@link Storage} or {@linkplain VectorField#withSearchDefaults
+   * defaults of searches}. It is done as {@link #addAttributes} is.
    *
    * @param change is called again if another alteration comes first, and alters nothing itself
    * @return the collection with the new schema

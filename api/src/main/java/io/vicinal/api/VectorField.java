@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  *     hard it tries; if empty, such a search is as wide as the parameters' efSearch
  * @param elementType the declared type of the components
  * @param nullable whether a record may lack the vector; no search of the field finds it then
+ * @param index the kind of index. {@link IndexType#IVF} needs a metric and a dimension that can be
+ *     quantized, and another storage than {@link Storage#MEMORY}; of {@code hnsw} it uses only
+ *     efSearch, and it has a quantization of its own
  */
 public record VectorField(
     String name,
@@ -29,7 +32,8 @@ public record VectorField(
     Storage storage,
     Optional<SearchEffort.RecallTarget> recallTarget,
     ElementType elementType,
-    boolean nullable)
+    boolean nullable,
+    IndexType index)
     implements TableColumn {
   /** The largest dimension. */
   public static final int MAX_DIMENSION = 65_536;
@@ -61,6 +65,43 @@ public record VectorField(
               + "; expected none or auto under manhattan and above dimension "
               + Quantization.Scheme.MAX_DIMENSION);
     }
+    if (index == IndexType.IVF && !allowsIvf(metric, dimension, storage)) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          ("vector field '%s' has index ivf with metric %s, dimension %d and storage %s; expected"
+                  + " index auto or hnsw under manhattan, above dimension %d, and with storage"
+                  + " memory")
+              .formatted(
+                  name,
+                  lower(metric),
+                  dimension,
+                  lower(storage),
+                  Quantization.Scheme.MAX_DIMENSION));
+    }
+  }
+
+  /** A field whose index is chosen by the size of the data. */
+  public VectorField(
+      String name,
+      int dimension,
+      Metric metric,
+      HnswParameters hnsw,
+      Quantization quantization,
+      Storage storage,
+      Optional<SearchEffort.RecallTarget> recallTarget,
+      ElementType elementType,
+      boolean nullable) {
+    this(
+        name,
+        dimension,
+        metric,
+        hnsw,
+        quantization,
+        storage,
+        recallTarget,
+        elementType,
+        nullable,
+        IndexType.AUTO);
   }
 
   /** A field of float32 in which every record has a vector. */
@@ -97,31 +138,82 @@ public record VectorField(
   /** This field under another name. */
   public VectorField named(String other) {
     return new VectorField(
-        other, dimension, metric, hnsw, quantization, storage, recallTarget, elementType, nullable);
+        other,
+        dimension,
+        metric,
+        hnsw,
+        quantization,
+        storage,
+        recallTarget,
+        elementType,
+        nullable,
+        index);
   }
 
   /** This field with the given quantization. */
   public VectorField with(Quantization other) {
     return new VectorField(
-        name, dimension, metric, hnsw, other, storage, recallTarget, elementType, nullable);
+        name, dimension, metric, hnsw, other, storage, recallTarget, elementType, nullable, index);
   }
 
   /** This field with the given storage. */
   public VectorField with(Storage other) {
     return new VectorField(
-        name, dimension, metric, hnsw, quantization, other, recallTarget, elementType, nullable);
+        name,
+        dimension,
+        metric,
+        hnsw,
+        quantization,
+        other,
+        recallTarget,
+        elementType,
+        nullable,
+        index);
   }
 
   /** This field with the given declared type of components. */
   public VectorField with(ElementType other) {
     return new VectorField(
-        name, dimension, metric, hnsw, quantization, storage, recallTarget, other, nullable);
+        name, dimension, metric, hnsw, quantization, storage, recallTarget, other, nullable, index);
+  }
+
+  /** This field with the given kind of index. */
+  public VectorField with(IndexType other) {
+    return new VectorField(
+        name,
+        dimension,
+        metric,
+        hnsw,
+        quantization,
+        storage,
+        recallTarget,
+        elementType,
+        nullable,
+        other);
+  }
+
+  /** Whether its metric, dimension and storage allow {@link IndexType#IVF}. */
+  public boolean allowsIvf() {
+    return allowsIvf(metric, dimension, storage);
+  }
+
+  private static boolean allowsIvf(Metric metric, int dimension, Storage storage) {
+    return Quantization.Scheme.RABITQ.suits(metric, dimension) && storage != Storage.MEMORY;
   }
 
   /** This field for records that may lack the vector. */
   public VectorField asNullable() {
     return new VectorField(
-        name, dimension, metric, hnsw, quantization, storage, recallTarget, elementType, true);
+        name,
+        dimension,
+        metric,
+        hnsw,
+        quantization,
+        storage,
+        recallTarget,
+        elementType,
+        true,
+        index);
   }
 
   /**
@@ -139,7 +231,8 @@ public record VectorField(
         storage,
         Optional.of(new SearchEffort.RecallTarget(recall)),
         elementType,
-        nullable);
+        nullable,
+        index);
   }
 
   /**
@@ -156,7 +249,8 @@ public record VectorField(
         storage,
         target,
         elementType,
-        nullable);
+        nullable,
+        index);
   }
 
   /**
@@ -178,7 +272,16 @@ public record VectorField(
   private List<Object> compared() {
     boolean mapped = storage == Storage.MAPPED;
     return List.of(
-        name, dimension, metric, hnsw, quantization, mapped, recallTarget, elementType, nullable);
+        name,
+        dimension,
+        metric,
+        hnsw,
+        quantization,
+        mapped,
+        recallTarget,
+        elementType,
+        nullable,
+        index);
   }
 
   /** How hard a search tries that does not say it itself. */

@@ -157,7 +157,7 @@ class PackagesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"io.vicinal.core.hnsw", "io.vicinal.core.flat"})
+  @ValueSource(strings = {"io.vicinal.core.hnsw", "io.vicinal.core.ivf", "io.vicinal.core.flat"})
   void namesAVectorIndexOnlyInTheRegistryOfCore(String index) {
     assertThat(
             Classes.modules(REACTOR, Set.of("core")).stream().flatMap(PackagesTest::dependencies))

@@ -5,6 +5,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.HnswParameters;
 import io.vicinal.api.IdType;
+import io.vicinal.api.IndexType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
@@ -63,7 +64,16 @@ final class KilledWriters {
     int life = Integer.parseInt(arguments[2]);
     DatabaseOptions options = life % 3 == 2 ? ScarceMemory.forAll(OPTIONS) : OPTIONS;
     EmbeddedDatabase database = EmbeddedDatabase.open(Path.of(arguments[0]), options);
-    EmbeddedCollection collection = database.collection(COLLECTION);
+    // Every other life has the segments indexed again.
+    IndexType index = life / 2 % 2 == 0 ? IndexType.HNSW : IndexType.IVF;
+    EmbeddedCollection collection =
+        database.alterCollection(
+            COLLECTION,
+            present ->
+                new CollectionSchema(
+                    present.idType(),
+                    List.of(present.vectorField("v").with(index)),
+                    present.attributes()));
     List<Runnable> work = new ArrayList<>();
     for (int i = 0; i < WRITERS; i++) {
       int writer = i;

@@ -6,7 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.IndexType;
+import io.vicinal.api.RecordId;
 import io.vicinal.api.SearchEffort;
+import io.vicinal.api.SearchRequest;
+import io.vicinal.api.SearchResult;
 import io.vicinal.api.VectorField;
 import java.nio.file.Path;
 import java.util.List;
@@ -267,6 +272,35 @@ final class SchemaChangesTest {
 
     assertThat(effort.get()).isEqualTo(new SearchEffort.Width(200));
     assertThat(table.census()).isEqualTo("[[1,2]]");
+  }
+
+  @Test
+  void bulkLoadsAnInvertedFileAndAltersTheKindOfIndex() {
+    spark.sql(
+        "CREATE TABLE vec.listed (id BIGINT NOT NULL, v ARRAY<FLOAT>) USING vicinal TBLPROPERTIES"
+            + " ('vector.v.dimension' = '2', 'vector.v.metric' = 'l2', 'vector.v.index' = 'IVF')");
+    spark
+        .sql("SELECT id, array(float(id % 50), float(id DIV 50)) AS v FROM range(0, 2500, 1, 1)")
+        .write()
+        .format("vicinal")
+        .option("write-mode", "bulk")
+        .mode("append")
+        .saveAsTable("vec.listed");
+    Supplier<IndexType> index =
+        () -> spark.database().collection("listed").schema().vectorField("v").index();
+
+    SearchResult found =
+        spark
+            .database()
+            .collection("listed")
+            .search(SearchRequest.nearest("v", DenseVector.of(7, 2), 1));
+    assertThat(found.neighbors().get(0).record().id()).isEqualTo(RecordId.of(107));
+    assertThat(found.statistics().plan()).contains("LIST_SCAN");
+
+    spark.sql("ALTER TABLE vec.listed SET TBLPROPERTIES ('vector.v.index' = 'hnsw')");
+    assertThat(index.get()).isEqualTo(IndexType.HNSW);
+    spark.sql("ALTER TABLE vec.listed UNSET TBLPROPERTIES ('vector.v.index')");
+    assertThat(index.get()).isEqualTo(IndexType.AUTO);
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.IndexType;
 import io.vicinal.api.ListType;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Neighbor;
@@ -43,6 +44,24 @@ import org.junit.jupiter.api.Test;
 /** Collections that get more attributes. */
 interface AttributeContract extends DatabaseUnderTest {
   Attribute YEAR = new Attribute("year", ScalarType.INT32);
+
+  @Test
+  default void altersTheKindOfIndexAndKeepsTheRecords() {
+    points().upsert(List.of(VectorRecord.of(RecordId.of(1), "v", DenseVector.of(1, 2))));
+    for (IndexType index : List.of(IndexType.IVF, IndexType.HNSW, IndexType.AUTO)) {
+      CollectionSchema next =
+          new CollectionSchema(
+              POINTS.idType(), List.of(POINTS.vectorField("v").with(index)), POINTS.attributes());
+
+      database().alterCollection("points", present -> next);
+
+      VectorCollection points = database().collection("points");
+      assertThat(points.schema()).isEqualTo(next);
+      assertThat(points.search(SearchRequest.nearest("v", DenseVector.of(1, 2), 1)).neighbors())
+          .extracting(each -> each.record().id())
+          .containsExactly(RecordId.of(1));
+    }
+  }
 
   @Test
   default void altersTheStorageBetweenAutoAndMemory() {

@@ -9,6 +9,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ElementType;
 import io.vicinal.api.HnswParameters;
 import io.vicinal.api.IdType;
+import io.vicinal.api.IndexType;
 import io.vicinal.api.ListType;
 import io.vicinal.api.LogicalType;
 import io.vicinal.api.Metric;
@@ -137,7 +138,7 @@ public final class SchemaGenerator {
           new VectorField(field.name(), random.nextInt(33, 73), field.metric(), SMALL)
               .with(field.storage())
               .with(field.elementType());
-      wide.add(field.nullable() ? wider.asNullable() : wider);
+      wide.add(indexed(field.nullable() ? wider.asNullable() : wider));
     }
     return new CollectionSchema(
         narrow.idType(),
@@ -209,7 +210,12 @@ public final class SchemaGenerator {
   private static VectorField vectorField(String name, SplittableRandom random) {
     Metric metric = oneOf(List.of(Metric.values()), random);
     Storage storage = oneOf(List.of(Storage.values()), random);
-    return new VectorField(name, random.nextInt(1, 9), metric, SMALL).with(storage);
+    return indexed(new VectorField(name, random.nextInt(1, 9), metric, SMALL).with(storage));
+  }
+
+  /** Half of the fields that can have an inverted file get one. */
+  private static VectorField indexed(VectorField field) {
+    return field.allowsIvf() && field.dimension() % 2 == 0 ? field.with(IndexType.IVF) : field;
   }
 
   private static Optional<String> version(List<Attribute> attributes, SplittableRandom random) {

@@ -18,6 +18,7 @@ import io.vicinal.cluster.raft.entry.MetadataResult;
 import io.vicinal.cluster.raft.entry.Renaming;
 import io.vicinal.cluster.split.SplitCoordinator;
 import io.vicinal.core.catalog.CatalogEntry;
+import io.vicinal.core.catalog.SpecJson;
 import io.vicinal.core.catalog.SplitAlteration;
 import io.vicinal.core.engine.FutureValue;
 import java.nio.ByteBuffer;
@@ -74,7 +75,7 @@ public record Alterations(CollectionLifecycle lifecycle, SplitCoordinator splits
   private SplitAlteration forOlderNodes(CatalogEntry entry, UnaryOperator<SchemaVersion> change) {
     SchemaVersion from = entry.schemas().current();
     SchemaVersion to = change.apply(from);
-    if (!to.continues(from)) {
+    if (!to.continues(from) || SpecJson.namesIndex(to.schema())) {
       lifecycle.peers().requireAllKnow(EntryHeader.WITH_SCHEMA_IDS, "this change of columns");
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,

@@ -153,19 +153,22 @@ record CatalogContent(
     return json;
   }
 
+  private Stream<CollectionSpec> specs() {
+    return Stream.concat(
+        entries.stream().map(CatalogEntry::spec), federations.stream().map(FederationEntry::spec));
+  }
+
   /** The oldest that all of it can be written in: what needs no newer release goes without. */
   private int version() {
-    if (entries.stream().anyMatch(entry -> entry.schemas().hasEvolved())) {
+    if (entries.stream().anyMatch(entry -> entry.schemas().hasEvolved())
+        || specs().anyMatch(spec -> SpecJson.namesIndex(spec.schema()))) {
       return WITH_HISTORY;
     }
     if (!keys.stream().allMatch(ApiKey::isPlain)) {
       return WITH_KEY_LIMITS;
     }
     if (entries.stream().anyMatch(entry -> entry.splits().change().whole().isPresent())
-        || Stream.concat(
-                entries.stream().map(CatalogEntry::spec),
-                federations.stream().map(FederationEntry::spec))
-            .anyMatch(spec -> SpecJson.version(spec) >= SpecJson.WITH_TABLES)) {
+        || specs().anyMatch(spec -> SpecJson.version(spec) >= SpecJson.WITH_TABLES)) {
       return WITH_TABLES;
     }
     if (entries.stream().anyMatch(entry -> !entry.splits().change().added().isEmpty())) {

@@ -10,6 +10,7 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ElementType;
 import io.vicinal.api.HnswParameters;
 import io.vicinal.api.IdType;
+import io.vicinal.api.IndexType;
 import io.vicinal.api.ListType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.PrimaryKey;
@@ -38,7 +39,8 @@ import java.util.stream.StreamSupport;
  * <p>Version 1 has no sparse fields, quantization, storage and recall targets; its readers pass
  * over what they do not know. So a specification with one of them is of version 2. One with a
  * version field is of version 3. One that declares a table beyond {@code id}, vectors and nullable
- * attributes of plain names and types is of version 4, and every other one of version 1.
+ * attributes of plain names and types is of version 4. One that names a kind of index is of version
+ * 5, and every other one of version 1.
  */
 public final class SpecJson {
   /** The first version with keys, orders of columns, names and types as tables have them. */
@@ -47,6 +49,9 @@ public final class SpecJson {
   /** The first version with more than one schema; see {@link SchemaJson}. */
   public static final int WITH_HISTORY = 5;
 
+  /** The first version in which a vector field may name its kind of index. */
+  public static final int WITH_INDEX_TYPES = WITH_HISTORY;
+
   /** The versions read. */
   public static final FormatVersions VERSIONS = new FormatVersions(1, WITH_HISTORY);
 
@@ -54,12 +59,16 @@ public final class SpecJson {
   private static final String PARTITION_KEY = "partitionKey";
   private static final String TYPE_NAME = "typeName";
   private static final String NULLABLE = "nullable";
+  private static final String INDEX = "index";
   private static final String ELEMENT_TYPE = "elementType";
 
   private SpecJson() {}
 
   /** The oldest version that has every field of a specification. */
   public static int version(CollectionSpec spec) {
+    if (namesIndex(spec.schema())) {
+      return WITH_INDEX_TYPES;
+    }
     if (StagedName.is(spec.name())
         || !spec.schema().hasPlainLayout()
         || !spec.schema().columns().stream().skip(1).allMatch(SpecJson::isPlain)) {
@@ -72,6 +81,11 @@ public final class SpecJson {
       return 3;
     }
     return first ? 1 : 2;
+  }
+
+  /** Whether a schema needs {@link #WITH_INDEX_TYPES}. */
+  public static boolean namesIndex(CollectionSchema schema) {
+    return schema.vectorFields().stream().anyMatch(field -> field.index() != IndexType.AUTO);
   }
 
   /** Whether versions before {@link #WITH_TABLES} can have a column that is not the key. */
@@ -123,6 +137,9 @@ public final class SpecJson {
       }
       if (field.nullable()) {
         node.put(NULLABLE, true);
+      }
+      if (field.index() != IndexType.AUTO) {
+        node.put(INDEX, field.index().name());
       }
     }
     // A key of version 2 is there only where it is needed.
@@ -206,7 +223,8 @@ public final class SpecJson {
                   ? Optional.of(new RecallTarget(node.path("recallTarget").asDouble()))
                   : Optional.empty(),
               ElementType.valueOf(node.path(ELEMENT_TYPE).asText(ElementType.FLOAT32.name())),
-              node.path(NULLABLE).asBoolean(false)));
+              node.path(NULLABLE).asBoolean(false),
+              IndexType.valueOf(node.path(INDEX).asText(IndexType.AUTO.name()))));
     }
     List<SparseField> sparse = new ArrayList<>();
     for (JsonNode node : json.path("sparseFields")) {

@@ -28,7 +28,7 @@ public final class Centre {
   }
 
   /** The padded centre of one vector or more, whatever the metric. */
-  static float[] median(int dimension, int count, Vectors vectors) {
+  public static float[] median(int dimension, int count, Vectors vectors) {
     float[] centre = new float[IndexVectors.width(dimension)];
     int sampled = Math.min(SAMPLE, count);
     float[][] sample = new float[sampled][dimension];

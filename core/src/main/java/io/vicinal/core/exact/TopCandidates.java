@@ -9,7 +9,7 @@ import java.util.Arrays;
  * <p>Implementation note: candidates are appended to a buffer of 2k, which is sorted and halved
  * when it is full: O(n log k) for any k, where a sorted insertion is O(n k).
  */
-final class TopCandidates implements RankSink {
+public final class TopCandidates implements RankSink {
   private int k = 1;
   private long[] buffer = new long[64];
   private int size;
@@ -20,7 +20,7 @@ final class TopCandidates implements RankSink {
   private long threshold = Candidates.LAST;
 
   /** Forgets all candidates, and keeps the k nearest of those that follow. */
-  void reset(int wanted) {
+  public void reset(int wanted) {
     k = wanted;
     size = 0;
     full = Math.min(2 * k, buffer.length);
@@ -62,7 +62,7 @@ final class TopCandidates implements RankSink {
   }
 
   /** Sorts the k nearest, or all if there were fewer, to the front, and returns how many. */
-  int finish() {
+  public int finish() {
     Arrays.sort(buffer, 0, size);
     size = Math.min(k, size);
     return size;
@@ -71,7 +71,7 @@ final class TopCandidates implements RankSink {
   /**
    * The candidates, nearest first; the first {@link #finish} of the array, until the next reset.
    */
-  long[] sorted() {
+  public long[] sorted() {
     return buffer;
   }
 }

@@ -4,6 +4,7 @@ import io.vicinal.api.FieldStatistics;
 import io.vicinal.api.Storage;
 import io.vicinal.api.VectorField;
 import io.vicinal.core.distance.MetricDistance;
+import io.vicinal.core.exact.QuantizedTail;
 import io.vicinal.core.index.BuildMemory;
 import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.DenseColumn;
@@ -77,11 +78,13 @@ public final class FlatFormat implements VectorIndexFormat {
 
   private final class Builder implements VectorIndexBuilder {
     private final HeapVectors vectors;
+    private final QuantizedTail codes;
     private final FlatIndex index;
 
     Builder(HeapVectors vectors) {
       this.vectors = vectors;
-      this.index = new FlatIndex(vectors);
+      this.codes = new QuantizedTail(vectors);
+      this.index = new FlatIndex(vectors, codes);
     }
 
     @Override
@@ -92,6 +95,7 @@ public final class FlatFormat implements VectorIndexFormat {
     @Override
     public void append(VectorSource source, int count) {
       vectors.appendAll(source, count);
+      codes.update(0);
     }
 
     @Override
@@ -106,7 +110,7 @@ public final class FlatFormat implements VectorIndexFormat {
 
     @Override
     public long memoryBytes() {
-      return vectors.memoryBytes();
+      return index.memory().total();
     }
 
     @Override

@@ -5,6 +5,8 @@ import io.vicinal.api.IndexMemory;
 import io.vicinal.api.SearchEffort;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.exact.ExactSearch;
+import io.vicinal.core.exact.QuantizedTail;
+import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.SearchForecast;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.vector.IndexResult;
@@ -21,11 +23,18 @@ import org.jspecify.annotations.Nullable;
 /** Answers every search exactly. Thread safe. */
 final class FlatIndex implements VectorIndex {
   private final IndexVectors vectors;
+  private final @Nullable QuantizedTail codes;
   private final ExactSearch exact;
 
   FlatIndex(IndexVectors vectors) {
+    this(vectors, null);
+  }
+
+  /** An index that rules most vectors out by their codes. */
+  FlatIndex(IndexVectors vectors, @Nullable QuantizedTail codes) {
     this.vectors = vectors;
-    this.exact = new ExactSearch(vectors, null);
+    this.codes = codes;
+    this.exact = new ExactSearch(vectors, codes);
   }
 
   @Override
@@ -48,9 +57,10 @@ final class FlatIndex implements VectorIndex {
       float[] query,
       int k,
       RowOrder ties,
-      SearchEffort effort,
+      IndexEffort effort,
       @Nullable IntPredicate accept,
-      int estimatedAccepted) {
+      int estimatedAccepted,
+      float farthest) {
     return exact.nearest(query, k, ties, accept);
   }
 
@@ -60,12 +70,12 @@ final class FlatIndex implements VectorIndex {
   }
 
   @Override
-  public OptionalInt width(SearchEffort effort, int k) {
+  public OptionalInt width(IndexEffort effort, int k) {
     return OptionalInt.empty();
   }
 
   @Override
-  public SearchForecast forecast(SearchEffort effort, int k, OptionalInt accepted) {
+  public SearchForecast forecast(IndexEffort effort, int k, OptionalInt accepted) {
     return new SearchForecast(
         Map.of(), OptionalInt.empty(), OptionalDouble.empty(), Optional.empty());
   }
@@ -92,7 +102,7 @@ final class FlatIndex implements VectorIndex {
 
   @Override
   public IndexMemory memory() {
-    return new IndexMemory(vectors.memoryBytes(), 0, 0);
+    return new IndexMemory(vectors.memoryBytes(), codes == null ? 0 : codes.memoryBytes(), 0);
   }
 
   @Override

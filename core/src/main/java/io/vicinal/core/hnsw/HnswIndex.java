@@ -12,6 +12,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.exact.ExactSearch;
 import io.vicinal.core.exact.QuantizedTail;
+import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.SearchForecast;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.io.BlockFile;
@@ -307,7 +308,7 @@ public final class HnswIndex implements VectorIndex {
   }
 
   @Override
-  public SearchForecast forecast(SearchEffort effort, int k, OptionalInt accepted) {
+  public SearchForecast forecast(IndexEffort effort, int k, OptionalInt accepted) {
     return SearchPlanner.forecast(this, effort, k, accepted);
   }
 
@@ -320,8 +321,8 @@ public final class HnswIndex implements VectorIndex {
   }
 
   @Override
-  public OptionalInt width(SearchEffort effort, int k) {
-    return calibrator.width(effort, k);
+  public OptionalInt width(IndexEffort effort, int k) {
+    return effort.widen(calibrator.width(effort.asked(), k));
   }
 
   /** Reads the quantized vectors of a stored index, which are of the field's scheme or better. */
@@ -364,7 +365,14 @@ public final class HnswIndex implements VectorIndex {
   /** As above, trying as hard as the effort says. */
   public IndexResult search(
       float[] query, int k, SearchEffort effort, @Nullable IntPredicate accept) {
-    return search(query, k, RowOrder.BY_ORDINAL, effort, accept, estimateAccepted(accept));
+    return search(
+        query,
+        k,
+        RowOrder.BY_ORDINAL,
+        IndexEffort.of(effort),
+        accept,
+        estimateAccepted(accept),
+        Float.POSITIVE_INFINITY);
   }
 
   /**
@@ -379,16 +387,17 @@ public final class HnswIndex implements VectorIndex {
       float[] query,
       int k,
       RowOrder ties,
-      SearchEffort effort,
+      IndexEffort effort,
       @Nullable IntPredicate accept,
-      int estimatedAccepted) {
+      int estimatedAccepted,
+      float farthest) {
     OptionalInt width = width(effort, k);
     if (width.isEmpty()) {
       return exact.nearest(query, k, ties, accept);
     }
     vectors.checkSearch(query, k);
     int ef = width.getAsInt();
-    boolean tried = effort instanceof SearchEffort.RecallTarget;
+    boolean tried = effort.asked() instanceof SearchEffort.RecallTarget;
     SearchPlan plan = search.plan(ef, accept, estimatedAccepted, tried);
     return search.by(plan, query, k, ties, ef, accept);
   }

@@ -1,6 +1,7 @@
 package io.vicinal.core.hnsw;
 
 import io.vicinal.api.SearchEffort;
+import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.SearchForecast;
 import io.vicinal.core.quantization.CodeShape;
 import io.vicinal.core.quantization.QuantizedVectors;
@@ -162,8 +163,7 @@ final class SearchPlanner {
   }
 
   /** See {@link HnswIndex#forecast}. */
-  static SearchForecast forecast(
-      HnswIndex index, SearchEffort effort, int k, OptionalInt accepted) {
+  static SearchForecast forecast(HnswIndex index, IndexEffort effort, int k, OptionalInt accepted) {
     QuantizedVectors codes = index.codes();
     Optional<CodeShape> shape = Optional.ofNullable(codes).map(each -> each.coder().shape());
     OptionalInt width = index.width(effort, k);
@@ -185,7 +185,7 @@ final class SearchPlanner {
             index.parameters().maxM0(),
             scan);
     costs.replaceAll((plan, cost) -> cost + scan * (matching - inGraph));
-    if (effort instanceof SearchEffort.RecallTarget) {
+    if (effort.asked() instanceof SearchEffort.RecallTarget) {
       costs.remove(SearchPlan.TWO_HOP_WALK);
     }
     return new SearchForecast(costs, OptionalInt.of(ef), index.calibration().recall(k, ef), shape);

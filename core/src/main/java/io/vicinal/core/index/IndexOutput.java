@@ -1,20 +1,27 @@
 package io.vicinal.core.index;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.vicinal.core.io.BlockChecksums;
+import io.vicinal.core.io.BlockFile;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.io.StoredJson;
+import io.vicinal.core.memory.MemoryBudget;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Takes the files of one index from its format, and notes them for the segment. For one thread. */
-public final class IndexOutput {
+public final class IndexOutput implements AutoCloseable {
   private final StorageDirectory directory;
   private final UUID owner;
   private final String stem;
   private final Map<String, FileChecksum> files = new LinkedHashMap<>();
+  private final Map<String, BlockFile> opened = new HashMap<>();
   private @Nullable JsonNode metadata;
 
   /** Writes one file with a header and a footer, and syncs its bytes. */
@@ -36,6 +43,33 @@ public final class IndexOutput {
     String name = IndexInput.name(stem, extension);
     content.writeTo(directory, name, owner);
     files.put(name, FileChecksum.ofFramed(directory, name));
+  }
+
+  /** Begins a scratch file, which the caller closes. The suffix tells it from others. */
+  public ScratchFile scratch(String suffix) {
+    return new ScratchFile(directory, IndexInput.name(stem, suffix + ".scratch"), owner);
+  }
+
+  /**
+   * What was written so far, for an index that is too large to keep; valid until {@link #close}.
+   */
+  public IndexInput written() {
+    Optional<StoredJson> json = metadata().map(node -> StoredJson.of(node, directory.location()));
+    return new IndexInput(
+        owner, stem, files().keySet(), name -> opened.computeIfAbsent(name, this::open), json);
+  }
+
+  private BlockFile open(String name) {
+    BlockChecksums checksums =
+        BlockChecksums.ofFramed(directory, name, Objects.requireNonNull(files.get(name), name));
+    return BlockFile.open(
+        directory, name, checksums, MemoryBudget.shared().blockCache(), damage -> damage);
+  }
+
+  @Override
+  public void close() {
+    opened.values().forEach(BlockFile::close);
+    opened.clear();
   }
 
   /** Keeps a small document in the segment's descriptor. */

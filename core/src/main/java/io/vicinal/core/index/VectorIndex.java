@@ -36,6 +36,8 @@ public interface VectorIndex {
    * @param ties which vectors are found where more than are wanted are as near as the last
    * @param accept which vectors count; all if null
    * @param estimatedAccepted about how many are accepted, if not all are
+   * @param farthest a distance beyond which vectors may be left out, since other segments have
+   *     enough nearer ones; infinite if there is none
    * @throws VicinalException {@link ErrorCode#INVALID_VECTOR} for a wrong dimension, or the zero
    *     vector under cosine
    */
@@ -43,22 +45,23 @@ public interface VectorIndex {
       float[] query,
       int k,
       RowOrder ties,
-      SearchEffort effort,
+      IndexEffort effort,
       @Nullable IntPredicate accept,
-      int estimatedAccepted);
+      int estimatedAccepted,
+      float farthest);
 
   /** Exact searches of the same vectors. */
   ExactSearch exact();
 
   /** The {@code ef} of a search for k neighbors; empty where all vectors are compared. */
-  OptionalInt width(SearchEffort effort, int k);
+  OptionalInt width(IndexEffort effort, int k);
 
   /**
    * Says how {@link #search} would go, without searching.
    *
    * @param accepted about how many vectors are accepted; empty if all are
    */
-  SearchForecast forecast(SearchEffort effort, int k, OptionalInt accepted);
+  SearchForecast forecast(IndexEffort effort, int k, OptionalInt accepted);
 
   /** Whether searches of the first so many vectors would be faster after {@link #calibrate}. */
   boolean isCalibrationDue(int vectors);

@@ -14,6 +14,19 @@ public interface VectorIndexFormat extends IndexFormat<DenseColumn, VectorIndex>
   /** Begins the index of a growing segment. The same seed and rows give the same index. */
   VectorIndexBuilder builder(VectorField field, long seed);
 
+  /**
+   * Whether its indexes are made to be read from disk, and never move to the heap. Such a format
+   * scans a growing segment, and builds a merged index anew in bounded memory.
+   */
+  default boolean staysOnDisk() {
+    return false;
+  }
+
+  /** The heap that an open index of so many vectors takes even with {@link Residency#NONE}. */
+  default long fixedBytes(VectorField field, int vectors) {
+    return 0;
+  }
+
   /** The most heap that {@link #merge} takes for so many vectors, the merged index included. */
   long mergeBytes(VectorField field, int vectors, BuildMemory memory);
 

@@ -5,9 +5,11 @@ import static io.vicinal.core.io.BlockChecksums.BLOCK_BYTES;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.memory.BlockCache;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -24,22 +26,33 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #inPlace} reads the mapping, and verifies a block only once. It suits searches.
  * </ul>
  *
+ * <p>A fault in a mapping makes the operating system read far ahead. So a file of which searches
+ * need scattered pages is opened {@linkplain #openPositional for positional reads} too.
+ *
  * <p>The file may be deleted while it is open. Thread safe, but nothing may be read after {@link
  * #close}.
  */
 public final class BlockFile implements ReadableFile {
-  private static final ThreadLocal<byte[]> BLOCK =
-      ThreadLocal.withInitial(() -> new byte[BLOCK_BYTES]);
+  /** So many consecutive blocks are read at once. */
+  private static final int RUN_BLOCKS = 4;
+
+  /** The reads of one handle take turns, so a large file has a handle for so many bytes. */
+  private static final long HANDLE_BYTES = 4 << 20;
+
+  private static final int MOST_HANDLES = 16;
+
+  private static final ThreadLocal<byte[]> RUN =
+      ThreadLocal.withInitial(() -> new byte[RUN_BLOCKS * BLOCK_BYTES]);
 
   private final String location;
   private final BlockChecksums checksums;
   private final BlockCache cache;
   private final Function<DamagedFileException, VicinalException> report;
 
-  /** Exactly one of these two is there. */
   private final @Nullable MappedFile mapping;
 
-  private final @Nullable ReadableFile unmapped;
+  /** For positional reads; none if blocks are copied from the mapping. */
+  private final List<ReadableFile> handles;
 
   /** A bit for each block that was verified. Written without a lock: a lost bit costs one CRC. */
   private final int[] verified;
@@ -47,17 +60,18 @@ public final class BlockFile implements ReadableFile {
   private volatile @Nullable CachedInput cached;
 
   private BlockFile(
-      ReadableFile file,
+      String location,
+      List<ReadableFile> handles,
       @Nullable MappedFile mapping,
       BlockChecksums checksums,
       BlockCache cache,
       Function<DamagedFileException, VicinalException> report) {
-    this.location = file.location();
+    this.location = location;
     this.checksums = checksums;
     this.cache = cache;
     this.report = report;
     this.mapping = mapping;
-    this.unmapped = mapping == null ? file : null;
+    this.handles = List.copyOf(handles);
     this.verified = new int[BlockChecksums.blocks(checksums.length()) / Integer.SIZE + 1];
     Arrays.fill(verified, checksums.isStored() ? 0 : -1);
   }
@@ -74,21 +88,48 @@ public final class BlockFile implements ReadableFile {
       BlockChecksums checksums,
       BlockCache cache,
       Function<DamagedFileException, VicinalException> report) {
+    return open(directory, name, checksums, cache, report, directory.mapsFiles() ? 0 : 1);
+  }
+
+  /**
+   * As {@link #open}, but only {@link #inPlace} uses the mapping, and threads read side by side.
+   */
+  public static BlockFile openPositional(
+      StorageDirectory directory,
+      String name,
+      BlockChecksums checksums,
+      BlockCache cache,
+      Function<DamagedFileException, VicinalException> report) {
+    int handles = (int) Math.min(MOST_HANDLES, 1 + checksums.length() / HANDLE_BYTES);
+    return open(directory, name, checksums, cache, report, handles);
+  }
+
+  /** All handles now, since the file may be deleted later. */
+  private static BlockFile open(
+      StorageDirectory directory,
+      String name,
+      BlockChecksums checksums,
+      BlockCache cache,
+      Function<DamagedFileException, VicinalException> report,
+      int handleCount) {
     ReadableFile file = directory.open(name);
-    BlockFile opened = null;
+    List<ReadableFile> all = new ArrayList<>(List.of(file));
+    int kept = 0;
     try {
       long length = file.length();
       if (length != checksums.length()) {
         throw new DamagedFileException(
             file.location(), 0, checksums.length() + " bytes", length + " bytes");
       }
-      MappedFile mapping = directory.mapsFiles() ? new MappedFile(file, length) : null;
-      opened = new BlockFile(file, mapping, checksums, cache, report);
-      return opened;
-    } finally {
-      if (opened == null || opened.isMapped()) {
-        file.close();
+      while (all.size() < handleCount) {
+        all.add(directory.open(name));
       }
+      MappedFile mapping = directory.mapsFiles() ? new MappedFile(file, length) : null;
+      kept = handleCount;
+      return new BlockFile(
+          file.location(), all.subList(0, kept), mapping, checksums, cache, report);
+    } finally {
+      all.subList(kept, all.size()).forEach(ReadableFile::close);
     }
   }
 
@@ -107,6 +148,11 @@ public final class BlockFile implements ReadableFile {
     return mapping != null;
   }
 
+  /** Whether {@link #read} and {@link #verify} leave its mapping alone. */
+  public boolean isPositional() {
+    return !handles.isEmpty();
+  }
+
   /** Whether it was read whole when it was opened, since it has no stored checksums. */
   public boolean wasReadWhole() {
     return !checksums.isStored();
@@ -120,8 +166,9 @@ public final class BlockFile implements ReadableFile {
     }
     for (long next = position; target.hasRemaining(); ) {
       int skipped = (int) (next % BLOCK_BYTES);
-      int count = Math.min(target.remaining(), BLOCK_BYTES - skipped);
-      target.put(load((int) (next / BLOCK_BYTES)), skipped, count);
+      int count = Math.min(target.remaining(), RUN_BLOCKS * BLOCK_BYTES - skipped);
+      int blocks = BlockChecksums.blocks((long) skipped + count);
+      target.put(load((int) (next / BLOCK_BYTES), blocks), skipped, count);
       next += count;
     }
   }
@@ -142,7 +189,7 @@ public final class BlockFile implements ReadableFile {
     int first = (int) (origin / BLOCK_BYTES);
     for (int block = (int) (from / BLOCK_BYTES); (long) block * BLOCK_BYTES < to; block++) {
       if (!seen.get(block - first)) {
-        load(block);
+        load(block, 1);
         seen.set(block - first);
       }
     }
@@ -170,42 +217,49 @@ public final class BlockFile implements ReadableFile {
   public void verifyOnce(long from, long to) {
     for (int block = (int) (from / BLOCK_BYTES); (long) block * BLOCK_BYTES < to; block++) {
       if ((verified[block / Integer.SIZE] & (1 << block)) == 0) {
-        load(block);
+        load(block, 1);
       }
     }
   }
 
-  /** Returns a verified copy of a block, which is valid until this thread loads another. */
-  private byte[] load(int block) {
+  /** Returns a verified copy of some blocks, which is valid until this thread loads others. */
+  private byte[] load(int first, int blocks) {
     // First, since a stored checksum may have to be loaded itself.
-    int expected = checksums.of(block);
-    long start = (long) block * BLOCK_BYTES;
-    int count = (int) Math.min(BLOCK_BYTES, length() - start);
-    byte[] copy = BLOCK.get();
+    int[] expected = new int[blocks];
+    Arrays.setAll(expected, i -> checksums.of(first + i));
+    long start = (long) first * BLOCK_BYTES;
+    int length = (int) Math.min((long) blocks * BLOCK_BYTES, length() - start);
+    byte[] copy = RUN.get();
     try {
-      copy(start, copy, count);
-      int found = BlockChecksums.crc32c(copy, 0, count);
-      if (found != expected) {
-        throw damaged(start, expected, new FileChecksum(count, found).toString());
+      copy(start, copy, length);
+      for (int i = 0; i < blocks; i++) {
+        int count = Math.min(BLOCK_BYTES, length - i * BLOCK_BYTES);
+        int found = BlockChecksums.crc32c(copy, i * BLOCK_BYTES, count);
+        if (found != expected[i]) {
+          long at = start + (long) i * BLOCK_BYTES;
+          throw damaged(at, expected[i], new FileChecksum(count, found).toString());
+        }
+        verified[(first + i) / Integer.SIZE] |= 1 << (first + i);
       }
     } catch (InternalError e) {
       // The JVM throws this some time after a page could not be read, perhaps during the report.
-      throw damaged(start, expected, unreadable(e));
+      throw damaged(start, expected[0], unreadable(e));
     }
-    verified[block / Integer.SIZE] |= 1 << block;
     return copy;
   }
 
   /** A copy, because the JVM survives an unreadable page here but not in its CRC32C routine. */
   private void copy(long start, byte[] into, int count) {
-    if (mapping != null) {
-      // If the page is unreadable, an earlier copy of the block must not pass for it.
+    if (handles.isEmpty()) {
+      // If a page is unreadable, an earlier copy of the blocks must not pass for it.
       into[count - 1]++;
-      mapping.getBytes(start, into, count);
+      Objects.requireNonNull(mapping).getBytes(start, into, count);
       return;
     }
     try {
-      Objects.requireNonNull(unmapped).read(start, ByteBuffer.wrap(into, 0, count));
+      handles
+          .get((int) (Thread.currentThread().getId() % handles.size()))
+          .read(start, ByteBuffer.wrap(into, 0, count));
     } catch (DamagedFileException e) {
       throw report.apply(e);
     }
@@ -263,9 +317,8 @@ public final class BlockFile implements ReadableFile {
     evict();
     if (mapping != null) {
       mapping.close();
-    } else {
-      Objects.requireNonNull(unmapped).close();
     }
+    handles.forEach(ReadableFile::close);
   }
 
   private final class FirstUse implements RandomInput {

@@ -57,6 +57,23 @@ public final class CachedInput implements RandomInput {
     }
   }
 
+  /** Copies {@code count} 64-bit integers to {@code into}, from {@code at} on. */
+  public void getLongs(long position, long[] into, int at, int count) {
+    for (int done = 0; done < count; ) {
+      long next = position + (long) done * Long.BYTES;
+      int here = Math.min(count - done, (BLOCK_BYTES - offset(next)) / Long.BYTES);
+      blocks.get(number(next)).longs().get(offset(next) / Long.BYTES, into, at + done, here);
+      done += here;
+    }
+  }
+
+  /** Has the bytes {@code from} to {@code to − 1} in the cache, for a read that follows soon. */
+  public void prefetch(long from, long to) {
+    for (int block = number(from); block <= number(to - 1); block++) {
+      BlockCache.Block unused = blocks.get(block);
+    }
+  }
+
   /** Copies {@code count} float32 to {@code into}, from {@code at} on. */
   public void getFloats(long position, float[] into, int at, int count) {
     for (int done = 0; done < count; ) {

@@ -17,6 +17,10 @@ public enum FileKind {
   HNSW("HNSW"),
   /** The quantised vectors of one vector field of a sealed segment. */
   CODES("CODE"),
+  /** The inverted file of one vector field of a sealed segment. */
+  IVF("IVFL"),
+  /** What the writer of an index has no memory for; it is deleted before the segment counts. */
+  SCRATCH("TEMP"),
   /** The sparse vectors of one field of a sealed segment, by index. */
   POSTINGS("POST"),
   /** The rows of a sealed segment by primary key. */

@@ -44,7 +44,7 @@ final class FileSystemReadableFile implements ReadableFile {
 
   @Override
   public synchronized void read(long position, ByteBuffer target) {
-    requireInside(position, target.remaining());
+    int count = target.remaining();
     try {
       file.seek(position);
       if (target.hasArray()) {
@@ -55,6 +55,8 @@ final class FileSystemReadableFile implements ReadableFile {
         readThroughChunks(target);
       }
     } catch (IOException e) {
+      // Only now: asking for the length takes as long as reading a page.
+      requireInside(position, count);
       throw Uninterrupted.failure("read offset " + position + " of", path, e);
     }
   }

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.FloatBuffer;
 import java.nio.IntBuffer;
+import java.nio.LongBuffer;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.IntFunction;
@@ -39,6 +40,7 @@ public final class BlockCache {
     private final int number;
     private final ByteBuffer bytes;
     private final IntBuffer ints;
+    private final LongBuffer longs;
     private final FloatBuffer floats;
 
     /** Set without a lock: a lost write only evicts the block early. */
@@ -49,6 +51,7 @@ public final class BlockCache {
       this.number = number;
       this.bytes = bytes.order(ByteOrder.LITTLE_ENDIAN);
       this.ints = bytes.asIntBuffer();
+      this.longs = bytes.asLongBuffer();
       this.floats = bytes.asFloatBuffer();
     }
 
@@ -60,6 +63,11 @@ public final class BlockCache {
     /** The same as 32-bit integers. */
     public IntBuffer ints() {
       return ints;
+    }
+
+    /** The same as 64-bit integers. */
+    public LongBuffer longs() {
+      return longs;
     }
 
     /** The same as float32. */

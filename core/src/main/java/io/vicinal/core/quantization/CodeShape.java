@@ -22,6 +22,11 @@ public record CodeShape(CodeKind kind, int components, int bits) {
         .map(kind -> new CodeShape(kind, components, bits));
   }
 
+  /** That of one bit for each of so many components of a rotated vector. */
+  public static CodeShape ofSigns(int components) {
+    return new CodeShape(CodeKind.ROTATED, components, 1);
+  }
+
   /** Whether the components are those along principal axes. */
   public boolean isOnAxes() {
     return kind == CodeKind.AXES;

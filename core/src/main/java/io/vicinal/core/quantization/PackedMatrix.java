@@ -16,7 +16,7 @@ import io.vicinal.core.io.ChecksummedOutput;
  * more digits: that saves a step of each multiplication. So an upper half is {@linkplain #nearest
  * chosen} for the int to be near to its number. A file has plain bfloat16.
  */
-final class PackedMatrix {
+public final class PackedMatrix {
   /** Products are computed for so many columns at once. */
   private static final int BLOCK = 2 * DistanceKernels.BLOCK_PAIRS;
 
@@ -42,7 +42,7 @@ final class PackedMatrix {
   }
 
   /** The matrix with these columns, one after the other, each of {@code rows} numbers. */
-  static PackedMatrix ofColumns(float[] columns, int rows) {
+  public static PackedMatrix ofColumns(float[] columns, int rows) {
     PackedMatrix matrix = new PackedMatrix(rows, columns.length / rows);
     for (int column = 0; column < matrix.columns; column++) {
       int shift = isLower(column) ? 0 : 16;
@@ -55,7 +55,7 @@ final class PackedMatrix {
   }
 
   /** Reads what {@link #writeTo} wrote. */
-  static PackedMatrix read(ChecksummedInput input, int rows, int columns) {
+  public static PackedMatrix read(ChecksummedInput input, int rows, int columns) {
     PackedMatrix matrix = new PackedMatrix(rows, columns);
     for (int row = 0; row < rows; row++) {
       for (int column = 0; column < columns; column += GROUP) {
@@ -73,7 +73,7 @@ final class PackedMatrix {
   }
 
   /** Writes row after row, without the columns that fill a block. */
-  void writeTo(ChecksummedOutput output) {
+  public void writeTo(ChecksummedOutput output) {
     int[] halves = new int[DistanceKernels.PAIRS];
     for (int row = 0; row < rows; row++) {
       for (int column = 0; column < columns; column += GROUP) {
@@ -87,12 +87,12 @@ final class PackedMatrix {
   }
 
   /** Ints that {@link #writeTo} writes. */
-  static long ints(int rows, int columns) {
+  public static long ints(int rows, int columns) {
     return (long) rows * upTo(GROUP, columns) / 2;
   }
 
   /** Columns with those that fill a block. */
-  int width() {
+  public int width() {
     return upTo(BLOCK, columns);
   }
 
@@ -101,7 +101,7 @@ final class PackedMatrix {
   }
 
   /** A number of the matrix. */
-  float get(int row, int column) {
+  public float get(int row, int column) {
     int pair = packed[index(row, column)];
     return Float.intBitsToFloat(isLower(column) ? pair << 16 : pair);
   }
@@ -112,7 +112,7 @@ final class PackedMatrix {
    * @param vector as many numbers as there are rows, and perhaps more
    * @param into receives {@link #width} numbers
    */
-  void multiply(float[] vector, float[] into, DistanceKernels kernels) {
+  public void multiply(float[] vector, float[] into, DistanceKernels kernels) {
     kernels.multiply(packed, vector, rows, into, width());
   }
 

@@ -15,7 +15,7 @@ import java.util.Random;
  * Johnson-Lindenstrauss Transform). The signs are the bits of {@link Random}, whose sequence is
  * specified, from a seed: bit j of round r is its {@code r · dimension + j}-th boolean.
  */
-final class Rotation implements Projection {
+public final class Rotation implements Projection {
   private static final int ROUNDS = 4;
 
   private final Centring centring;
@@ -28,7 +28,7 @@ final class Rotation implements Projection {
   private final int block;
 
   /** A rotation after taking off the mean. */
-  Rotation(float[] mean, long seed) {
+  public Rotation(float[] mean, long seed) {
     this(new Centring(mean), seed);
   }
 
@@ -69,6 +69,11 @@ final class Rotation implements Projection {
   public void project(
       float[] vector, int offset, float[] centred, float[] into, DistanceKernels kernels) {
     centring.project(vector, offset, centred, into, kernels);
+    rotate(into);
+  }
+
+  /** Rotates a vector in place, without taking the mean off. */
+  public void rotate(float[] into) {
     float scale = (float) (1 / Math.sqrt(block));
     for (int round = 0; round < ROUNDS; round++) {
       int first = round % 2 == 0 ? 0 : dimension - block;

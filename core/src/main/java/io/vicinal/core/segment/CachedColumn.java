@@ -1,46 +1,45 @@
 package io.vicinal.core.segment;
 
 import io.vicinal.api.RecordId;
-import io.vicinal.core.io.CachedInput;
+import io.vicinal.core.io.BlockFile;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import org.apache.arrow.vector.FieldVector;
-import org.apache.arrow.vector.VarCharVector;
-import org.apache.arrow.vector.complex.ListVector;
 
 /**
- * Reads single ids or vectors of a batch that is not in memory, through the block cache. Immutable.
+ * Reads single ids or vectors of a batch by their position in its file, without loading the batch.
+ * Immutable.
  *
  * @param offsets where the column's offsets are in the file; −1 if its values have one size
  * @param values where its bytes or components are
  */
-record CachedColumn(CachedInput file, long offsets, long values) {
-  /** Finds the buffers of a column of ids or vectors in its file. */
-  static CachedColumn of(StoredBatch batch, FieldVector column) {
-    boolean hasOffsets = column instanceof VarCharVector || column instanceof ListVector;
-    FieldVector values =
-        VectorColumn.holdsVectors(column) ? VectorColumn.components(column) : column;
-    return new CachedColumn(
-        batch.file().cached(),
-        hasOffsets ? batch.position(column.getOffsetBuffer()) : -1,
-        batch.position(values.getDataBuffer()));
-  }
-
+record CachedColumn(BlockFile file, long offsets, long values) {
   RecordId id(int row) {
     if (offsets < 0) {
-      return RecordId.of(file.getLong(values + (long) row * Long.BYTES));
+      return RecordId.of(file.cached().getLong(values + (long) row * Long.BYTES));
     }
     int start = offset(row);
     byte[] text = new byte[offset(row + 1) - start];
-    file.getBytes(values + start, text, text.length);
+    file.cached().getBytes(values + start, text, text.length);
     return RecordId.of(new String(text, StandardCharsets.UTF_8));
   }
 
   void readVector(int row, int dimension, float[] into, int at) {
-    long first = offsets < 0 ? (long) row * dimension : offset(row);
-    file.getFloats(values + first * Float.BYTES, into, at, dimension);
+    file.cached().getFloats(vectorPosition(row, dimension), into, at, dimension);
+  }
+
+  /** The same past the block cache, for a vector whose neighbors in the file nobody wants. */
+  void readLoneVector(int row, int dimension, float[] into) {
+    ByteBuffer bytes = ByteBuffer.allocate(dimension * Float.BYTES);
+    file.read(vectorPosition(row, dimension), bytes);
+    bytes.flip().order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().get(into, 0, dimension);
+  }
+
+  private long vectorPosition(int row, int dimension) {
+    return values + (offsets < 0 ? (long) row * dimension : offset(row)) * Float.BYTES;
   }
 
   private int offset(int row) {
-    return file.getInt(offsets + (long) row * Integer.BYTES);
+    return file.cached().getInt(offsets + (long) row * Integer.BYTES);
   }
 }

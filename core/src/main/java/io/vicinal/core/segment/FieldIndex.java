@@ -34,6 +34,7 @@ final class FieldIndex implements Resident {
   private final Rows rows;
   private final VectorIndexFormat format;
   private final long indexBytes;
+  private final long fixedBytes;
   private final boolean hasNorms;
 
   /** Held while the column is opened, which a search may do during a long move. */
@@ -61,6 +62,7 @@ final class FieldIndex implements Resident {
     this.rows = rows;
     this.format = files.format(field);
     this.indexBytes = files.bytes(field);
+    this.fixedBytes = format.fixedBytes(field, rows.count());
     this.hasNorms = files.descriptor().files().containsKey(NormsFile.name(field));
     this.isWanted = isRequired() || inputs.file(RowsFile.FILE).wasReadWhole();
     if (isWanted) {
@@ -70,6 +72,19 @@ final class FieldIndex implements Resident {
 
   VectorField field() {
     return field;
+  }
+
+  VectorIndexFormat format() {
+    return format;
+  }
+
+  /** The heap that it takes when there is room for all that its field asks for; 0 if on disk. */
+  long wantedBytes() {
+    Storage wanted = storage;
+    if (wanted == null || format.staysOnDisk()) {
+      return 0;
+    }
+    return bytes(wanted == Storage.MAPPED ? Residency.INDEX : Residency.ALL);
   }
 
   /** Takes the index from which its files were written, which has copies of the vectors. */
@@ -161,7 +176,7 @@ final class FieldIndex implements Resident {
 
   @Override
   public Residency highest() {
-    if (!isWanted || storage == null) {
+    if (!isWanted || storage == null || format.staysOnDisk()) {
       return Residency.NONE;
     }
     return storage == Storage.MAPPED ? Residency.INDEX : Residency.ALL;
@@ -169,7 +184,7 @@ final class FieldIndex implements Resident {
 
   @Override
   public boolean isRequired() {
-    return storage == Storage.MEMORY;
+    return storage == Storage.MEMORY && !format.staysOnDisk();
   }
 
   @Override
@@ -178,6 +193,7 @@ final class FieldIndex implements Resident {
     int size = known == null ? rows.count() : known.size();
     long factors = NormsFile.isUsedBy(field) && !hasNorms ? (long) size * Double.BYTES : 0;
     return ordinalBytes()
+        + fixedBytes
         + switch (wanted) {
           case NONE -> factors;
           case INDEX -> factors + indexBytes;

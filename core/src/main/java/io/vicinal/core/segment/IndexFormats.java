@@ -1,5 +1,6 @@
 package io.vicinal.core.segment;
 
+import io.vicinal.api.IndexType;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.core.attribute.AttributeColumns;
@@ -11,6 +12,7 @@ import io.vicinal.core.index.IndexFormat;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.index.VectorIndexFormat;
 import io.vicinal.core.io.PlainNames;
+import io.vicinal.core.ivf.IvfFormat;
 import io.vicinal.core.sparse.GrowingPostings;
 import io.vicinal.core.sparse.InvertedFormat;
 import io.vicinal.core.sparse.SealedPostings;
@@ -25,10 +27,14 @@ import java.util.stream.Stream;
 
 /** Lists the index formats, and chooses one for each field. No other class of core names one. */
 public final class IndexFormats {
+  /** The keys of so many rows are sorted in memory, and more on disk. */
+  public static final int SORTED_KEYS = 1 << 19;
+
   static final VectorIndexFormat HNSW = new HnswFormat();
   static final VectorIndexFormat FLAT = new FlatFormat();
+  static final VectorIndexFormat IVF = new IvfFormat(FLAT);
   static final IndexFormat<SparseRows, SealedPostings> POSTINGS = new InvertedFormat();
-  static final IndexFormat<KeyColumn, KeyIndex> KEYS = new KeyFormat();
+  static final IndexFormat<KeyColumn, KeyIndex> KEYS = new KeyFormat(SORTED_KEYS);
   static final IndexFormat<AttributeColumns, StoredAttributes> ATTRIBUTES = new AttributeFormat();
 
   /** The index of a sparse field that was added after a segment was written. */
@@ -43,26 +49,34 @@ public final class IndexFormats {
 
   /** Every format that this release reads. */
   public static List<IndexFormat<?, ?>> all() {
-    return List.of(HNSW, FLAT, POSTINGS, KEYS, ATTRIBUTES);
+    return List.of(HNSW, IVF, FLAT, POSTINGS, KEYS, ATTRIBUTES);
   }
 
-  /** The format in which new segments index a field. */
+  /** The format of a kind of index; for {@code auto}, that of data which fits memory. */
+  public static VectorIndexFormat of(IndexType type) {
+    return type == IndexType.IVF ? IVF : HNSW;
+  }
+
+  /** The format in which a field is indexed where nothing is known of the other segments. */
   public static VectorIndexFormat of(VectorField field) {
-    return HNSW;
+    return of(field.index());
   }
 
   /**
    * The format of a field in a segment; empty if that is of a newer release. Version 1 names none,
-   * and has graphs. A field that was added after the segment was written has no index.
+   * so its files tell. A field that was added after the segment was written has no index.
    */
   static Optional<VectorIndexFormat> stored(VectorField field, SegmentDescriptor segment) {
     if (segment.layout().isEmpty()) {
       Set<String> files = segment.files().keySet();
+      if (files.containsAll(IVF.files(stem(field), files))) {
+        return Optional.of(IVF);
+      }
       boolean hasGraph = files.containsAll(HNSW.files(stem(field), files));
       return Optional.of(hasGraph || !field.nullable() ? HNSW : FLAT);
     }
     String name = segment.layout().get().formats().getOrDefault(field.name(), FLAT.name());
-    return Stream.of(HNSW, FLAT).filter(format -> format.name().equals(name)).findFirst();
+    return Stream.of(HNSW, IVF, FLAT).filter(format -> format.name().equals(name)).findFirst();
   }
 
   /** What the files of a field begin with: its name if any system takes that, else a digest. */

@@ -19,6 +19,13 @@ final class KeyFormat implements IndexFormat<KeyColumn, KeyIndex> {
 
   private static final String EXTENSION = "idx";
 
+  /** The keys of so many rows are sorted in memory. */
+  private final int runRows;
+
+  KeyFormat(int runRows) {
+    this.runRows = runRows;
+  }
+
   @Override
   public String name() {
     return "keys";
@@ -31,11 +38,29 @@ final class KeyFormat implements IndexFormat<KeyColumn, KeyIndex> {
 
   @Override
   public KeyIndex write(KeyColumn column, BuildOptions options, IndexOutput output) {
-    int[] rows = IntStream.range(0, column.rows().count()).filter(column.exists()).toArray();
-    KeyIndex keys = KeyIndex.of(Arrays.stream(rows).mapToLong(column::key).toArray(), rows);
-    output.write(
-        EXTENSION, (directory, name, owner) -> keys.write(directory, column.type(), owner));
-    return keys;
+    int count = column.rows().count();
+    if (count <= runRows) {
+      KeyIndex keys = sort(column, 0, count);
+      output.write(
+          EXTENSION, (directory, name, owner) -> keys.write(directory, column.type(), owner));
+      return keys;
+    }
+    try (KeyRuns runs = new KeyRuns(output)) {
+      for (int from = 0; from < count; from += runRows) {
+        options.beforeRow().run();
+        runs.add(sort(column, from, Math.min(count, from + runRows)));
+      }
+      output.write(
+          EXTENSION,
+          (directory, name, owner) ->
+              KeyIndex.write(directory, column.type(), owner, runs.size(), runs::merge));
+    }
+    return open(column, output.written());
+  }
+
+  private static KeyIndex sort(KeyColumn column, int from, int to) {
+    int[] rows = IntStream.range(from, to).filter(column.exists()).toArray();
+    return KeyIndex.of(Arrays.stream(rows).mapToLong(column::key).toArray(), rows);
   }
 
   @Override

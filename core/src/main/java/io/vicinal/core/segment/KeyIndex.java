@@ -13,9 +13,9 @@ import io.vicinal.core.io.RandomInput;
 import io.vicinal.core.io.StorageDirectory;
 import java.util.Arrays;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
 import java.util.function.IntUnaryOperator;
-import java.util.stream.IntStream;
 
 /**
  * Finds the rows of a sealed segment by key, in sorted {@link Keys} that each have a row. They are
@@ -129,12 +129,33 @@ public final class KeyIndex {
 
   /** Writes and syncs the file; its name is the caller's to sync. */
   FileChecksum write(StorageDirectory directory, IdType idType, UUID owner) {
+    return write(directory, idType, owner, size, this::forEach);
+  }
+
+  /** Takes the entries of an index in their order. */
+  interface EntryVisitor {
+    void visit(long key, int row);
+  }
+
+  void forEach(EntryVisitor visitor) {
+    for (int entry = 0; entry < size; entry++) {
+      visitor.visit(key(entry), row(entry));
+    }
+  }
+
+  /** As above, for so many sorted entries that need not be in memory; they are asked for twice. */
+  static FileChecksum write(
+      StorageDirectory directory,
+      IdType idType,
+      UUID owner,
+      int count,
+      Consumer<EntryVisitor> entries) {
     FileHeader header = new FileHeader(FileKind.KEYS, VERSIONS.newest(), owner);
     try (ChecksummedOutput output = ChecksummedOutput.createFramed(directory, FILE, header)) {
       output.putInt(code(idType));
-      output.putInt(size);
-      IntStream.range(0, size).mapToLong(keys).forEach(output::putLong);
-      IntStream.range(0, size).map(rows).forEach(output::putInt);
+      output.putInt(count);
+      entries.accept((key, row) -> output.putLong(key));
+      entries.accept((key, row) -> output.putInt(row));
       output.finish();
       return output.fileChecksum();
     }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.arrow.memory.ArrowBuf;
 import org.apache.arrow.vector.BaseVariableWidthVector;
@@ -142,23 +141,25 @@ public final class RowChunk implements AutoCloseable {
 
   /** The id of a row; the chunk need not be open. */
   RecordId id(int row) {
-    if (isInMemory()) {
+    if (!isPositional() && isInMemory()) {
       return Keys.id(ids(), row);
     }
     CachedColumn ids = cachedIds;
     if (ids == null) {
-      ids = view == null ? cached(RowChunk::ids) : view.source().cached(RowChunk::ids);
+      ids = Objects.requireNonNull(stored).locateIds();
       cachedIds = ids;
     }
     return ids.id(row);
   }
 
-  /** Reads a stored column of ids or vectors through the block cache. */
-  CachedColumn cached(Function<RowChunk, FieldVector> column) {
-    StoredBatch batch = Objects.requireNonNull(stored).partialCopy();
-    try (RowChunk copy = unloaded(batch, rowCount)) {
-      return CachedColumn.of(batch, column.apply(copy));
-    }
+  /** Finds a column of vectors in the file of a chunk that is in its stored schema. */
+  CachedColumn locate(String name) {
+    return Objects.requireNonNull(stored).locate(name);
+  }
+
+  /** Whether single rows are read from the file by position, and only then from its mapping. */
+  public boolean isPositional() {
+    return stored != null && stored.isPositional();
   }
 
   /** Its batch, if the columns are mapped and can be verified. */

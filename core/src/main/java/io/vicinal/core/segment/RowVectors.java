@@ -22,6 +22,9 @@ public final class RowVectors implements VectorSource {
   /** Filled at first use, without a lock: threads that race make equal, immutable columns. */
   private final @Nullable VectorSource[] columns;
 
+  /** Likewise. */
+  private final @Nullable CachedColumn[] located;
+
   /** The vectors of rows that stay alive while they are read. */
   public RowVectors(Rows rows, VectorField field) {
     this(rows, field, Optional.empty());
@@ -33,6 +36,7 @@ public final class RowVectors implements VectorSource {
     this.rows = rows;
     this.factors = factors;
     this.columns = new VectorSource[rows.chunks().size()];
+    this.located = new CachedColumn[columns.length];
     this.ordinals =
         field.nullable() ? readOrdinals(rows, field) : VectorOrdinals.complete(rows.count());
   }
@@ -81,11 +85,24 @@ public final class RowVectors implements VectorSource {
     column.read(row - rows.start(chunk), into, offset);
   }
 
+  @Override
+  public void readLone(int ordinal, float[] into) {
+    assert rows.isInUse() : "rows are read that nobody uses";
+    int row = ordinals.row(ordinal);
+    int chunk = rows.chunkOf(row);
+    CachedColumn column = located[chunk];
+    if (column == null) {
+      column = rows.chunks().get(chunk).locate(field.name());
+      located[chunk] = column;
+    }
+    column.readLoneVector(row - rows.start(chunk), field.dimension(), into);
+  }
+
   /** The vectors of a chunk, by their rows in it. */
   private VectorSource open(RowChunk chunk) {
     int dimension = field.dimension();
     if (!chunk.isInMemory()) {
-      CachedColumn cached = chunk.cached(copy -> copy.unverified(field.name()));
+      CachedColumn cached = chunk.locate(field.name());
       return (row, into, offset) -> cached.readVector(row, dimension, into, offset);
     }
     FieldVector lists = chunk.withVerifiedLayout(field.name());

@@ -57,7 +57,8 @@ public final class RowVerifier {
   public static void verifyHit(RowChunk chunk, List<Field> columns, int row) {
     StoredBatch batch = chunk.mapped();
     if (batch != null) {
-      ChunkCheck check = new ChunkCheck(batch, (long) NARROW_BYTES * chunk.rowCount());
+      long narrow = batch.isPositional() ? 0 : (long) NARROW_BYTES * chunk.rowCount();
+      ChunkCheck check = new ChunkCheck(batch, narrow);
       for (Field column : columns) {
         check.values(chunk.unverified(column.getName()), row, row + 1);
       }
@@ -131,9 +132,13 @@ public final class RowVerifier {
       } else {
         throw new IllegalStateException("no field has the column " + column.getField());
       }
-      // A bit that can only be 1 needs no checksum. A partial copy has yet to read it.
+      // A bit that can only be 1 needs no checksum, unless that is how its page is read.
       boolean isKnownValid =
-          to - from == 1 && !batch.isPartial() && batch.hasNoNulls(column) && !column.isNull(from);
+          to - from == 1
+              && !batch.isPartial()
+              && !batch.isPositional()
+              && batch.hasNoNulls(column)
+              && !column.isNull(from);
       if (!isKnownValid) {
         bits(column.getValidityBuffer(), from, to);
       }

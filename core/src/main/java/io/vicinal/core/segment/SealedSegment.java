@@ -12,6 +12,7 @@ import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.attribute.AttributeIndexes;
 import io.vicinal.core.attribute.StoredAttributes;
 import io.vicinal.core.index.VectorIndex;
+import io.vicinal.core.index.VectorIndexFormat;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.StorageDirectory;
@@ -25,6 +26,7 @@ import io.vicinal.core.sparse.SparseIndex;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.arrow.memory.BufferAllocator;
@@ -216,13 +218,15 @@ public final class SealedSegment implements Segment {
   public Demand demand(int liveRows) {
     long floor = inputs.fixedBytes();
     long requested = 0;
+    long wanted = 0;
     for (FieldIndex index : indexes.values()) {
       long least = index.bytes(index.lowest());
       floor += least;
+      wanted += index.wantedBytes();
       requested += index.isRequired() ? index.bytes(index.highest()) - least : 0;
     }
     double live = liveRows / (double) Math.max(1, rows.count());
-    return new Demand(floor, (long) (live * requested));
+    return new Demand(floor, (long) (live * requested), (long) (live * wanted));
   }
 
   /** Tells a listener of the damage that reads find from now on, and throws what it returns. */
@@ -236,6 +240,16 @@ public final class SealedSegment implements Segment {
    */
   public void verifyIfMapped(String vectorField) {
     fieldIndex(vectorField).verifyIfMapped();
+  }
+
+  /**
+   * The format of its index of a field of some version of the schema; none if it has no such files.
+   */
+  public Optional<VectorIndexFormat> format(SchemaVersion version, String vectorField) {
+    return new SchemaMapping(schema(), version)
+        .sourceName(List.of(vectorField))
+        .map(name -> fieldIndex(name).format())
+        .filter(format -> !format.requiredExtensions().isEmpty());
   }
 
   /** What the segment consists of. */

@@ -201,6 +201,13 @@ public final class SegmentFiles {
                             descriptor.layout().orElseThrow().formats().get(field.name()))));
   }
 
+  /** Whether a field's index is one that stays on disk. */
+  boolean hasDiskIndex() {
+    return schema.vectorFields().stream()
+        .map(this::format)
+        .anyMatch(VectorIndexFormat::staysOnDisk);
+  }
+
   /** The names of the files of a field's index. */
   List<String> names(TableColumn field) {
     IndexFormat<?, ?> format =

@@ -18,11 +18,13 @@ import org.apache.arrow.memory.BufferAllocator;
 
 /**
  * Holds the open files of one segment. A file with stored checksums is verified block by block as
- * it is used; any other is read whole when it is opened. Thread safe.
+ * it is used; any other is read whole when it is opened. The large files of a segment with a disk
+ * index are read by position, since they are not expected to be in memory. Thread safe.
  */
 final class SegmentInputs implements AutoCloseable {
   private final StorageDirectory directory;
   private final SegmentDescriptor descriptor;
+  private final boolean hasDiskIndex;
   private final Set<String> stored;
   private final BlockCache cache;
   private final DecryptedRows room;
@@ -30,13 +32,10 @@ final class SegmentInputs implements AutoCloseable {
   private volatile Function<DamagedFileException, VicinalException> report = damage -> damage;
 
   private SegmentInputs(
-      StorageDirectory directory,
-      SegmentDescriptor descriptor,
-      Set<String> stored,
-      BlockCache cache,
-      DecryptedRows room) {
-    this.directory = directory;
-    this.descriptor = descriptor;
+      SegmentFiles segment, Set<String> stored, BlockCache cache, DecryptedRows room) {
+    this.directory = segment.directory();
+    this.descriptor = segment.descriptor();
+    this.hasDiskIndex = !stored.isEmpty() && segment.hasDiskIndex();
     this.stored = stored;
     this.cache = cache;
     this.room = room;
@@ -45,27 +44,18 @@ final class SegmentInputs implements AutoCloseable {
   /** Opens files by their stored checksums, where they have some. */
   static SegmentInputs byRange(SegmentFiles segment, BlockCache cache) {
     return new SegmentInputs(
-        segment.directory(),
-        segment.descriptor(),
-        segment.descriptor().files().keySet(),
-        cache,
-        cache.decryptedRows());
+        segment, segment.descriptor().files().keySet(), cache, cache.decryptedRows());
   }
 
   /** Reads every file whole when it is opened, for a reader that goes through the rows once. */
   static SegmentInputs whole(SegmentFiles segment) {
     return new SegmentInputs(
-        segment.directory(),
-        segment.descriptor(),
-        Set.of(),
-        MemoryBudget.shared().blockCache(),
-        new DecryptedRows(0));
+        segment, Set.of(), MemoryBudget.shared().blockCache(), new DecryptedRows(0));
   }
 
   /** Reads every file whole when it is opened, for a reader that builds indexes of the rows. */
   static SegmentInputs whole(SegmentFiles segment, BlockCache cache) {
-    return new SegmentInputs(
-        segment.directory(), segment.descriptor(), Set.of(), cache, cache.decryptedRows());
+    return new SegmentInputs(segment, Set.of(), cache, cache.decryptedRows());
   }
 
   /**
@@ -82,7 +72,11 @@ final class SegmentInputs implements AutoCloseable {
               ? BlockChecksums.open(
                   file(beside), descriptor.uuid(), descriptor.checksum(name).length())
               : descriptor.blockChecksums(directory, name);
-      file = BlockFile.open(directory, name, checksums, cache, damage -> report.apply(damage));
+      Function<DamagedFileException, VicinalException> current = damage -> report.apply(damage);
+      file =
+          hasDiskIndex && descriptor.checksum(name).length() >= SegmentUpgrade.LEAST_BYTES
+              ? BlockFile.openPositional(directory, name, checksums, cache, current)
+              : BlockFile.open(directory, name, checksums, cache, current);
       files.put(name, file);
     }
     return file;

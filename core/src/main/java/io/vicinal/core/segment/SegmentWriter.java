@@ -44,7 +44,7 @@ public final class SegmentWriter {
     VectorIndexWriter BUILD =
         (column, options, output) -> IndexFormats.of(column.field()).write(column, options, output);
 
-    /** As {@link IndexFormat#write}, in the format that {@link IndexFormats#of} the field has. */
+    /** As {@link IndexFormat#write}, in any format of {@link IndexFormats}. */
     VectorIndex write(DenseColumn column, BuildOptions options, IndexOutput output);
   }
 
@@ -120,6 +120,7 @@ public final class SegmentWriter {
         descriptor = upgrade.apply(new SegmentFiles(directory, descriptor, version), rows, options);
       }
     } finally {
+      outputs.close();
       rows.release();
     }
     descriptor.write(directory);
@@ -136,7 +137,7 @@ public final class SegmentWriter {
   private static void place(FieldIndex index, @Nullable VectorIndex onHeap) {
     if (onHeap == null) {
       index.want();
-      index.moveTo(Residency.INDEX);
+      index.moveTo(index.highest() == Residency.NONE ? Residency.NONE : Residency.INDEX);
     } else {
       index.hold(onHeap);
     }
@@ -182,6 +183,11 @@ public final class SegmentWriter {
     IndexOutput of(TableColumn field) {
       return byField.computeIfAbsent(
           field.name(), name -> new IndexOutput(directory, owner, IndexFormats.stem(field)));
+    }
+
+    void close() {
+      keys.close();
+      byField.values().forEach(IndexOutput::close);
     }
 
     /** Verifies and maps the rows, before anything else is known of the segment. */

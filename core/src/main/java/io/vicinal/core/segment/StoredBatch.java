@@ -24,12 +24,14 @@ import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.ForeignAllocation;
 import org.apache.arrow.memory.util.MemoryUtil;
 import org.apache.arrow.vector.FieldVector;
+import org.apache.arrow.vector.TypeLayout;
 import org.apache.arrow.vector.VectorLoader;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.ipc.message.ArrowBlock;
 import org.apache.arrow.vector.ipc.message.ArrowFieldNode;
 import org.apache.arrow.vector.ipc.message.ArrowRecordBatch;
 import org.apache.arrow.vector.ipc.message.MessageSerializer;
+import org.apache.arrow.vector.types.pojo.ArrowType;
 import org.apache.arrow.vector.types.pojo.Field;
 import org.apache.arrow.vector.types.pojo.Schema;
 import org.jspecify.annotations.Nullable;
@@ -91,10 +93,6 @@ final class StoredBatch {
     return Math.toIntExact(block.getMetadataLength() + block.getBodyLength());
   }
 
-  BlockFile file() {
-    return source.file();
-  }
-
   /** The number of rows, by the header of the batch. */
   int readRowCount() {
     return Math.toIntExact(((RecordBatch) readHeader().header(new RecordBatch())).length());
@@ -103,6 +101,40 @@ final class StoredBatch {
   /** Whether its columns lie in a mapping or a partial copy, and so need verifying. */
   boolean isMapped() {
     return partial != null || source.file().isMapped();
+  }
+
+  /** Whether a page of its mapping is to be read by position before it is touched. */
+  boolean isPositional() {
+    return source.file().isMapped() && source.file().isPositional();
+  }
+
+  /** Finds the buffers of the ids, by the header of the batch. */
+  CachedColumn locateIds() {
+    return locate(source.stored().getFields().get(1).getName());
+  }
+
+  /** The same of a stored column of ids or vectors. */
+  CachedColumn locate(String name) {
+    RecordBatch header = (RecordBatch) readHeader().header(new RecordBatch());
+    long body = block.getOffset() + block.getMetadataLength();
+    int first = 0;
+    for (Field field : source.stored().getFields()) {
+      int end = first + bufferCount(field);
+      if (field.getName().equals(name)) {
+        // The offsets follow the validity, and the values come last.
+        boolean hasOffsets =
+            field.getType() instanceof ArrowType.Utf8 || field.getType() instanceof ArrowType.List;
+        long offsets = hasOffsets ? body + header.buffers(first + 1).offset() : -1;
+        return new CachedColumn(source.file(), offsets, body + header.buffers(end - 1).offset());
+      }
+      first = end;
+    }
+    throw new IllegalStateException("no column '" + name + "' in " + source.stored());
+  }
+
+  private static int bufferCount(Field field) {
+    return TypeLayout.getTypeBufferCount(field.getType())
+        + field.getChildren().stream().mapToInt(StoredBatch::bufferCount).sum();
   }
 
   /** Whether it is one reader's partial copy. */
@@ -173,7 +205,7 @@ final class StoredBatch {
   }
 
   /** Where a buffer of its mapped columns is in the file. */
-  long position(ArrowBuf buffer) {
+  private long position(ArrowBuf buffer) {
     return block.getOffset() + buffer.memoryAddress() - address;
   }
 

@@ -57,6 +57,17 @@ public final class MappedVectors extends IndexVectors {
         metric, dimension, rows, source, row -> factors[row], (long) rows * Double.BYTES);
   }
 
+  /** As {@link #of}, but a factor that is not stored is computed each time: for a single pass. */
+  public static MappedVectors withoutHeap(
+      MetricDistance metric, int dimension, int rows, VectorSource source) {
+    VectorSource prepared =
+        (row, into, offset) -> {
+          source.read(row, into, offset);
+          metric.prepare(into, offset, dimension);
+        };
+    return new MappedVectors(metric, dimension, rows, prepared, null, 0);
+  }
+
   @Override
   public int size() {
     return size;

@@ -9,5 +9,7 @@ public enum SearchPlan {
   /** Walk through accepted and rejected rows alike until enough accepted ones are found. */
   FILTERED_WALK,
   /** Walk from accepted row to accepted row, over at most one rejected row in between. */
-  TWO_HOP_WALK
+  TWO_HOP_WALK,
+  /** Scan the codes of the nearest lists, and compare the best rows in full. */
+  LIST_SCAN
 }

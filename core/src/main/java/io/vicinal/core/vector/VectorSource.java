@@ -14,6 +14,14 @@ public interface VectorSource {
   /** Copies the components of a row to {@code into}, from {@code offset} on. */
   void read(int row, float[] into, int offset);
 
+  /**
+   * As {@link #read}, for a row that is wanted without those around it. A source on disk then reads
+   * only its pages. Thread safe.
+   */
+  default void readLone(int row, float[] into) {
+    read(row, into, 0);
+  }
+
   /** The factor that scales each row to length 1, if these are stored. */
   default Optional<IntToDoubleFunction> factors() {
     return Optional.empty();

@@ -9,6 +9,7 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.Quantization;
 import io.vicinal.api.SearchEffort;
 import io.vicinal.api.SearchEffort.RecallTarget;
+import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.vector.ClusteredVectors;
 import io.vicinal.core.vector.IndexResult;
@@ -94,12 +95,13 @@ class RecallCalibrationTest {
   void takeWiderSearchesForMore() {
     HnswIndex index = HnswIndexTest.indexOf(PARAMETERS, Metric.EUCLIDEAN, source.next(4000));
     index.calibrate(index.size(), () -> {});
-    int narrow = index.width(new RecallTarget(0.8), K).orElseThrow();
-    int wide = index.width(new RecallTarget(0.97), K).orElseThrow();
+    int narrow = index.width(IndexEffort.of(new RecallTarget(0.8)), K).orElseThrow();
+    int wide = index.width(IndexEffort.of(new RecallTarget(0.97)), K).orElseThrow();
     assertThat(narrow).isLessThan(wide);
     assertThat(wide).isLessThan(index.size());
-    assertThat(index.width(new RecallTarget(0.8), 3 * K).orElseThrow()).isGreaterThan(narrow);
-    assertThat(index.width(new SearchEffort.Width(17), K)).hasValue(17);
+    assertThat(index.width(IndexEffort.of(new RecallTarget(0.8)), 3 * K).orElseThrow())
+        .isGreaterThan(narrow);
+    assertThat(index.width(IndexEffort.of(new SearchEffort.Width(17)), K)).hasValue(17);
   }
 
   @Test
@@ -204,7 +206,7 @@ class RecallCalibrationTest {
     assertThat(index.isCalibrationDue(index.size())).isFalse();
     index.calibrate(index.size(), () -> {});
     assertThat(index.calibration().recall()).isEmpty();
-    assertThat(index.width(new RecallTarget(0.6), 3)).isEmpty();
+    assertThat(index.width(IndexEffort.of(new RecallTarget(0.6)), 3)).isEmpty();
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.SearchEffort;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.exact.QuantizedTail;
+import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.vector.ClusteredVectors;
 import io.vicinal.core.vector.HeapVectors;
 import io.vicinal.core.vector.IndexResult;
@@ -163,7 +164,14 @@ class TailSearchTest {
     RowOrder fromTheBoundary = (a, b) -> Integer.compare(Math.abs(a - 1505), Math.abs(b - 1505));
 
     IndexResult found =
-        index.search(rows[0], 4, fromTheBoundary, new SearchEffort.Width(EF), null, rows.length);
+        index.search(
+            rows[0],
+            4,
+            fromTheBoundary,
+            IndexEffort.of(new SearchEffort.Width(EF)),
+            null,
+            rows.length,
+            Float.POSITIVE_INFINITY);
 
     assertThat(found.plan()).isEqualTo(SearchPlan.GRAPH_WALK);
     assertThat(found.ordinals()).containsExactlyInAnyOrder(1480, 1500, 1520, 1540);
@@ -211,11 +219,11 @@ class TailSearchTest {
     index.calibrate(rows.length, () -> {});
     assertThat(index.calibration().rows()).isEqualTo(2000);
     assertThat(index.isCalibrationDue(rows.length)).isFalse();
-    assertThat(index.width(target, K)).isPresent();
+    assertThat(index.width(IndexEffort.of(target), K)).isPresent();
 
     builder.link(rows.length, ALONE, row -> {});
     assertThat(index.isCalibrationDue(rows.length)).isTrue();
-    assertThat(index.width(target, K)).isEmpty();
+    assertThat(index.width(IndexEffort.of(target), K)).isEmpty();
   }
 
   private static HnswBuilder builder(float[][] rows, int linked, int size) {

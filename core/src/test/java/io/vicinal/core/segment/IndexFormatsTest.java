@@ -18,6 +18,7 @@ import io.vicinal.core.attribute.ListedKeys;
 import io.vicinal.core.attribute.SortKeys;
 import io.vicinal.core.attribute.StoredAttributes;
 import io.vicinal.core.distance.RowOrder;
+import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.IndexFormat;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.index.VectorIndexFormat;
@@ -67,12 +68,25 @@ class IndexFormatsTest {
     void keepsItsCalibration() {
       int[] values = values(0, QUANTIZED);
       Written written = write(values);
-      SearchEffort effort = new SearchEffort.RecallTarget(0.9);
+      IndexEffort effort = IndexEffort.of(new SearchEffort.RecallTarget(0.9));
 
       VectorIndex opened = format().open(column(values), written.input());
 
       assertThat(opened.isCalibrationDue(QUANTIZED)).isFalse();
       assertThat(opened.width(effort, 10)).isPresent().isEqualTo(written.index.width(effort, 10));
+    }
+  }
+
+  @Nested
+  class Ivf extends VectorIndexFormatContract {
+    @Override
+    VectorIndexFormat format() {
+      return IndexFormats.IVF;
+    }
+
+    @Test
+    void verifyFindsTheCodesOfOtherRows() {
+      assertVerifyFindsOtherValues(COUNT);
     }
   }
 
@@ -151,6 +165,21 @@ class IndexFormatsTest {
     @Test
     void verifyFindsTheKeysOfOtherRows() {
       assertVerifyFindsOtherValues(COUNT);
+    }
+
+    @Test
+    void writesTheSameFileFromRunsOnDisk() {
+      int[] values = values(-COUNT / 2, COUNT);
+      values[7] = values[150];
+      KeyColumn column = new KeyColumn(IdType.INT64, column(values).rows(), row -> row / 30 != 2);
+
+      Written inMemory = new Written(output -> format().write(column, OPTIONS, output));
+      Written merged = new Written(output -> new KeyFormat(30).write(column, OPTIONS, output));
+
+      assertThat(merged.directory.list()).containsExactly(KeyIndex.FILE);
+      assertThat(merged.directory.bytes(KeyIndex.FILE))
+          .isEqualTo(inMemory.directory.bytes(KeyIndex.FILE));
+      assertThat(merged.index.size()).isEqualTo(COUNT - 30);
     }
   }
 

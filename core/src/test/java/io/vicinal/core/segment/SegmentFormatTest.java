@@ -17,6 +17,7 @@ import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.index.DenseColumn;
+import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.io.BlockChecksums;
 import io.vicinal.core.io.BlockFiles;
 import io.vicinal.core.io.FaultyDirectory;
@@ -165,9 +166,10 @@ class SegmentFormatTest {
                       new float[] {0, 1},
                       1,
                       RowOrder.BY_ORDINAL,
-                      new SearchEffort.Width(8),
+                      IndexEffort.of(new SearchEffort.Width(8)),
                       null,
-                      0)
+                      0,
+                      Float.POSITIVE_INFINITY)
                   .ordinal(0))
           .isZero();
       segment.release();

@@ -20,6 +20,7 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.distance.RowOrder;
+import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.io.FileChecksum;
@@ -170,7 +171,14 @@ class TableSegmentTest {
     int[] ordinals =
         segment
             .index("v")
-            .search(new float[] {0, 1}, 3, RowOrder.BY_ORDINAL, new SearchEffort.Width(8), null, 0)
+            .search(
+                new float[] {0, 1},
+                3,
+                RowOrder.BY_ORDINAL,
+                IndexEffort.of(new SearchEffort.Width(8)),
+                null,
+                0,
+                Float.POSITIVE_INFINITY)
             .ordinals();
     assertThat(Arrays.stream(ordinals).map(segment.ordinals("v")::row)).containsExactly(1, 2);
   }

@@ -9,6 +9,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.index.BuildMemory;
 import io.vicinal.core.index.DenseColumn;
+import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.IndexFormat;
 import io.vicinal.core.index.IndexPart;
 import io.vicinal.core.index.VectorIndex;
@@ -35,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 abstract class VectorIndexFormatContract extends IndexFormatContract<DenseColumn, VectorIndex> {
   private static final int DIMENSION = 32;
   private static final int K = 5;
-  private static final SearchEffort EFFORT = new SearchEffort.Width(64);
+  private static final IndexEffort EFFORT = IndexEffort.of(new SearchEffort.Width(64));
 
   @Override
   abstract VectorIndexFormat format();
@@ -71,7 +72,8 @@ abstract class VectorIndexFormatContract extends IndexFormatContract<DenseColumn
 
   private static IndexResult search(VectorIndex index, int value, @Nullable IntPredicate accept) {
     int accepted = accept == null ? index.size() : Selectivity.accepted(index.size(), accept);
-    return index.search(vector(value), K, RowOrder.BY_ORDINAL, EFFORT, accept, accepted);
+    return index.search(
+        vector(value), K, RowOrder.BY_ORDINAL, EFFORT, accept, accepted, Float.POSITIVE_INFINITY);
   }
 
   private static int[] scan(int[] values, int value, IntPredicate accept) {
@@ -106,7 +108,7 @@ abstract class VectorIndexFormatContract extends IndexFormatContract<DenseColumn
         VectorIndex index = format().reopen(before, column, written.input(), to);
         index.calibrateAs(before);
 
-        assertThat(index.isMapped()).isEqualTo(to != Residency.ALL);
+        assertThat(index.isMapped()).isEqualTo(to != Residency.ALL || format().staysOnDisk());
         assertThat(search(index, -1, accept).ordinals()).isEqualTo(expected);
         assertThat(index.exact().nearest(vector(-1), K, accept).ordinals()).isEqualTo(expected);
       }

@@ -8,6 +8,7 @@ import io.vicinal.api.ElementType;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.HnswParameters;
 import io.vicinal.api.IdType;
+import io.vicinal.api.IndexType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.Quantization;
@@ -225,6 +226,7 @@ public record CollectionDocument(
    * @param recallTarget see {@link VectorField}; none if absent
    * @param elementType the declared type of the components; float32 if absent
    * @param nullable whether a record may lack the vector; false if absent
+   * @param index the kind of index; auto if absent
    */
   public record VectorDocument(
       Integer dimension,
@@ -235,7 +237,8 @@ public record CollectionDocument(
       @Nullable Storage storage,
       @Nullable Double recallTarget,
       @Nullable ElementType elementType,
-      @Nullable Boolean nullable) {
+      @Nullable Boolean nullable,
+      @Nullable IndexType index) {
 
     /** Refuses a document without dimension or metric. */
     public VectorDocument {
@@ -245,7 +248,7 @@ public record CollectionDocument(
 
     /** A field with the defaults. */
     public static VectorDocument of(int dimension, Metric metric) {
-      return new VectorDocument(dimension, metric, null, null, null, null, null, null, null);
+      return new VectorDocument(dimension, metric, null, null, null, null, null, null, null, null);
     }
 
     /** The document of a field. */
@@ -261,7 +264,8 @@ public record CollectionDocument(
           field.storage() == Storage.AUTO ? null : field.storage(),
           field.recallTarget().map(RecallTarget::recall).orElse(null),
           field.elementType() == ElementType.FLOAT32 ? null : field.elementType(),
-          field.nullable() ? Boolean.TRUE : null);
+          field.nullable() ? Boolean.TRUE : null,
+          field.index() == IndexType.AUTO ? null : field.index());
     }
 
     /** The field of that name; ranges are checked here. */
@@ -276,7 +280,8 @@ public record CollectionDocument(
           storage == null ? Storage.AUTO : storage,
           Optional.ofNullable(recallTarget).map(RecallTarget::new),
           elementType == null ? ElementType.FLOAT32 : elementType,
-          Boolean.TRUE.equals(nullable));
+          Boolean.TRUE.equals(nullable),
+          index == null ? IndexType.AUTO : index);
     }
 
     private Quantization toQuantization() {

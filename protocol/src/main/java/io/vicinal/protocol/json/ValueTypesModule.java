@@ -20,6 +20,7 @@ import io.vicinal.api.ElementType;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ExampleStrategy;
 import io.vicinal.api.IdType;
+import io.vicinal.api.IndexType;
 import io.vicinal.api.ListType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Projection;
@@ -53,6 +54,7 @@ final class ValueTypesModule extends SimpleModule {
     constants(Metric.class);
     constants(Scheme.class);
     constants(Storage.class);
+    constants(IndexType.class);
     constants(IdType.class);
     constants(SearchMode.class);
     constants(ReadLevel.class);

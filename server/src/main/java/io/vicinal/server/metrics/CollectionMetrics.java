@@ -128,7 +128,7 @@ final class CollectionMetrics implements MultiCollector {
     GaugeSnapshot.Builder gauge =
         GaugeSnapshot.builder()
             .name("vicinal_collection_tried_recall")
-            .help("Calibrated recall@10 of a vector field's default search.");
+            .help("Calibrated or observed recall of a vector field's default search.");
     forEachField(
         statistics,
         (labels, field) ->

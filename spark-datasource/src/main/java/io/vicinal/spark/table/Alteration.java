@@ -304,7 +304,7 @@ public final class Alteration {
 
   private void set(Map<String, String> given) {
     Settings settings = new Settings(given);
-    changeVectorFields(field -> VectorProperties.withSearchDefaults(field, settings));
+    changeVectorFields(field -> VectorProperties.withChangeable(field, settings));
     takeUnchanged(settings);
     Map<String, String> properties = new HashMap<>(schema().layout().properties());
     for (String key : List.copyOf(settings.unread().keySet())) {
@@ -330,8 +330,8 @@ public final class Alteration {
 
   private void unset(String key) {
     if (schema().vectorFields().stream()
-        .anyMatch(field -> VectorProperties.withoutSearchDefault(field, key).isPresent())) {
-      changeVectorFields(field -> VectorProperties.withoutSearchDefault(field, key).orElse(field));
+        .anyMatch(field -> VectorProperties.withoutChangeable(field, key).isPresent())) {
+      changeVectorFields(field -> VectorProperties.withoutChangeable(field, key).orElse(field));
       return;
     }
     Map<String, String> properties = new HashMap<>(schema().layout().properties());

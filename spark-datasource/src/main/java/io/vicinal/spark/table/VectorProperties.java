@@ -2,6 +2,7 @@ package io.vicinal.spark.table;
 
 import io.vicinal.api.ElementType;
 import io.vicinal.api.HnswParameters;
+import io.vicinal.api.IndexType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Quantization.Scheme;
 import io.vicinal.api.SearchEffort.RecallTarget;
@@ -27,6 +28,7 @@ record VectorProperties(String column) {
   static final String METRIC = "metric";
   static final String NULLABLE = "nullable";
 
+  private static final String INDEX = "index";
   private static final String QUANTIZATION = "quantization";
   private static final String OVERSAMPLING = "oversampling";
   private static final String STORAGE = "storage";
@@ -43,6 +45,7 @@ record VectorProperties(String column) {
           DIMENSION,
           METRIC,
           NULLABLE,
+          INDEX,
           QUANTIZATION,
           OVERSAMPLING,
           STORAGE,
@@ -72,6 +75,9 @@ record VectorProperties(String column) {
     values.put(METRIC, field.metric());
     if (field.nullable()) {
       values.put(NULLABLE, true);
+    }
+    if (field.index() != IndexType.AUTO) {
+      values.put(INDEX, field.index());
     }
     values.put(QUANTIZATION, field.quantization().scheme());
     values.put(OVERSAMPLING, field.quantization().oversampling());
@@ -121,22 +127,30 @@ record VectorProperties(String column) {
         && Storage.MEMORY.name().equalsIgnoreCase(declared);
   }
 
-  /** Takes the properties that an existing field can change: the defaults of its searches. */
-  static VectorField withSearchDefaults(VectorField field, Settings settings) {
+  /** Takes the properties that an existing field can change: its index and search defaults. */
+  static VectorField withChangeable(VectorField field, Settings settings) {
     VectorProperties own = new VectorProperties(field.name());
     int ef =
         Objects.requireNonNullElse(settings.integer(own.key(EF_SEARCH)), field.hnsw().efSearch());
     Optional<Double> recall = Optional.ofNullable(settings.decimal(own.key(RECALL_TARGET)));
+    IndexType index =
+        Objects.requireNonNullElse(
+            settings.choice(own.key(INDEX), IndexType.values()), field.index());
     return settings
         .attempt(
             () ->
-                field.withSearchDefaults(ef, recall.map(RecallTarget::new).or(field::recallTarget)))
+                field
+                    .with(index)
+                    .withSearchDefaults(ef, recall.map(RecallTarget::new).or(field::recallTarget)))
         .orElse(field);
   }
 
   /** The field without such a property, if the key is of one. */
-  static Optional<VectorField> withoutSearchDefault(VectorField field, String key) {
+  static Optional<VectorField> withoutChangeable(VectorField field, String key) {
     VectorProperties own = new VectorProperties(field.name());
+    if (key.equalsIgnoreCase(own.key(INDEX))) {
+      return Optional.of(field.with(IndexType.AUTO));
+    }
     if (key.equalsIgnoreCase(own.key(EF_SEARCH))) {
       return Optional.of(
           field.withSearchDefaults(HnswParameters.DEFAULT.efSearch(), field.recallTarget()));
@@ -177,7 +191,8 @@ record VectorProperties(String column) {
             settings.choice(key(STORAGE), Storage.values()),
             settings.decimal(key(RECALL_TARGET)),
             elements,
-            settings.isTrue(key(NULLABLE)));
+            settings.isTrue(key(NULLABLE)),
+            settings.choice(key(INDEX), IndexType.values()));
     return dimension == null ? Optional.empty() : settings.attempt(() -> document.toField(column));
   }
 

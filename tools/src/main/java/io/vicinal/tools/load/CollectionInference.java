@@ -252,7 +252,8 @@ final class CollectionInference {
         field.storage(),
         field.recallTarget(),
         field.elementType(),
-        field.nullable() || options.creation().nullableVectors());
+        field.nullable() || options.creation().nullableVectors(),
+        field.index());
   }
 
   private CollectionSchema table(List<TableColumn> columns, List<String> key) {

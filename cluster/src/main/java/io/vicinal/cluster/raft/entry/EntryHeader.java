@@ -41,6 +41,9 @@ public record EntryHeader(int version, EntryType type) {
   /** Of entries that alter or rename a collection, or name a later schema than its first. */
   public static final int WITH_SCHEMA_IDS = 16;
 
+  /** Of entries with a vector field that names its kind of index. */
+  public static final int WITH_INDEX_TYPES = 16;
+
   /**
    * Reads the header of an entry. A first slice has the version of the entry that was cut.
    *

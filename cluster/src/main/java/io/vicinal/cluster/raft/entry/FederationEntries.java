@@ -1,6 +1,7 @@
 package io.vicinal.cluster.raft.entry;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vicinal.api.CollectionSpec;
 import io.vicinal.core.catalog.FederationEntry;
 import io.vicinal.core.catalog.SpecJson;
 import java.util.List;
@@ -14,11 +15,16 @@ public final class FederationEntries {
   public static LogEntry create(FederationEntry federation) {
     ObjectNode json = JsonPart.create();
     federation.write(json);
-    int version =
-        SpecJson.version(federation.spec()) >= SpecJson.WITH_TABLES
-            ? EntryHeader.WITH_TABLES
-            : EntryDescriptor.WITH_FEDERATIONS;
-    return entry(version, EntryType.CREATE_FEDERATION, json);
+    return entry(version(federation.spec()), EntryType.CREATE_FEDERATION, json);
+  }
+
+  private static int version(CollectionSpec spec) {
+    if (SpecJson.namesIndex(spec.schema())) {
+      return EntryHeader.WITH_INDEX_TYPES;
+    }
+    return SpecJson.version(spec) >= SpecJson.WITH_TABLES
+        ? EntryHeader.WITH_TABLES
+        : EntryDescriptor.WITH_FEDERATIONS;
   }
 
   /** An entry that drops a federation, and never a later one of its name. */

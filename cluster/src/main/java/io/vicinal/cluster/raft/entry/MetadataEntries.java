@@ -62,6 +62,9 @@ public final class MetadataEntries {
       if (schemas.hasEvolved()) {
         return EntryHeader.WITH_SCHEMA_IDS;
       }
+      if (SpecJson.namesIndex(spec.schema())) {
+        return EntryHeader.WITH_INDEX_TYPES;
+      }
       if (SpecJson.version(spec) >= SpecJson.WITH_TABLES) {
         return EntryHeader.WITH_TABLES;
       }

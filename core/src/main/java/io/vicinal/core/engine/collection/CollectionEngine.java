@@ -14,9 +14,13 @@ import io.vicinal.core.engine.admission.WriteAdmission;
 import io.vicinal.core.engine.growing.IndexBuilders;
 import io.vicinal.core.engine.growing.TailIndexer;
 import io.vicinal.core.engine.memory.DatabaseMemory;
+import io.vicinal.core.engine.memory.IndexChoice;
 import io.vicinal.core.engine.memory.MemoryUse;
 import io.vicinal.core.engine.merge.Compactor;
+import io.vicinal.core.engine.search.EngineSearch;
 import io.vicinal.core.engine.search.FilterCache;
+import io.vicinal.core.engine.search.RecallMonitor;
+import io.vicinal.core.engine.search.SearchObserver;
 import io.vicinal.core.engine.snapshot.Checkpoints;
 import io.vicinal.core.engine.snapshot.DamageMark;
 import io.vicinal.core.engine.snapshot.SnapshotReader;
@@ -104,14 +108,19 @@ public final class CollectionEngine implements AutoCloseable {
     this.checkpoints = checkpoints;
     this.lifetime = lifetime;
     this.rowSets = options.filterCache().open();
-    this.snapshots = new EngineSnapshots(options, state, checkpoints, stored, rowSets);
+    RecallMonitor recall =
+        new RecallMonitor(
+            Maintenance.recallChecks(options, state, lifetime, checkpoints.location()),
+            this::openSearcher,
+            lifetime::requireOpen);
+    this.snapshots = new EngineSnapshots(options, state, checkpoints, stored, rowSets, recall);
     this.maintenance = new Maintenance(options, state, checkpoints, snapshots, compactor, lifetime);
     this.reader =
         new CollectionReader(
             state.schemas().history().current(),
             () -> state.damage().admit(state.acquire()),
             snapshots::acquire,
-            maintenance::searched,
+            new SearchObserver(maintenance::searched, recall),
             rowSets,
             options.budget(),
             view -> checkpoints.bytesBeside(view) + logBytes.getAsLong());
@@ -158,12 +167,12 @@ public final class CollectionEngine implements AutoCloseable {
       TailIndexer indexer =
           new TailIndexer(
               directory.location(), builders, lifetime, options.budget(), TailIndexer.FULL_TAIL);
-      EngineState state =
-          EngineState.of(
-              new KnownSchemas(schemas), memory, indexer, saved, options.budget(), freed);
+      SegmentUpgrade upgrade = options.segmentUpgrade();
+      KnownSchemas known = new KnownSchemas(schemas);
+      IndexChoice indexes = new IndexChoice(options.budget(), upgrade.isAllowed(), known);
+      EngineState state = EngineState.of(known, memory, indexer, saved, indexes, freed);
       BuildOptions building = BuildOptions.onCaller(lifetime::requireOpen);
       state.damage().whenFound(() -> DamageMark.write(directory));
-      SegmentUpgrade upgrade = options.segmentUpgrade();
       BlockCache blocks = options.budget().blockCache();
       Function<SchemaVersion, SegmentWriter> writer =
           schema -> new SegmentWriter(directory, schema, memory, building, upgrade, blocks);
@@ -366,6 +375,10 @@ public final class CollectionEngine implements AutoCloseable {
   /** Reads of the records as they are at each call, in the schema that is current now. */
   public CollectionReader reader() {
     return reader.as(schemas().history().current());
+  }
+
+  private EngineSearch openSearcher(SchemaVersion schema) {
+    return reader.as(schema).openSearcher();
   }
 
   /** Has statistics count the files of the log that feeds this engine, which is opened after it. */

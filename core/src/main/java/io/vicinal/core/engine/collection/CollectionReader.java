@@ -47,6 +47,7 @@ import io.vicinal.core.engine.search.FilterCache;
 import io.vicinal.core.engine.search.FusedSearch;
 import io.vicinal.core.engine.search.LocalSearch;
 import io.vicinal.core.engine.search.NearestSearch;
+import io.vicinal.core.engine.search.SearchObserver;
 import io.vicinal.core.engine.search.ShardSearcher;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
@@ -63,7 +64,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -81,7 +81,7 @@ public final class CollectionReader implements ShardReader {
   private final CollectionSchema schema;
   private final Supplier<EngineView> stored;
   private final Function<Snapshot, EngineView> snapshots;
-  private final BiConsumer<EngineSearch, SearchRequest> opened;
+  private final SearchObserver observer;
   private final FilterCache.RowSets rowSets;
   private final MemoryBudget budget;
   private final ToLongFunction<EngineView> bytesBeside;
@@ -99,7 +99,6 @@ public final class CollectionReader implements ShardReader {
    *
    * @param views a view for each call, which closes it
    * @param snapshots the same of a snapshot that a state is compared with
-   * @param opened is told of each search before it runs
    * @param budget what indexes of attributes are charged to
    * @param bytesBeside the size of the files beside a view's segments: other segments, and the log
    */
@@ -107,7 +106,7 @@ public final class CollectionReader implements ShardReader {
       SchemaVersion version,
       Supplier<EngineView> views,
       Function<Snapshot, EngineView> snapshots,
-      BiConsumer<EngineSearch, SearchRequest> opened,
+      SearchObserver observer,
       FilterCache.RowSets rowSets,
       MemoryBudget budget,
       ToLongFunction<EngineView> bytesBeside) {
@@ -116,7 +115,7 @@ public final class CollectionReader implements ShardReader {
     this.readable = version.ref();
     this.stored = views;
     this.snapshots = snapshots;
-    this.opened = opened;
+    this.observer = observer;
     this.rowSets = rowSets;
     this.budget = budget;
     this.bytesBeside = bytesBeside;
@@ -124,7 +123,7 @@ public final class CollectionReader implements ShardReader {
 
   /** The same of other states. */
   CollectionReader of(Supplier<EngineView> others) {
-    return new CollectionReader(version, others, snapshots, opened, rowSets, budget, bytesBeside);
+    return new CollectionReader(version, others, snapshots, observer, rowSets, budget, bytesBeside);
   }
 
   @Override
@@ -132,7 +131,7 @@ public final class CollectionReader implements ShardReader {
   public CollectionReader as(SchemaVersion other) {
     CollectionReader last = version == other ? this : lastOther;
     if (last == null || last.version != other) {
-      last = new CollectionReader(other, stored, snapshots, opened, rowSets, budget, bytesBeside);
+      last = new CollectionReader(other, stored, snapshots, observer, rowSets, budget, bytesBeside);
       lastOther = last;
     }
     return last;
@@ -181,8 +180,8 @@ public final class CollectionReader implements ShardReader {
   }
 
   /** Searches as of now, to be run with those of other shards. */
-  public ShardSearcher openSearcher() {
-    return new EngineSearch(schema, acquire(), this::accepted, this::reader, opened);
+  public EngineSearch openSearcher() {
+    return new EngineSearch(schema, acquire(), this::accepted, this::reader, observer);
   }
 
   private AcceptedRows accepted(Optional<Filter> filter) {
@@ -324,6 +323,8 @@ public final class CollectionReader implements ShardReader {
           fields.merge(field.name(), segment.segment().statistics(field), FieldStatistics::plus);
         }
       }
+      fields.replaceAll(
+          (name, own) -> observer.recall().observedIn(version, schema.vectorField(name), own));
       return new CollectionStatistics(
           view.liveRows(),
           view.deletedRows(),

@@ -3,6 +3,8 @@ package io.vicinal.core.engine.collection;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.engine.search.FilterCache;
+import io.vicinal.core.engine.search.RecallMonitor;
+import io.vicinal.core.engine.search.SearchObserver;
 import io.vicinal.core.engine.snapshot.Checkpoints;
 import io.vicinal.core.engine.snapshot.SnapshotReader;
 import io.vicinal.core.engine.snapshot.SnapshotViews;
@@ -23,13 +25,16 @@ public final class EngineSnapshots {
   private final SnapshotReader stored;
   private final SnapshotViews views;
   private final FilterCache.RowSets rowSets;
+  private final RecallMonitor recall;
 
   EngineSnapshots(
       EngineOptions options,
       EngineState state,
       Checkpoints checkpoints,
       SnapshotReader stored,
-      FilterCache.RowSets rowSets) {
+      FilterCache.RowSets rowSets,
+      RecallMonitor recall) {
+    this.recall = recall;
     this.options = options;
     this.state = state;
     this.checkpoints = checkpoints;
@@ -144,7 +149,7 @@ public final class EngineSnapshots {
         state.schemas().version(snapshot.schemaId()),
         () -> acquire(snapshot),
         this::acquire,
-        (search, request) -> {},
+        SearchObserver.of(recall),
         rowSets,
         options.budget(),
         view -> 0);

@@ -5,6 +5,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.schema.SchemaMapping;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.Lifetime;
+import io.vicinal.core.engine.growing.TailIndexer;
 import io.vicinal.core.engine.merge.Compactor;
 import io.vicinal.core.engine.merge.SpaceReclaimPolicy;
 import io.vicinal.core.engine.search.EngineSearch;
@@ -21,6 +22,9 @@ import java.util.function.Supplier;
 public final class Maintenance {
   /** How far over its limits a growing segment may get while the one before is written. */
   private static final int BACK_PRESSURE = 2;
+
+  /** The most components without an index; their codes are scanned in a few milliseconds. */
+  private static final long MOST_SCANNED = 2 * TailIndexer.FULL_TAIL;
 
   private final EngineOptions options;
   private final EngineState state;
@@ -90,7 +94,8 @@ public final class Maintenance {
 
   private boolean isFull(int factor) {
     return state.growingRows() / factor >= options.storage().maxGrowingRows()
-        || state.growingBytes() / factor >= options.storage().maxGrowingBytes();
+        || state.growingBytes() / factor >= options.storage().maxGrowingBytes()
+        || state.scannedComponents() / factor >= MOST_SCANNED;
   }
 
   /** See {@link CollectionEngine#checkpoint}. */
@@ -166,12 +171,13 @@ public final class Maintenance {
 
   /**
    * Follows the room that the memory budget has: indexes leave the heap or return to it, and merges
-   * that were put off are tried again. To be called from time to time.
+   * that were put off are tried again. Segments get the kind of index that is due. To be called
+   * from time to time.
    */
   public void balanceMemory() {
     options.budget().residents().shrink();
     options.budget().lazyIndexes().shrink();
-    if (compactor.isPutOff()) {
+    if (compactor.followIndexChoice() || compactor.isPutOff()) {
       compactLater();
     }
     if (reclaimer.canRestore()) {
@@ -187,6 +193,14 @@ public final class Maintenance {
               state.followStorage();
               reclaimer.restore();
             });
+  }
+
+  /** Runs checks of recall in the background, one at a time; it drops one while another runs. */
+  static Executor recallChecks(
+      EngineOptions options, EngineState state, Lifetime lifetime, String location) {
+    return new BackgroundTask(
+            options.mergeExecutor(), "checking the recall of " + location, lifetime, state.damage())
+        ::start;
   }
 
   /** Reads every file of the sealed records in the background. */

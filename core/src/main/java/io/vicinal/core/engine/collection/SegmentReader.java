@@ -14,6 +14,8 @@ import io.vicinal.core.engine.scan.ViewScan;
 import io.vicinal.core.engine.search.FilterCache;
 import io.vicinal.core.engine.search.LocalSearch;
 import io.vicinal.core.engine.search.NearestSearch;
+import io.vicinal.core.engine.search.RecallMonitor;
+import io.vicinal.core.engine.search.SearchObserver;
 import io.vicinal.core.engine.search.ShardSearcher;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
@@ -51,7 +53,7 @@ public final class SegmentReader implements AutoCloseable {
             schema,
             view::shared,
             SegmentReader::noSnapshot,
-            (search, request) -> {},
+            SearchObserver.of(RecallMonitor.idle()),
             filters.open(),
             MemoryBudget.shared(),
             each -> 0);

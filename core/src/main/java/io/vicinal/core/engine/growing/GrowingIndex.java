@@ -4,8 +4,8 @@ import io.vicinal.api.VectorField;
 import io.vicinal.core.engine.Lifetime;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.index.VectorIndexBuilder;
+import io.vicinal.core.index.VectorIndexFormat;
 import io.vicinal.core.memory.Reservation;
-import io.vicinal.core.segment.IndexFormats;
 import io.vicinal.core.vector.SharedWork;
 import io.vicinal.core.vector.VectorSource;
 import java.util.concurrent.locks.ReentrantLock;
@@ -29,6 +29,7 @@ public final class GrowingIndex {
   private static final int SHORT_RUN = 512;
 
   private final VectorField field;
+  private final boolean isScanned;
   private final ReentrantLock linking = new ReentrantLock();
   private volatile VectorIndexBuilder builder;
   private volatile boolean abandoned;
@@ -36,9 +37,10 @@ public final class GrowingIndex {
   /** Rows of a run at most; less after a failure, as a run's working memory grows with it. */
   private int longestRun = Integer.MAX_VALUE;
 
-  GrowingIndex(VectorField field, long seed) {
+  GrowingIndex(VectorField field, VectorIndexFormat format, long seed) {
     this.field = field;
-    this.builder = IndexFormats.of(field).builder(field, seed);
+    this.isScanned = format.staysOnDisk();
+    this.builder = format.builder(field, seed);
   }
 
   VectorIndex index() {
@@ -71,6 +73,11 @@ public final class GrowingIndex {
   /** The size of the tail, in components. */
   long tail() {
     return components(tailRows());
+  }
+
+  /** The size of the rows that every search scans until they are sealed, in components. */
+  long scanned() {
+    return isScanned ? size() : 0;
   }
 
   /** The size of all rows, in components. */

@@ -12,7 +12,9 @@ import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.DenseColumn;
 import io.vicinal.core.index.IndexOutput;
 import io.vicinal.core.index.VectorIndex;
+import io.vicinal.core.index.VectorIndexFormat;
 import io.vicinal.core.segment.ChunkBuilder;
+import io.vicinal.core.segment.IndexFormats;
 import io.vicinal.core.segment.Keys;
 import io.vicinal.core.segment.ProjectedSegment;
 import io.vicinal.core.segment.RowChunk;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.FieldVector;
 
@@ -71,17 +74,22 @@ public final class GrowingSegment implements Segment {
     this.allocator = allocator;
   }
 
+  /** One whose fields have the indexes that they name. */
   public static GrowingSegment create(long id, SchemaVersion version, BufferAllocator allocator) {
-    return create(id, version, ChunkLimits.of(version.schema()), allocator);
+    return create(id, version, ChunkLimits.of(version.schema()), IndexFormats::of, allocator);
   }
 
-  /** One that merges its chunks up to these limits. */
+  /** One that merges its chunks up to these limits, and indexes its fields in these formats. */
   public static GrowingSegment create(
-      long id, SchemaVersion version, ChunkLimits limits, BufferAllocator allocator) {
+      long id,
+      SchemaVersion version,
+      ChunkLimits limits,
+      Function<VectorField, VectorIndexFormat> formats,
+      BufferAllocator allocator) {
     GrowingSegment segment = new GrowingSegment(id, version, limits, allocator);
     CollectionSchema schema = version.schema();
     for (VectorField field : schema.vectorFields()) {
-      segment.indexes.put(field.name(), new GrowingIndex(field, id));
+      segment.indexes.put(field.name(), new GrowingIndex(field, formats.apply(field), id));
       segment.ordinals.put(field.name(), VectorOrdinals.EMPTY);
     }
     for (SparseField field : schema.sparseFields()) {
@@ -164,6 +172,11 @@ public final class GrowingSegment implements Segment {
     return bytes
         + keys.memoryBytes()
         + indexes.values().stream().mapToLong(GrowingIndex::bytes).sum();
+  }
+
+  /** The components of the vectors that get no index before they are sealed. */
+  public long scannedComponents() {
+    return indexes.values().stream().mapToLong(GrowingIndex::scanned).sum();
   }
 
   /** Appends rows, which are searched from now on. They are found by key after {@link #put}. */

@@ -16,20 +16,29 @@ import org.roaringbitmap.RoaringBitmap;
  * @param sources segments of the newest manifest, with their deletes at that position
  */
 record Compaction(List<SegmentView> sources) {
-  /** So many segments of a size class are merged. */
-  static final int SEGMENTS_OF_A_CLASS = 4;
 
   /** A segment is rewritten once more than this part of its rows is deleted. */
   static final double MAX_DELETED = 0.25;
 
-  /** Segments of a class differ in size by less than this factor. */
-  private static final int CLASS_RATIO = 4;
-
   /** Smaller segments are all in one class. */
   private static final int SMALLEST_CLASS = 4096;
 
-  /** A merge has no more rows than this: building its graph would take too long. */
-  private static final long MAX_ROWS = 4_000_000;
+  /**
+   * Says which segments are merged.
+   *
+   * @param fanIn so many segments of a size class are merged; those of a class differ in size by
+   *     less than this factor. A power of two
+   * @param maxRows of a merged segment
+   */
+  record Policy(int fanIn, long maxRows) {
+    /**
+     * Each graph costs a search much, and a merge reuses the largest. A larger one takes too long.
+     */
+    static final Policy GRAPHS = new Policy(4, 4_000_000);
+
+    /** Lists are built anew, and cost a search little: rows are rewritten less often. */
+    static final Policy LISTS = new Policy(8, 16_000_000);
+  }
 
   Compaction {
     sources = List.copyOf(sources);
@@ -39,7 +48,7 @@ record Compaction(List<SegmentView> sources) {
    * The next compaction that pays, or one without sources if there is none. Segments without a row
    * that exists are left to the next checkpoint, which drops them.
    */
-  static Compaction choose(List<SegmentView> candidates) {
+  static Compaction choose(List<SegmentView> candidates, Policy policy) {
     List<SegmentView> segments =
         candidates.stream().filter(segment -> segment.liveRows() > 0).toList();
     for (SegmentView segment : segments) {
@@ -49,11 +58,11 @@ record Compaction(List<SegmentView> sources) {
     }
     Map<Integer, List<SegmentView>> classes = new TreeMap<>();
     for (SegmentView segment : segments) {
-      classes.computeIfAbsent(sizeClass(segment), c -> new ArrayList<>()).add(segment);
+      classes.computeIfAbsent(sizeClass(segment, policy), c -> new ArrayList<>()).add(segment);
     }
     for (List<SegmentView> sameSize : classes.values()) {
-      List<SegmentView> fitting = oldestThatFit(sameSize);
-      if (fitting.size() >= SEGMENTS_OF_A_CLASS) {
+      List<SegmentView> fitting = oldestThatFit(sameSize, policy);
+      if (fitting.size() >= policy.fanIn()) {
         return new Compaction(fitting);
       }
     }
@@ -66,11 +75,11 @@ record Compaction(List<SegmentView> sources) {
   }
 
   /** The first segments of a class, without those with which they would be too large together. */
-  private static List<SegmentView> oldestThatFit(List<SegmentView> sameSize) {
+  static List<SegmentView> oldestThatFit(List<SegmentView> sameSize, Policy policy) {
     List<SegmentView> fitting = new ArrayList<>();
     long rows = 0;
     for (SegmentView segment : sameSize) {
-      if (rows + segment.liveRows() <= MAX_ROWS) {
+      if (rows + segment.liveRows() <= policy.maxRows()) {
         fitting.add(segment);
         rows += segment.liveRows();
       }
@@ -117,9 +126,9 @@ record Compaction(List<SegmentView> sources) {
     deleted.add((long) firstRow, (long) firstRow + source.liveRows());
   }
 
-  private static int sizeClass(SegmentView segment) {
+  private static int sizeClass(SegmentView segment, Policy policy) {
     long size = Math.max(1, segment.liveRows() / SMALLEST_CLASS);
     return (63 - Long.numberOfLeadingZeros(size))
-        / (31 - Integer.numberOfLeadingZeros(CLASS_RATIO));
+        / (31 - Integer.numberOfLeadingZeros(policy.fanIn()));
   }
 }

@@ -6,8 +6,10 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.ChunkLimits;
 import io.vicinal.core.engine.Lifetime;
+import io.vicinal.core.engine.memory.IndexChoice;
 import io.vicinal.core.engine.snapshot.Checkpoints;
 import io.vicinal.core.engine.view.CheckpointState;
+import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.write.EngineState;
 import io.vicinal.core.index.BuildOptions;
@@ -15,9 +17,9 @@ import io.vicinal.core.index.DenseColumn;
 import io.vicinal.core.index.IndexOutput;
 import io.vicinal.core.index.IndexPart;
 import io.vicinal.core.index.VectorIndex;
+import io.vicinal.core.index.VectorIndexFormat;
 import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.memory.Reservation;
-import io.vicinal.core.segment.IndexFormats;
 import io.vicinal.core.segment.ProjectedSegment;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.SegmentSchema;
@@ -26,8 +28,12 @@ import io.vicinal.core.segment.VectorOrdinals;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.apache.arrow.memory.BufferAllocator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Rewrites segments. One compaction at a time; entries are applied, and checkpoints made, while it
@@ -43,6 +49,8 @@ import org.apache.arrow.memory.BufferAllocator;
  */
 public final class Compactor {
 
+  private static final Logger logger = LoggerFactory.getLogger(Compactor.class);
+
   private final EngineState state;
   private final Checkpoints checkpoints;
   private final Function<SchemaVersion, SegmentWriter> writers;
@@ -50,6 +58,9 @@ public final class Compactor {
   private final Lifetime lifetime;
   private final MergeMemory memory;
   private final Semaphore running = new Semaphore(1);
+
+  /** The compaction whose indexes are being built, until they prove to be of the wrong kind. */
+  private final AtomicReference<@Nullable MergeTarget> building = new AtomicReference<>();
 
   public Compactor(
       EngineState state,
@@ -92,6 +103,25 @@ public final class Compactor {
     running.release();
   }
 
+  /**
+   * Whether a segment has another kind of index than its field is to have. A compaction that builds
+   * such an index is then given up, since its result would be rewritten at once.
+   */
+  public boolean followIndexChoice() {
+    try (EngineView view = state.acquire()) {
+      IndexChoice indexes = state.indexChoice();
+      if (indexes.outdated(view.schema(), view.segments()).isEmpty()) {
+        return false;
+      }
+      MergeTarget target = building.get();
+      if (target != null
+          && !target.formats().equals(indexes.formats(target.version(), view.segments()))) {
+        building.compareAndSet(target, null);
+      }
+      return true;
+    }
+  }
+
   /** Whether a compaction waits for memory. */
   public boolean isPutOff() {
     return memory.isPutOff();
@@ -101,28 +131,40 @@ public final class Compactor {
     state.damage().requireNone();
     try (Reservation reservation = state.budget().charge(MemoryPart.MERGES, 0)) {
       Job job = checkpoints.withSaved(saved -> choose(saved, reservation));
-      return compact(job.compaction(), job.schema(), reservation);
+      return compact(job.compaction(), job.target(), reservation);
     }
   }
 
-  /** A compaction whose sources are retained, and the schema of its result. */
-  private record Job(Compaction compaction, SchemaVersion schema) {}
+  /** A compaction whose sources are retained, and what its result is like. */
+  private record Job(Compaction compaction, MergeTarget target) {}
 
   private Job choose(CheckpointState saved, Reservation reservation) {
     SchemaVersion schema = state.schemas().version(saved.schemaId());
-    Compaction chosen = memory.choose(saved.segments(), schema.schema(), reservation);
+    IndexChoice indexes = state.indexChoice();
+    List<SegmentView> outdated = indexes.outdated(schema, saved.segments());
+    MergeTarget target = new MergeTarget(schema, indexes.formats(schema, saved.segments()));
+    Compaction chosen = memory.choose(saved.segments(), outdated, target, reservation);
     chosen.sources().forEach(source -> source.rows().retain());
-    return new Job(chosen, schema);
+    return new Job(chosen, target);
   }
 
-  private boolean compact(Compaction compaction, SchemaVersion schema, Reservation reservation) {
+  private boolean compact(Compaction compaction, MergeTarget target, Reservation reservation) {
     try {
       if (compaction.isEmpty()) {
         return false;
       }
       state.budget().residents().shrink();
-      SealedSegment merged =
-          write(SegmentView.as(compaction.sources(), schema), schema, reservation);
+      SealedSegment merged;
+      building.set(target);
+      try {
+        merged = write(SegmentView.as(compaction.sources(), target.version()), target, reservation);
+      } catch (VicinalException e) {
+        if (building.get() != null || e.code() != ErrorCode.JOB_CANCELLED) {
+          throw e;
+        }
+        logger.debug("a compaction was given up for another kind of index", e);
+        return true;
+      }
       try {
         reservation.close();
         merged.chargeTo(state.budget());
@@ -133,12 +175,14 @@ public final class Compactor {
       }
       return true;
     } finally {
+      building.set(null);
       compaction.sources().forEach(source -> source.rows().release());
     }
   }
 
   private SealedSegment write(
-      List<SegmentView> sources, SchemaVersion schema, Reservation reservation) {
+      List<SegmentView> sources, MergeTarget target, Reservation reservation) {
+    SchemaVersion schema = target.version();
     ChunkLimits limits = memory.limits(schema.schema());
     try (LiveRows rows =
         new LiveRows(sources, SegmentSchema.of(schema.schema()), limits, allocator)) {
@@ -148,20 +192,37 @@ public final class Compactor {
               state.takeSegmentId(),
               () -> rows,
               row -> true,
-              (column, options, output) ->
-                  mergeIndexes(
-                      sources, column, options.with(memory.grant(column, reservation)), output));
+              (column, options, output) -> {
+                VectorIndexFormat format = target.format(column.field());
+                BuildOptions granted =
+                    new BuildOptions(
+                        options.work(),
+                        memory.grant(column, format, reservation),
+                        this::requireWanted);
+                return mergeIndexes(sources, format, column, granted, output);
+              });
+    }
+  }
+
+  private void requireWanted() {
+    lifetime.requireOpen();
+    if (building.get() == null) {
+      throw new VicinalException(ErrorCode.JOB_CANCELLED, "the field gets another kind of index");
     }
   }
 
   /** Mapped files are verified before the merge follows them, and again for what came meanwhile. */
   private VectorIndex mergeIndexes(
-      List<SegmentView> sources, DenseColumn column, BuildOptions options, IndexOutput output) {
+      List<SegmentView> sources,
+      VectorIndexFormat format,
+      DenseColumn column,
+      BuildOptions options,
+      IndexOutput output) {
     VectorField field = column.field();
 
     verifyIndexes(sources, field);
     List<IndexPart<VectorIndex>> parts = sources.stream().map(each -> part(each, field)).toList();
-    VectorIndex merged = IndexFormats.of(field).merge(parts, column, options, output);
+    VectorIndex merged = format.merge(parts, column, options, output);
     verifyIndexes(sources, field);
     return merged;
   }

@@ -7,6 +7,7 @@ import io.vicinal.core.engine.ChunkLimits;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.index.BuildMemory;
 import io.vicinal.core.index.DenseColumn;
+import io.vicinal.core.index.VectorIndexFormat;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.memory.Reservation;
@@ -64,22 +65,30 @@ final class MergeMemory {
   }
 
   /**
-   * The next compaction that pays and fits, or one without sources.
+   * The next compaction that is due and fits, or one without sources.
    *
-   * @param schema of the merged segment
+   * @param outdated those of the segments that are to get another kind of index
    * @param reservation gets the bytes that it needs
    */
-  Compaction choose(List<SegmentView> segments, CollectionSchema schema, Reservation reservation) {
+  Compaction choose(
+      List<SegmentView> segments,
+      List<SegmentView> outdated,
+      MergeTarget target,
+      Reservation reservation) {
     isPutOff = false;
+    List<SegmentView> converted = fitConversion(outdated, target, reservation);
+    if (!converted.isEmpty()) {
+      return new Compaction(converted);
+    }
     List<SegmentView> candidates = new ArrayList<>(segments);
-    for (Compaction wanted = Compaction.choose(candidates);
+    for (Compaction wanted = Compaction.choose(candidates, target.policy());
         !wanted.isEmpty();
-        wanted = Compaction.choose(candidates)) {
+        wanted = Compaction.choose(candidates, target.policy())) {
       List<SegmentView> sources = wanted.sources();
       List<SegmentView> fitting =
           sources.size() == 1
-              ? fitRewrite(sources, schema, reservation)
-              : fitMerge(sources, schema, reservation);
+              ? fitRewrite(sources, target, reservation, "keeps the space of its deleted rows")
+              : fitMerge(sources, target, reservation);
       if (!fitting.isEmpty()) {
         return new Compaction(fitting);
       }
@@ -88,27 +97,40 @@ final class MergeMemory {
     return new Compaction(List.of());
   }
 
+  /** As many together as fit, since their rows are rewritten anyway. */
+  private List<SegmentView> fitConversion(
+      List<SegmentView> outdated, MergeTarget target, Reservation reservation) {
+    List<SegmentView> together = Compaction.oldestThatFit(outdated, target.policy());
+    List<SegmentView> fitting =
+        together.size() < 2 ? List.of() : fitMerge(together, target, reservation);
+    for (int i = 0; fitting.isEmpty() && i < outdated.size(); i++) {
+      fitting =
+          fitRewrite(List.of(outdated.get(i)), target, reservation, "keeps its kind of index");
+    }
+    return fitting;
+  }
+
   /** As many of the first segments as fit; none rather than one, which would gain nothing. */
   private List<SegmentView> fitMerge(
-      List<SegmentView> sources, CollectionSchema schema, Reservation reservation) {
+      List<SegmentView> sources, MergeTarget target, Reservation reservation) {
     quantizes = true;
     for (int count = sources.size(); count >= 2; count--) {
-      if (reservation.tryResize(bytes(sources.subList(0, count), schema, true))) {
+      if (reservation.tryResize(bytes(sources.subList(0, count), target, true))) {
         return sources.subList(0, count);
       }
     }
-    isPutOff |= bytes(sources.subList(0, 2), schema, true) <= budget.limit(MemoryPart.MERGES);
+    isPutOff |= bytes(sources.subList(0, 2), target, true) <= budget.limit(MemoryPart.MERGES);
     return List.of();
   }
 
   /** The one segment if its rewrite fits, otherwise none. */
   private List<SegmentView> fitRewrite(
-      List<SegmentView> source, CollectionSchema schema, Reservation reservation) {
+      List<SegmentView> source, MergeTarget target, Reservation reservation, String otherwise) {
     long limit = budget.limit(MemoryPart.MERGES);
     long id = ((SealedSegment) source.get(0).segment()).id();
-    long whole = bytes(source, schema, true);
+    long whole = bytes(source, target, true);
     quantizes = whole <= limit;
-    long needed = bytes(source, schema, quantizes);
+    long needed = bytes(source, target, quantizes);
     if (needed <= limit && budget.lazyIndexes().makeRoom(reservation, needed)) {
       reported.remove(id);
       if (!quantizes) {
@@ -118,7 +140,7 @@ final class MergeMemory {
     }
     isPutOff |= needed <= limit;
     if (reported.add(id)) {
-      warn(id, "keeps the space of its deleted rows", needed);
+      warn(id, otherwise, needed);
     }
     return List.of();
   }
@@ -141,14 +163,14 @@ final class MergeMemory {
    *
    * @param reservation of the compaction; it grows by the copies
    */
-  BuildMemory grant(DenseColumn column, Reservation reservation) {
+  BuildMemory grant(DenseColumn column, VectorIndexFormat format, Reservation reservation) {
     if (!quantizes) {
       return BuildMemory.FRUGAL;
     }
     VectorField field = column.field();
     long copies =
-        mergeBytes(field, column.size(), BuildMemory.COPIES)
-            - mergeBytes(field, column.size(), BuildMemory.MAPPED);
+        format.mergeBytes(field, column.size(), BuildMemory.COPIES)
+            - format.mergeBytes(field, column.size(), BuildMemory.MAPPED);
     boolean copy =
         field.storage() != Storage.MAPPED
             && budget.residents().hasRoom(copies)
@@ -156,15 +178,11 @@ final class MergeMemory {
     return copy ? BuildMemory.COPIES : BuildMemory.MAPPED;
   }
 
-  private static long mergeBytes(VectorField field, int rows, BuildMemory memory) {
-    return IndexFormats.of(field).mergeBytes(field, rows, memory);
-  }
-
   /** About the most that merging segments takes at one time, beside the segments themselves. */
-  private long bytes(List<SegmentView> sources, CollectionSchema schema, boolean quantized) {
+  private long bytes(List<SegmentView> sources, MergeTarget target, boolean quantized) {
     int rows = sources.stream().mapToInt(SegmentView::liveRows).sum();
     long rowBytes = 0;
-    long bytes = (long) KEY_BYTES * rows;
+    long bytes = (long) KEY_BYTES * Math.min(rows, IndexFormats.SORTED_KEYS);
     for (SegmentView source : sources) {
       SealedSegment segment = (SealedSegment) source.segment();
       double live = source.liveRows() / (double) source.rows().count();
@@ -172,9 +190,11 @@ final class MergeMemory {
       long postings = SealedPostings.bytesToBuild(segment.postingBytes());
       bytes += (long) (live * postings);
     }
-    for (VectorField field : schema.vectorFields()) {
-      bytes += mergeBytes(field, rows, quantized ? BuildMemory.MAPPED : BuildMemory.FRUGAL);
+    for (VectorField field : target.schema().vectorFields()) {
+      BuildMemory least = quantized ? BuildMemory.MAPPED : BuildMemory.FRUGAL;
+      BuildMemory memory = target.converts(field, sources) ? BuildMemory.COPIES : least;
+      bytes += target.format(field).mergeBytes(field, rows, memory);
     }
-    return bytes + Math.min(rowBytes, limits(schema).bytes());
+    return bytes + Math.min(rowBytes, limits(target.schema()).bytes());
   }
 }

@@ -12,12 +12,12 @@ import org.apache.arrow.vector.types.pojo.Field;
 
 /** Makes records of rows, with the fields of a projection. */
 public record RecordReader(RecordBatches batches) {
-  /** Reads the hit of a search, and verifies it unless only its id is wanted. */
+  /** Reads the hit of a search, and verifies it unless only its mapped id is wanted. */
   public VectorRecord read(Rows rows, int row) {
     int index = rows.chunkOf(row);
     int inChunk = row - rows.start(index);
     try (RowChunk chunk = rows.chunks().get(index).open()) {
-      if (columns().size() > 1) {
+      if (columns().size() > 1 || chunk.isPositional()) {
         RowVerifier.verifyHit(chunk, columns(), inChunk);
       }
       return read(chunk, inChunk);

@@ -15,11 +15,12 @@ import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.scan.RecordReader;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
+import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.segment.RowSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiConsumer;
+import java.util.OptionalDouble;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,7 @@ public final class EngineSearch implements ShardSearcher {
   private final EngineView view;
   private final Function<Optional<Filter>, AcceptedRows> filters;
   private final Function<Projection, RecordReader> readers;
-  private final BiConsumer<EngineSearch, SearchRequest> searching;
+  private final SearchObserver observer;
   private final RequestMeter ofFilter = RequestMeter.current().part();
 
   /** Threads, rounds and branches share the rows of the last filter. A join may have hundreds. */
@@ -45,22 +46,18 @@ public final class EngineSearch implements ShardSearcher {
 
   private record Filtered(Optional<Filter> filter, AcceptedRows rows) {}
 
-  /**
-   * Takes over a view.
-   *
-   * @param searching is told of each batch before it runs
-   */
+  /** Takes over a view. */
   public EngineSearch(
       CollectionSchema schema,
       EngineView view,
       Function<Optional<Filter>, AcceptedRows> filters,
       Function<Projection, RecordReader> readers,
-      BiConsumer<EngineSearch, SearchRequest> searching) {
+      SearchObserver observer) {
     this.schema = schema;
     this.view = view;
     this.filters = filters;
     this.readers = readers;
-    this.searching = searching;
+    this.observer = observer;
   }
 
   @Override
@@ -71,11 +68,35 @@ public final class EngineSearch implements ShardSearcher {
           .map(query -> nearest(batch.with(List.of(query))).get(0))
           .toList();
     }
-    searching.accept(this, request);
-    return new SegmentRounds(segments(batch), batch, effort(request, schema)).run();
+    observer.searching().accept(this, request);
+    SearchEffort effort = effort(request, schema);
+    if (!(effort instanceof SearchEffort.RecallTarget target) || !isApproximate(batch)) {
+      return nearest(batch, IndexEffort.of(effort), OptionalDouble.empty());
+    }
+    FieldRecall field = observer.recall().of(schema(), request.vectorField());
+    RecallGoal goal = new RecallGoal(target, batch.share().shardQuota(batch.wanted()));
+    ObservedRecall observed = field.observed(goal);
+    long start = System.nanoTime();
+    List<Hits> found =
+        nearest(batch, new IndexEffort(target, observed.widening()), observed.recall());
+    if (view.liveRows() >= RecallMonitor.LEAST_ROWS
+        && field.record(batch.queries(), goal, System.nanoTime() - start)) {
+      observer.recall().checkLater(schema(), request.vectorField());
+    }
+    return found;
   }
 
-  private List<SegmentSearch> segments(QueryBatch batch) {
+  private static boolean isApproximate(QueryBatch batch) {
+    return batch.request().mode() == SearchMode.APPROXIMATE
+        && batch.queries().get(0) instanceof DenseVector;
+  }
+
+  /** Searches with an effort, unobserved. The recall is for explanations. */
+  List<Hits> nearest(QueryBatch batch, IndexEffort effort, OptionalDouble recall) {
+    return new SegmentRounds(segments(batch, recall), batch, effort).run();
+  }
+
+  private List<SegmentSearch> segments(QueryBatch batch, OptionalDouble recall) {
     SearchRequest request = batch.request();
     AcceptedRows accepted = accepted(request.filter());
     RecordReader records = readers.apply(request.projection());
@@ -88,7 +109,9 @@ public final class EngineSearch implements ShardSearcher {
         long start = request.explained() ? System.nanoTime() : 0;
         RowSet rows = accepted.of(segment);
         SegmentExplainer explainer =
-            request.explained() ? new SegmentExplainer(source, System.nanoTime() - start) : null;
+            request.explained()
+                ? new SegmentExplainer(source, recall, System.nanoTime() - start)
+                : null;
         searches.add(
             new SegmentSearch(
                 new SearchedRows(segment, request.vectorField(), groupBy, records),

@@ -23,6 +23,7 @@ import java.util.function.Supplier;
  */
 final class SegmentExplainer {
   private final Source source;
+  private final OptionalDouble observed;
   private final long filterNanos;
   private long searchNanos;
   private Plan plan = unplanned(Way.NOTHING);
@@ -30,9 +31,11 @@ final class SegmentExplainer {
   /**
    * Explains a search whose effort has that source, and whose matches took so long to find.
    *
+   * @param observed the recall of such searches in the shard, if it was checked
    * @param filterNanos nanoseconds
    */
-  SegmentExplainer(Source source, long filterNanos) {
+  SegmentExplainer(Source source, OptionalDouble observed, long filterNanos) {
+    this.observed = observed;
     this.source = source;
     this.filterNanos = filterNanos;
   }
@@ -64,7 +67,12 @@ final class SegmentExplainer {
         new Plan(
             way(by),
             costs,
-            Optional.of(new Width(forecast.ef(), target, source, forecast.recall())),
+            Optional.of(
+                new Width(
+                    forecast.ef(),
+                    target,
+                    source,
+                    observed.isPresent() ? observed : forecast.recall())),
             forecast.codes().map(codes -> new Codes(codes.components(), codes.bits())));
   }
 
@@ -90,6 +98,8 @@ final class SegmentExplainer {
       case GRAPH_WALK -> Way.GRAPH_WALK;
       case FILTERED_WALK -> Way.FILTERED_WALK;
       case TWO_HOP_WALK -> Way.TWO_HOP_WALK;
+      // Released clients refuse a way that they do not know.
+      case LIST_SCAN -> Way.POSTINGS;
     };
   }
 }

@@ -5,6 +5,7 @@ import io.vicinal.api.SearchEffort;
 import io.vicinal.api.SearchQuery;
 import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.core.engine.search.SegmentSearch.Depth;
+import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.vector.IndexResult;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,12 +33,12 @@ final class SegmentRounds {
   private final RequestMeter meter = RequestMeter.current();
   private final List<SegmentSearch> segments;
   private final QueryBatch batch;
-  private final SearchEffort effort;
+  private final IndexEffort effort;
   private final long rows;
   private final int quota;
   private final List<Query> queries = new ArrayList<>();
 
-  SegmentRounds(List<SegmentSearch> segments, QueryBatch batch, SearchEffort effort) {
+  SegmentRounds(List<SegmentSearch> segments, QueryBatch batch, IndexEffort effort) {
     this.segments = segments;
     this.batch = batch;
     this.effort = effort;
@@ -89,7 +90,8 @@ final class SegmentRounds {
   }
 
   private Depth depth(QueryShare ofShard) {
-    return new Depth(ofShard.segmentQuota(quota), ofShard.of(batch.share()).effort(effort));
+    SearchEffort share = ofShard.of(batch.share()).effort(effort.asked());
+    return new Depth(ofShard.segmentQuota(quota), effort.with(share));
   }
 
   private void scan(int number, Depth depth) {

@@ -1,7 +1,6 @@
 package io.vicinal.core.engine.search;
 
 import io.vicinal.api.DenseVector;
-import io.vicinal.api.SearchEffort;
 import io.vicinal.api.SearchExplanation;
 import io.vicinal.api.SearchExplanation.Way;
 import io.vicinal.api.SearchMode;
@@ -9,6 +8,7 @@ import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SparseVector;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.engine.view.SegmentView;
+import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.segment.RowSet;
 import io.vicinal.core.segment.VectorOrdinals;
@@ -65,7 +65,7 @@ final class SegmentSearch {
   private OptionalInt planned = OptionalInt.empty();
 
   /** How many rows a search looks for, and how hard. */
-  record Depth(int wanted, SearchEffort effort) {}
+  record Depth(int wanted, IndexEffort effort) {}
 
   /**
    * The searches of a batch.
@@ -124,7 +124,9 @@ final class SegmentSearch {
     }
     float[] vector = ((DenseVector) query).toArray();
     return hits(
-        mode == SearchMode.EXACT ? exact(vector, depth) : approximate(vector, depth), depth, bound);
+        mode == SearchMode.EXACT ? exact(vector, depth) : approximate(vector, depth, bound),
+        depth,
+        bound);
   }
 
   /** Compares all accepted rows with many queries, by the blocked kernel; see {@link #scanned}. */
@@ -175,7 +177,8 @@ final class SegmentSearch {
       to.searched(Way.EXACT_SCAN);
       return;
     }
-    to.searched(by, index().forecast(depth.effort(), depth.wanted(), planned), depth.effort());
+    to.searched(
+        by, index().forecast(depth.effort(), depth.wanted(), planned), depth.effort().asked());
   }
 
   private String width(IndexResult found, Depth depth) {
@@ -232,26 +235,30 @@ final class SegmentSearch {
         explainer.work(distanceComputations, vectorComparisons));
   }
 
-  private IndexResult approximate(float[] vector, Depth depth) {
+  private IndexResult approximate(float[] vector, Depth depth, TopHits bound) {
     if (open != null) {
       IntPredicate accepting = acceptingOpen();
-      return search(vector, depth, accepting, Selectivity.accepted(index().size(), accepting));
+      return search(
+          vector, depth, bound, accepting, Selectivity.accepted(index().size(), accepting));
     }
     // A tail is scanned too slowly to risk doing it twice.
     if (acceptsAll() && (index().size() == ordinals.size() || index().tail() == 0)) {
-      IndexResult found = search(vector, depth, null, count);
+      IndexResult found = search(vector, depth, bound, null, count);
       if (index().size() == ordinals.size() || isWithinView(found)) {
         return found;
       }
       // Rows were added since the view was taken, and some of them are among the nearest.
     }
-    return search(vector, depth, accepting(), count);
+    return search(vector, depth, bound, accepting(), count);
   }
 
   private IndexResult search(
-      float[] vector, Depth depth, @Nullable IntPredicate accept, int estimated) {
+      float[] vector, Depth depth, TopHits bound, @Nullable IntPredicate accept, int estimated) {
     planned = accept == null ? OptionalInt.empty() : OptionalInt.of(estimated);
-    return counted(index().search(vector, depth.wanted(), byId, depth.effort(), accept, estimated));
+    return counted(
+        index()
+            .search(
+                vector, depth.wanted(), byId, depth.effort(), accept, estimated, bound.farthest()));
   }
 
   private boolean acceptsAll() {

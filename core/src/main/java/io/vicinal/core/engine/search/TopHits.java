@@ -25,6 +25,11 @@ final class TopHits {
     return nearest.size() == wanted && nearest.get(wanted - 1).distance() < distance;
   }
 
+  /** The distance beyond which it {@link #excludes} hits. */
+  float farthest() {
+    return nearest.size() == wanted ? nearest.get(wanted - 1).distance() : Float.POSITIVE_INFINITY;
+  }
+
   /** Merges sorted hits in; returns the bytes by which this has grown. */
   long add(List<Hit> sorted) {
     int before = nearest.size();

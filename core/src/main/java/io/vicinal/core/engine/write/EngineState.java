@@ -5,15 +5,18 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaVersion;
+import io.vicinal.core.engine.ChunkLimits;
 import io.vicinal.core.engine.CloseReason;
 import io.vicinal.core.engine.KnownSchemas;
 import io.vicinal.core.engine.growing.GrowingSegment;
 import io.vicinal.core.engine.growing.TailIndexer;
+import io.vicinal.core.engine.memory.IndexChoice;
 import io.vicinal.core.engine.memory.MemoryAccount;
 import io.vicinal.core.engine.view.CheckpointState;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.KnownDamage;
 import io.vicinal.core.engine.view.SegmentView;
+import io.vicinal.core.index.VectorIndexFormat;
 import io.vicinal.core.log.LogPosition;
 import io.vicinal.core.manifest.Tombstones;
 import io.vicinal.core.memory.MemoryBudget;
@@ -27,6 +30,8 @@ import io.vicinal.core.transaction.LogTime;
 import io.vicinal.core.transaction.TransactionState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -58,6 +63,7 @@ public final class EngineState {
   private final BufferAllocator allocator;
   private final TailIndexer indexer;
   private final ReferenceCount memory;
+  private final IndexChoice choice;
   private final MemoryAccount account;
   private final CommitHistory history;
   private final KnownDamage damage = new KnownDamage();
@@ -76,12 +82,13 @@ public final class EngineState {
       BufferAllocator allocator,
       TailIndexer indexer,
       CheckpointState saved,
-      GrowingSegment growing,
-      MemoryBudget budget,
+      IndexChoice choice,
       Runnable freed) {
+    this.choice = choice;
+    this.allocator = allocator;
+    this.growing = grow(saved.nextSegmentId(), schemas.version(saved.schemaId()), saved.segments());
     this.schemas = schemas;
     this.columns = SegmentSchema.of(growing.schema().schema());
-    this.allocator = allocator;
     this.indexer = indexer;
     this.history = new CommitHistory(growing.schema().schema());
     this.memory =
@@ -90,7 +97,7 @@ public final class EngineState {
               allocator.close();
               freed.run();
             });
-    this.growing = growing;
+
     this.tombstones = saved.tombstones();
     this.nextSegmentId = saved.nextSegmentId() + 1;
     List<SegmentView> segments = new ArrayList<>(saved.segments());
@@ -100,7 +107,7 @@ public final class EngineState {
         EngineView.of(
             saved.position(), saved.transactions(), growing.schema(), segments, memory::release);
     indexer.follow(growing.indexes());
-    this.account = new MemoryAccount(budget, schemas.history().current().schema());
+    this.account = new MemoryAccount(choice.budget(), schemas.history().current().schema());
     account.count(segments, tombstones);
   }
 
@@ -115,13 +122,26 @@ public final class EngineState {
       BufferAllocator allocator,
       TailIndexer indexer,
       CheckpointState saved,
-      MemoryBudget budget,
+      IndexChoice choice,
       Runnable freed) {
-    GrowingSegment growing =
-        GrowingSegment.create(saved.nextSegmentId(), schemas.version(saved.schemaId()), allocator);
-    EngineState state = new EngineState(schemas, allocator, indexer, saved, growing, budget, freed);
+    EngineState state = new EngineState(schemas, allocator, indexer, saved, choice, freed);
     state.watch(saved.segments());
     return state;
+  }
+
+  private GrowingSegment grow(long id, SchemaVersion version, List<SegmentView> others) {
+    Map<String, VectorIndexFormat> formats = choice.formats(version, others);
+    return GrowingSegment.create(
+        id,
+        version,
+        ChunkLimits.of(version.schema()),
+        field -> Objects.requireNonNull(formats.get(field.name())),
+        allocator);
+  }
+
+  /** Chooses the formats of new indexes. */
+  public IndexChoice indexChoice() {
+    return choice;
   }
 
   /** The present view; the caller closes it. */
@@ -276,7 +296,7 @@ public final class EngineState {
     boolean isEmpty = former.rows().count() == 0;
     List<SegmentView> segments = new ArrayList<>(view.segments());
     segments.removeIf(each -> isEmpty && each.segment() == former);
-    growing = GrowingSegment.create(isEmpty ? former.id() : nextSegmentId++, later, allocator);
+    growing = grow(isEmpty ? former.id() : nextSegmentId++, later, segments);
     columns = SegmentSchema.of(later.schema());
     segments.add(empty(growing));
     publish(view.position(), view.transactions(), segments);
@@ -307,6 +327,11 @@ public final class EngineState {
   /** Rows in memory: of the growing segment and of those that are not sealed yet. */
   public synchronized long growingRows() {
     return growing().mapToLong(segment -> segment.rows().count()).sum();
+  }
+
+  /** The components in the same segments that get no index before they are sealed. */
+  public synchronized long scannedComponents() {
+    return growing().mapToLong(GrowingSegment::scannedComponents).sum();
   }
 
   /** Bytes of the same segments, about. Asking waits for no entry. */
@@ -348,7 +373,7 @@ public final class EngineState {
       return captured(segments);
     }
     List<SegmentView> frozen = List.copyOf(segments);
-    growing = GrowingSegment.create(nextSegmentId++, growing.schema(), allocator);
+    growing = grow(nextSegmentId++, growing.schema(), segments);
     segments.add(empty(growing));
     publish(view.position(), view.transactions(), segments);
     return captured(frozen);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.vicinal.api.IndexType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
@@ -14,6 +15,7 @@ import io.vicinal.core.hnsw.HnswIndex;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.memory.Reservation;
+import io.vicinal.core.segment.IndexFormats;
 import io.vicinal.testkit.Seed;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +42,10 @@ class TailIndexerTest {
   private final MemoryBudget budget = MemoryBudget.ofHeap(1 << 30);
   private final Lifetime lifetime = new Lifetime();
   private final GrowingIndex index =
-      new GrowingIndex(new VectorField("v", 4, Metric.EUCLIDEAN, EngineFixture.HNSW), 1);
+      new GrowingIndex(
+          new VectorField("v", 4, Metric.EUCLIDEAN, EngineFixture.HNSW),
+          IndexFormats.of(IndexType.HNSW),
+          1);
   private final TailIndexer indexer =
       new TailIndexer("here", new IndexBuilders(this::hold, 2), lifetime, budget, FULL_ROWS * ROW);
 
@@ -120,7 +125,9 @@ class TailIndexerTest {
 
   @Test
   void droppingASegmentCancelsItsRunAndNoOther() {
-    GrowingIndex next = new GrowingIndex(VectorField.of("v", 4, Metric.EUCLIDEAN), 2);
+    GrowingIndex next =
+        new GrowingIndex(
+            VectorField.of("v", 4, Metric.EUCLIDEAN), IndexFormats.of(IndexType.HNSW), 2);
     append(200);
     next.append((row, into, at) -> into[at] = row, 3);
     atNextTask.set(() -> indexer.follow(List.of(next)));

@@ -17,6 +17,7 @@ import io.vicinal.core.engine.collection.EngineFixture;
 import io.vicinal.core.engine.growing.GrowingSegment;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.write.RowGatherer;
+import io.vicinal.core.segment.IndexFormats;
 import io.vicinal.core.segment.RowChunk;
 import io.vicinal.core.segment.Rows;
 import io.vicinal.core.segment.SegmentFixture;
@@ -116,7 +117,8 @@ class ChunkLimitsTest {
             random -> {
               List<VectorRecord> records = records(random);
               GrowingSegment segment =
-                  GrowingSegment.create(1, SchemaVersion.first(SCHEMA), LIMITS, allocator);
+                  GrowingSegment.create(
+                      1, SchemaVersion.first(SCHEMA), LIMITS, IndexFormats::of, allocator);
               for (VectorRecord record : records) {
                 segment.append(gather(List.of(EngineFixture.upsert(record))));
               }

@@ -48,7 +48,9 @@ class CompactionChoiceTest {
     for (int count : rows) {
       segments.add(segment(count));
     }
-    return Compaction.choose(segments).sources().stream().map(segments::indexOf).toList();
+    return Compaction.choose(segments, Compaction.Policy.GRAPHS).sources().stream()
+        .map(segments::indexOf)
+        .toList();
   }
 
   /** A segment of so many rows without a column. */

@@ -1,0 +1,100 @@
+package io.vicinal.core.engine.memory;
+
+import io.vicinal.api.IndexType;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.internal.schema.SchemaMapping;
+import io.vicinal.api.internal.schema.SchemaVersion;
+import io.vicinal.core.engine.KnownSchemas;
+import io.vicinal.core.engine.view.SegmentView;
+import io.vicinal.core.index.VectorIndexFormat;
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.memory.MemoryPart;
+import io.vicinal.core.segment.IndexFormats;
+import io.vicinal.core.segment.SealedSegment;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Chooses the format in which a shard indexes a vector field from now on. Thread safe.
+ *
+ * <p>Under {@code auto}, a large shard changes to IVF when the graphs and vectors of the whole
+ * process no longer fit the heap. It stays so while it is large, since it then frees the very
+ * memory whose lack it was chosen for.
+ *
+ * @param budget of the process
+ * @param isIvfAllowed whether every node that may get the shard's segments can read IVF
+ * @param schemas of the collection; the current one says what a field asks for
+ */
+public record IndexChoice(MemoryBudget budget, BooleanSupplier isIvfAllowed, KnownSchemas schemas) {
+  /** A smaller shard keeps its graphs: they take little memory, and lists would save little. */
+  static final int LEAST_ROWS = 50_000;
+
+  /** The format of each dense field of a version, by its name, in a shard of these segments. */
+  public Map<String, VectorIndexFormat> formats(SchemaVersion version, List<SegmentView> segments) {
+    Map<String, VectorIndexFormat> formats = new HashMap<>();
+    for (VectorField field : version.schema().vectorFields()) {
+      formats.put(field.name(), IndexFormats.of(type(version, field, segments)));
+    }
+    return formats;
+  }
+
+  /**
+   * The sealed segments that have another index than their field is to have. Under {@code auto},
+   * nothing is rewritten only to get a graph.
+   */
+  public List<SegmentView> outdated(SchemaVersion version, List<SegmentView> segments) {
+    List<SegmentView> outdated = new ArrayList<>();
+    for (VectorField field : version.schema().vectorFields()) {
+      IndexType type = type(version, field, segments);
+      for (SegmentView segment : type == IndexType.AUTO ? List.<SegmentView>of() : segments) {
+        boolean differs =
+            stored(segment, version, field)
+                .filter(format -> format != IndexFormats.of(type))
+                .isPresent();
+        if (differs
+            && segment.liveRows() > 0
+            && outdated.stream().noneMatch(each -> each.segment() == segment.segment())) {
+          outdated.add(segment);
+        }
+      }
+    }
+    return outdated;
+  }
+
+  /** {@code AUTO} where graphs are fine, and nobody has asked for them. */
+  private IndexType type(SchemaVersion version, VectorField field, List<SegmentView> segments) {
+    VectorField current = current(version, field);
+    long rows = segments.stream().mapToLong(SegmentView::liveRows).sum();
+    if (current.index() != IndexType.AUTO || !current.allowsIvf() || rows < LEAST_ROWS / 2) {
+      return current.index();
+    }
+    boolean hasLists =
+        segments.stream()
+            .flatMap(segment -> stored(segment, version, field).stream())
+            .anyMatch(VectorIndexFormat::staysOnDisk);
+    boolean isTooLarge =
+        rows >= LEAST_ROWS && budget.demand().wanted() > budget.limit(MemoryPart.SEALED);
+    return hasLists || (isTooLarge && isIvfAllowed.getAsBoolean()) ? IndexType.IVF : IndexType.AUTO;
+  }
+
+  private VectorField current(SchemaVersion version, VectorField field) {
+    SchemaVersion latest = schemas.history().current();
+    return latest.ref().equals(version.ref())
+        ? latest.schema().vectorField(field.name())
+        : new SchemaMapping(latest, version)
+            .sourceColumn(field.name())
+            .map(VectorField.class::cast)
+            .orElse(field);
+  }
+
+  private static Optional<VectorIndexFormat> stored(
+      SegmentView segment, SchemaVersion version, VectorField field) {
+    return segment.segment() instanceof SealedSegment sealed
+        ? sealed.format(version, field.name())
+        : Optional.empty();
+  }
+}

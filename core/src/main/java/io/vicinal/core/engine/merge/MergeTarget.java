@@ -1,0 +1,40 @@
+package io.vicinal.core.engine.merge;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.internal.schema.SchemaVersion;
+import io.vicinal.core.engine.view.SegmentView;
+import io.vicinal.core.index.VectorIndexFormat;
+import io.vicinal.core.segment.SealedSegment;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Says what a merged segment is like.
+ *
+ * @param version the schema that it is in
+ * @param formats of its dense fields, by name
+ */
+record MergeTarget(SchemaVersion version, Map<String, VectorIndexFormat> formats) {
+  CollectionSchema schema() {
+    return version.schema();
+  }
+
+  VectorIndexFormat format(VectorField field) {
+    return Objects.requireNonNull(formats.get(field.name()), field.name());
+  }
+
+  Compaction.Policy policy() {
+    return formats.values().stream().allMatch(VectorIndexFormat::staysOnDisk)
+        ? Compaction.Policy.LISTS
+        : Compaction.Policy.GRAPHS;
+  }
+
+  /** Whether a field's index is built from nothing, since a source has it in another format. */
+  boolean converts(VectorField field, List<SegmentView> sources) {
+    return sources.stream()
+        .flatMap(each -> ((SealedSegment) each.segment()).format(version, field.name()).stream())
+        .anyMatch(stored -> stored != format(field));
+  }
+}

@@ -1,0 +1,104 @@
+package io.vicinal.core.engine.search;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.FieldStatistics;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.schema.SchemaVersion;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalDouble;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds a shard's recall targets to the queries that really come. A segment is calibrated on its
+ * own rows, and queries of another kind find less. So a sample of them is checked in the
+ * background, and searches are widened by what it needs. Nothing of this is stored. Thread safe.
+ */
+public final class RecallMonitor {
+  private static final Logger logger = LoggerFactory.getLogger(RecallMonitor.class);
+
+  /** A smaller shard is searched exactly. */
+  static final int LEAST_ROWS = 2000;
+
+  private final Executor checks;
+  private final Function<SchemaVersion, EngineSearch> searches;
+  private final Runnable beforeQuery;
+
+  /** By the id of the column. */
+  private final Map<Integer, FieldRecall> fields = new ConcurrentHashMap<>();
+
+  /**
+   * A monitor that has seen no query.
+   *
+   * @param checks runs them in the background; one that it drops is asked for again
+   * @param searches opens the present state of the shard in a schema
+   * @param beforeQuery is called between the steps of a check; what it throws ends the check
+   */
+  public RecallMonitor(
+      Executor checks, Function<SchemaVersion, EngineSearch> searches, Runnable beforeQuery) {
+    this.checks = checks;
+    this.searches = searches;
+    this.beforeQuery = beforeQuery;
+  }
+
+  /** One that never checks, for a reader that has no thread in the background. */
+  public static RecallMonitor idle() {
+    return new RecallMonitor(
+        check -> {},
+        schema -> {
+          throw new IllegalStateException("an idle monitor checks nothing");
+        },
+        () -> {});
+  }
+
+  FieldRecall of(SchemaVersion schema, String field) {
+    return fields.computeIfAbsent(columnId(schema, field), id -> new FieldRecall(System::nanoTime));
+  }
+
+  /** The statistics of a field, with the observed recall of its target if there is one. */
+  public FieldStatistics observedIn(
+      SchemaVersion schema, VectorField field, FieldStatistics calibrated) {
+    FieldRecall known = fields.get(columnId(schema, field.name()));
+    OptionalDouble recall =
+        known == null
+            ? OptionalDouble.empty()
+            : field.recallTarget().map(known::recall).orElse(OptionalDouble.empty());
+    return new FieldStatistics(
+        calibrated.memory(),
+        calibrated.triedRows(),
+        calibrated.triedRows() == 0 ? 0 : recall.orElse(calibrated.triedRecall()));
+  }
+
+  private static int columnId(SchemaVersion schema, String field) {
+    return schema.ids().of(List.of(field));
+  }
+
+  void checkLater(SchemaVersion schema, String field) {
+    FieldRecall recall = of(schema, field);
+    checks.execute(() -> recall.check(sample -> check(schema, field, sample)));
+  }
+
+  private Map<RecallGoal, ObservedRecall> check(
+      SchemaVersion schema, String field, FieldRecall.Sample sample) {
+    Map<RecallGoal, ObservedRecall> found = new HashMap<>();
+    try (EngineSearch search = searches.apply(schema)) {
+      RecallCheck check = new RecallCheck(search, field, sample, beforeQuery);
+      for (RecallGoal goal : sample.goals()) {
+        found.put(goal, check.meet(goal, of(schema, field).observed(goal).widening()));
+      }
+    } catch (VicinalException e) {
+      if (e.code() != ErrorCode.UNAVAILABLE) {
+        throw e;
+      }
+      logger.debug(
+          "the recall of '{}' is not checked, since its schema or shard has gone", field, e);
+    }
+    return found;
+  }
+}

@@ -1,0 +1,87 @@
+package io.vicinal.core.ivf;
+
+import io.vicinal.core.exact.ExactSearch;
+import io.vicinal.core.index.RecallCurve;
+import io.vicinal.core.index.RecallCurves;
+import io.vicinal.core.vector.IndexResult;
+import io.vicinal.core.vector.IndexVectors;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.IntPredicate;
+
+/**
+ * Measures the recall of each width, with rows of the index for queries. No search is run: a true
+ * neighbor is found once the search scans more rows than the lists before its own have.
+ */
+final class IvfCalibration {
+  private static final int[] KS = {1, 10, 100};
+  private static final int QUERIES = 256;
+  private static final double STEP = 1.25;
+
+  private IvfCalibration() {}
+
+  static RecallCurves run(IvfFile file, IndexVectors vectors, Runnable beforeRow) {
+    int rows = vectors.size();
+    List<float[]> queries = new ArrayList<>();
+    for (int i = 0; i < QUERIES; i++) {
+      float[] query = new float[vectors.dimension()];
+      vectors.copy(IndexVectors.spread(i, QUERIES, rows), query);
+      queries.add(query);
+    }
+    IntPredicate all =
+        row -> {
+          beforeRow.run();
+          return true;
+        };
+    List<IndexResult> nearest =
+        new ExactSearch(vectors, null)
+            .nearest(queries, KS[KS.length - 1] + 1, all, Runnable::run, 1);
+    List<int[]> trials = new ArrayList<>();
+    for (int i = 0; i < QUERIES; i++) {
+      int own = IndexVectors.spread(i, QUERIES, rows);
+      int[] before = rowsBefore(file, queries.get(i));
+      trials.add(
+          Arrays.stream(nearest.get(i).ordinals())
+              .filter(ordinal -> ordinal != own)
+              .map(ordinal -> before[file.table().listOf(file.slot(ordinal))])
+              .toArray());
+    }
+    return new RecallCurves(Arrays.stream(KS).mapToObj(k -> curve(k, trials, rows)).toList());
+  }
+
+  /** For each list, the rows of those that a query probes before it. */
+  private static int[] rowsBefore(IvfFile file, float[] query) {
+    ListTable table = file.table();
+    float[] ranks = table.ranks(file.space().ofQuery(query), file.space().metric().metric());
+    int[] before = new int[table.lists()];
+    int rows = 0;
+    for (ProbeOrder order = new ProbeOrder(ranks, before.length); order.hasNext(); ) {
+      int list = order.next();
+      before[list] = rows;
+      rows += table.size(list);
+    }
+    return before;
+  }
+
+  private static RecallCurve curve(int k, List<int[]> trials, int rows) {
+    List<RecallCurve.Point> points = new ArrayList<>();
+    double mean = 0;
+    for (int width = k; mean < 1; width = (int) Math.ceil(width * STEP)) {
+      double scanned = IvfSearch.scannedRows(width, rows);
+      double sum = 0;
+      double squares = 0;
+      for (int[] trial : trials) {
+        double recall =
+            Arrays.stream(trial, 0, k).filter(before -> before < scanned).count() / (double) k;
+        sum += recall;
+        squares += recall * recall;
+      }
+      mean = sum / trials.size();
+      double variance = Math.max(0, squares / trials.size() - mean * mean);
+      points.add(
+          new RecallCurve.Point(width, trials.size(), mean, Math.sqrt(variance / trials.size())));
+    }
+    return new RecallCurve(k, points);
+  }
+}

@@ -1,0 +1,180 @@
+package io.vicinal.core.ivf;
+
+import io.vicinal.api.FieldStatistics;
+import io.vicinal.api.IndexMemory;
+import io.vicinal.api.SearchEffort;
+import io.vicinal.core.distance.RowOrder;
+import io.vicinal.core.exact.ExactSearch;
+import io.vicinal.core.index.IndexEffort;
+import io.vicinal.core.index.RecallCurves;
+import io.vicinal.core.index.SearchForecast;
+import io.vicinal.core.index.VectorIndex;
+import io.vicinal.core.quantization.CodeShape;
+import io.vicinal.core.vector.IndexResult;
+import io.vicinal.core.vector.IndexVectors;
+import io.vicinal.core.vector.MarkedRows;
+import io.vicinal.core.vector.SearchPlan;
+import io.vicinal.core.vector.VectorSource;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Searches the vectors of one field through an inverted file. Only the centroids are on the heap.
+ * Thread safe.
+ */
+final class IvfIndex implements VectorIndex {
+  /** An index with fewer vectors compares them all, and is not calibrated. */
+  static final int LEAST_ROWS = 2000;
+
+  /** The vectors of so few accepted rows are read sooner than their lists. */
+  private static final int FEW_ACCEPTED = 128;
+
+  /** The share of what a search may miss that a trial may miss, since rescoring loses some too. */
+  private static final double MISSED = 0.7;
+
+  private static final int STATISTICS_K = 10;
+
+  /** So many codes are scanned in the time of a distance. */
+  private static final int CODES_PER_DISTANCE = 8;
+
+  private final IvfFile file;
+  private final VectorSource source;
+  private final IndexVectors vectors;
+  private final ExactSearch exact;
+  private final RecallCurves curves;
+
+  IvfIndex(IvfFile file, VectorSource source, IndexVectors vectors, RecallCurves curves) {
+    this.file = file;
+    this.source = source;
+    this.vectors = vectors;
+    this.exact = new ExactSearch(vectors, null);
+    this.curves = curves;
+  }
+
+  @Override
+  public int size() {
+    return vectors.size();
+  }
+
+  @Override
+  public int tail() {
+    return 0;
+  }
+
+  @Override
+  public void vector(int ordinal, float[] into) {
+    source.readLone(Objects.checkIndex(ordinal, size()), into);
+    vectors.metric().prepare(into, 0, vectors.dimension());
+  }
+
+  @Override
+  public IndexResult search(
+      float[] query,
+      int k,
+      RowOrder ties,
+      IndexEffort effort,
+      @Nullable IntPredicate accept,
+      int estimatedAccepted,
+      float farthest) {
+    OptionalInt width = width(effort, k);
+    if (width.isEmpty()) {
+      return exact.nearest(query, k, ties, accept);
+    }
+    vectors.checkSearch(query, k);
+    float limit = vectors.metric().greatestRank(farthest);
+    IvfSearch search = new IvfSearch(file, vectors, source, query, k, limit);
+    // A narrowed set may have many more rows than a sample of it says.
+    if (accept instanceof MarkedRows marked
+        && estimatedAccepted <= FEW_ACCEPTED
+        && marked.count() <= FEW_ACCEPTED) {
+      return search.among(marked, ties);
+    }
+    return search.byLists(
+        width.getAsInt(), ties, accept, accept == null ? size() : estimatedAccepted);
+  }
+
+  @Override
+  public ExactSearch exact() {
+    return exact;
+  }
+
+  @Override
+  public OptionalInt width(IndexEffort effort, int k) {
+    return effort.widen(width(curves, size(), effort.asked(), k));
+  }
+
+  /** Where no trial has reached a target, all lists are scanned. */
+  private static OptionalInt width(RecallCurves curves, int rows, SearchEffort effort, int k) {
+    if (rows < LEAST_ROWS) {
+      return OptionalInt.empty();
+    }
+    int ef =
+        effort instanceof SearchEffort.RecallTarget target
+            ? curves
+                .width(k, 1 - MISSED * (1 - target.recall()))
+                .orElseGet(() -> (int) Math.ceil(rows / IvfSearch.scannedRows(1, rows)))
+            : ((SearchEffort.Width) effort).ef();
+    return OptionalInt.of(Math.max(k, ef));
+  }
+
+  @Override
+  public SearchForecast forecast(IndexEffort effort, int k, OptionalInt accepted) {
+    OptionalInt width = width(effort, k);
+    if (width.isEmpty()) {
+      return new SearchForecast(Map.of(), width, OptionalDouble.empty(), Optional.empty());
+    }
+    int rows = accepted.orElse(size());
+    double codes = Math.min(rows, IvfSearch.scannedRows(width.getAsInt(), size(), rows));
+    Map<SearchPlan, Double> costs =
+        rows <= FEW_ACCEPTED
+            ? Map.of(SearchPlan.EXACT_SCAN, (double) rows)
+            : Map.of(SearchPlan.LIST_SCAN, file.table().lists() + codes / CODES_PER_DISTANCE);
+    CodeShape shape = CodeShape.ofSigns(file.space().bits());
+    return new SearchForecast(costs, width, curves.recall(k, width.getAsInt()), Optional.of(shape));
+  }
+
+  @Override
+  public boolean isCalibrationDue(int count) {
+    return false;
+  }
+
+  @Override
+  public void calibrate(int count, Runnable beforeRow) {
+    // It was calibrated when it was written.
+  }
+
+  @Override
+  public void calibrateAs(VectorIndex same) {
+    // As above.
+  }
+
+  @Override
+  public FieldStatistics statistics(SearchEffort effort) {
+    return statistics(memory(), curves, size(), effort);
+  }
+
+  /** Those of an index with so many vectors, which need not be open. */
+  static FieldStatistics statistics(
+      IndexMemory memory, RecallCurves curves, int rows, SearchEffort effort) {
+    OptionalInt width = width(curves, rows, effort, STATISTICS_K);
+    OptionalDouble recall =
+        width.isEmpty() ? OptionalDouble.empty() : curves.recall(STATISTICS_K, width.getAsInt());
+    return new FieldStatistics(memory, recall.isEmpty() ? 0 : rows, recall.orElse(0));
+  }
+
+  @Override
+  public IndexMemory memory() {
+    long centroids = ListTable.memoryBytes(file.table().lists(), file.space().bits());
+    return new IndexMemory(vectors.memoryBytes(), centroids, 0);
+  }
+
+  @Override
+  public boolean isMapped() {
+    return true;
+  }
+}

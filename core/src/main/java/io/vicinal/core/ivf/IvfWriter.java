@@ -1,0 +1,160 @@
+package io.vicinal.core.ivf;
+
+import io.vicinal.core.distance.MetricDistance;
+import io.vicinal.core.index.BuildOptions;
+import io.vicinal.core.index.DenseColumn;
+import io.vicinal.core.index.IndexOutput;
+import io.vicinal.core.index.ScratchFile;
+import io.vicinal.core.io.ChecksummedInput;
+import io.vicinal.core.io.ChecksummedOutput;
+import io.vicinal.core.quantization.PackedMatrix;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
+
+/**
+ * Builds an {@link IvfFile} in memory that does not grow with the column. For one thread.
+ *
+ * <p>It reads the vectors once, in their order, and writes the list and the code of each to a
+ * scratch file. Each pass over that file then sorts as many codes into their slots as a buffer
+ * holds.
+ */
+final class IvfWriter {
+  /** Of the buffer of codes. */
+  static final int MOST_BUFFER_BYTES = 32 << 20;
+
+  /** Of the vectors that are assigned together. */
+  private static final int BATCH_BYTES = 4 << 20;
+
+  /** What the centroids take at the peak, in copies of their floats. */
+  private static final int CENTROID_COPIES = 3;
+
+  private static final long SEED = 1;
+
+  private final DenseColumn column;
+  private final BuildOptions options;
+  private final int bufferBytes;
+  private final CodeSpace space;
+
+  IvfWriter(DenseColumn column, BuildOptions options, int bufferBytes) {
+    this.column = column;
+    this.options = options;
+    this.bufferBytes = bufferBytes;
+    this.space = CodeSpace.around(column, SEED);
+  }
+
+  /** The most heap that writing so many vectors takes. */
+  static long memoryBytes(int dimension, int vectors) {
+    int bits = CodeSpace.bits(dimension);
+    long floats = (long) vectors * bits * Float.BYTES;
+    long centroids = (long) ListTraining.lists(vectors, bits) * bits * Float.BYTES;
+    long codes = (long) vectors * RowCode.longs(bits) * Long.BYTES;
+    long training = Math.min(floats, ListTraining.MOST_BYTES);
+    return CENTROID_COPIES * centroids + Math.max(training, Math.min(codes, MOST_BUFFER_BYTES));
+  }
+
+  void write(IndexOutput output, String extension) {
+    try (ScratchFile codes = output.scratch(extension)) {
+      ListTable table = encode(codes.output());
+      codes.finish();
+      output.write(
+          extension,
+          (directory, name, owner) -> {
+            try (ChecksummedOutput file =
+                ChecksummedOutput.createFramed(directory, name, IvfFile.header(owner))) {
+              IvfFile.writeHead(file, column.size(), space, table);
+              writeCodes(codes, table, file);
+              forEachRow(codes, table, (code, slot) -> file.putInt(slot));
+              file.finish();
+            }
+          });
+    }
+  }
+
+  /** Learns the lists, and writes the list and the code of each row. */
+  private ListTable encode(ChecksummedOutput codes) {
+    List<ListTraining.Group> groups = new ListTraining(space, column, options.beforeRow()).run();
+    float[][] centroids =
+        groups.stream().flatMap(group -> Arrays.stream(group.lists())).toArray(float[][]::new);
+    PackedMatrix matrix = round(centroids);
+    int[] sizes = new int[centroids.length];
+    if (column.size() > 0) {
+      ListAssignment assignment = new ListAssignment(groups, centroids);
+      int batch = BATCH_BYTES / Float.BYTES / space.bits();
+      long[] code = new long[RowCode.longs(space.bits())];
+      for (int from = 0; from < column.size(); from += batch) {
+        options.beforeRow().run();
+        List<float[]> vectors =
+            IntStream.range(from, Math.min(column.size(), from + batch))
+                .mapToObj(ordinal -> space.read(column.vectors(), ordinal))
+                .toList();
+        int[] lists = assignment.assign(vectors);
+        for (int i = 0; i < lists.length; i++) {
+          RowCode.encode(from + i, vectors.get(i), centroids[lists[i]], code);
+          sizes[lists[i]]++;
+          codes.putInt(lists[i]);
+          codes.putLongs(code, 0, code.length);
+        }
+      }
+    }
+    float[] squaredLengths = new float[centroids.length];
+    for (int list = 0; list < centroids.length; list++) {
+      squaredLengths[list] = (float) MetricDistance.squaredLength(centroids[list], 0, space.bits());
+    }
+    return new ListTable(matrix, squaredLengths, sizes);
+  }
+
+  /** Packs centroids, and changes them to the short floats that searches will see. */
+  private PackedMatrix round(float[][] centroids) {
+    int bits = space.bits();
+    float[] columns = new float[centroids.length * bits];
+    for (int list = 0; list < centroids.length; list++) {
+      System.arraycopy(centroids[list], 0, columns, list * bits, bits);
+    }
+    PackedMatrix matrix = PackedMatrix.ofColumns(columns, bits);
+    for (int list = 0; list < centroids.length; list++) {
+      for (int i = 0; i < bits; i++) {
+        centroids[list][i] = matrix.get(i, list);
+      }
+    }
+    return matrix;
+  }
+
+  private void writeCodes(ScratchFile codes, ListTable table, ChecksummedOutput file) {
+    int longs = RowCode.longs(space.bits());
+    int step = Math.max(1, bufferBytes / Long.BYTES / longs);
+    long[] buffer = new long[Math.min(step, column.size()) * longs];
+    for (int from = 0; from < column.size(); from += step) {
+      int first = from;
+      int count = Math.min(step, column.size() - from);
+      forEachRow(
+          codes,
+          table,
+          (code, slot) -> {
+            if (slot >= first && slot - first < count) {
+              System.arraycopy(code, 0, buffer, (slot - first) * longs, longs);
+            }
+          });
+      file.putLongs(buffer, 0, count * longs);
+    }
+  }
+
+  /**
+   * Hands over each code with its slot. The rows of a list take its slots in the order of their
+   * ordinals.
+   */
+  private void forEachRow(ScratchFile codes, ListTable table, ObjIntConsumer<long[]> visitor) {
+    options.beforeRow().run();
+    int[] taken = new int[table.lists()];
+    long[] code = new long[RowCode.longs(space.bits())];
+    try (ChecksummedInput input = codes.open()) {
+      for (int ordinal = 0; ordinal < column.size(); ordinal++) {
+        int list = input.getInt();
+        input.getLongs(code, 0, code.length);
+        visitor.accept(code, table.firstSlot(list) + taken[list]++);
+      }
+      input.finish();
+    }
+  }
+}

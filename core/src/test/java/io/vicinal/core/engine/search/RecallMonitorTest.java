@@ -1,0 +1,150 @@
+package io.vicinal.core.engine.search;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.IdType;
+import io.vicinal.api.IndexType;
+import io.vicinal.api.Metric;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.Neighbor;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.SearchEffort;
+import io.vicinal.api.SearchExplanation;
+import io.vicinal.api.SearchMode;
+import io.vicinal.api.SearchQuery;
+import io.vicinal.api.SearchRequest;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.core.engine.StorageOptions;
+import io.vicinal.core.engine.collection.CollectionEngine;
+import io.vicinal.core.engine.collection.EngineFixture;
+import io.vicinal.core.engine.collection.EngineOptions;
+import io.vicinal.core.io.FaultyDirectory;
+import io.vicinal.testkit.Seed;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalDouble;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.memory.RootAllocator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Recall targets with queries that are unlike the rows. */
+class RecallMonitorTest {
+  private static final int ROWS = 6000;
+  private static final int DIMENSION = 32;
+  private static final int K = 10;
+  private static final double TARGET = 0.9;
+  private static final RecallGoal GOAL = new RecallGoal(new SearchEffort.RecallTarget(TARGET), K);
+
+  private final SplittableRandom random = Seed.ofRun().random();
+  private final Queue<Runnable> background = new ArrayDeque<>();
+
+  /** Near one of 150 centres; a foreign query is near none. */
+  private DenseVector row(int number) {
+    float[] vector = EngineFixture.vector(DIMENSION, new SplittableRandom(number % 150)).toArray();
+    for (int i = 0; i < DIMENSION; i++) {
+      vector[i] += (float) random.nextDouble(-0.3, 0.3);
+    }
+    return DenseVector.of(vector);
+  }
+
+  private SearchRequest foreign() {
+    return SearchRequest.nearest("v", EngineFixture.vector(DIMENSION, random), K);
+  }
+
+  private double recall(CollectionEngine engine, int queries) {
+    long found = 0;
+    for (int i = 0; i < queries; i++) {
+      SearchRequest request = foreign();
+      List<Neighbor> exact = engine.reader().search(request.in(SearchMode.EXACT)).neighbors();
+      found += engine.reader().search(request).neighbors().stream().filter(exact::contains).count();
+    }
+    return found / (double) (K * queries);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"HNSW", "IVF"})
+  void widensSearchesUntilForeignQueriesMeetTheTargetAndSaysWhatItFound(IndexType index) {
+    VectorField field =
+        new VectorField("v", DIMENSION, Metric.EUCLIDEAN, EngineFixture.HNSW)
+            .with(index)
+            .withRecallTarget(TARGET);
+    CollectionSchema schema = new CollectionSchema(IdType.INT64, List.of(field), List.of());
+    EngineOptions options =
+        EngineOptions.of(StorageOptions.DEFAULT, 1, Runnable::run, Runnable::run, background::add);
+    try (BufferAllocator allocator = new RootAllocator();
+        CollectionEngine engine =
+            CollectionEngine.open(
+                FaultyDirectory.create(), SchemaHistory.of(schema), options, allocator)) {
+      List<Mutation> rows =
+          IntStream.range(0, ROWS)
+              .mapToObj(id -> EngineFixture.upsert(VectorRecord.of(RecordId.of(id), "v", row(id))))
+              .toList();
+      EngineFixture.apply(engine, 1, rows, allocator);
+      engine.checkpoint();
+      background.clear(); // Of merges.
+
+      assertThat(recall(engine, FieldRecall.QUERIES - 1)).isLessThan(TARGET - 0.1);
+      assertThat(background).isEmpty();
+      engine.reader().search(foreign());
+      background.remove().run();
+
+      double reported =
+          Objects.requireNonNull(engine.reader().statistics().fields().get("v")).triedRecall();
+      SearchExplanation.Plan plan =
+          engine
+              .reader()
+              .search(foreign().explain())
+              .statistics()
+              .explanation()
+              .orElseThrow()
+              .segments()
+              .get(0)
+              .plan();
+      assertThat(plan.way()).isNotEqualTo(SearchExplanation.Way.EXACT_SCAN);
+      assertThat(plan.width().orElseThrow().recall()).hasValue(reported);
+      assertThat(recall(engine, 200))
+          .isGreaterThan(TARGET - 0.02)
+          .isCloseTo(reported, within(0.05));
+    }
+  }
+
+  @Test
+  void samplesAgainOnlyAfterSearchesHavePaidForTheCheckOrMuchLater() {
+    AtomicLong now = new AtomicLong();
+    FieldRecall field = new FieldRecall(now::get);
+    List<SearchQuery> queries =
+        Stream.generate(() -> foreign().query()).limit(FieldRecall.QUERIES).toList();
+    Runnable check =
+        () ->
+            field.check(
+                sample -> {
+                  now.addAndGet(100);
+                  return Map.of(GOAL, new ObservedRecall(3, OptionalDouble.of(0.93)));
+                });
+    assertThat(field.record(queries, GOAL, 0)).isTrue();
+    check.run();
+
+    assertThat(field.record(queries, GOAL, 100L * FieldRecall.SEARCH_TIME_PER_CHECK - 1)).isFalse();
+    assertThat(field.record(queries, GOAL, 1)).isTrue();
+    check.run();
+    assertThat(field.record(queries, GOAL, 0)).isFalse();
+    now.addAndGet(100L * FieldRecall.TIME_PER_CHECK);
+    assertThat(field.record(queries, GOAL, 0)).isTrue();
+    assertThat(field.observed(new RecallGoal(GOAL.target(), 1)))
+        .isEqualTo(new ObservedRecall(3, OptionalDouble.empty()));
+  }
+}

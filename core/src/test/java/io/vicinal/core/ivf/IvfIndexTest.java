@@ -1,0 +1,289 @@
+package io.vicinal.core.ivf;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import io.vicinal.api.Metric;
+import io.vicinal.api.SearchEffort;
+import io.vicinal.api.VectorField;
+import io.vicinal.core.distance.RowOrder;
+import io.vicinal.core.flat.FlatFormat;
+import io.vicinal.core.index.BuildMemory;
+import io.vicinal.core.index.BuildOptions;
+import io.vicinal.core.index.DenseColumn;
+import io.vicinal.core.index.IndexEffort;
+import io.vicinal.core.index.IndexOutput;
+import io.vicinal.core.index.VectorIndex;
+import io.vicinal.core.index.VerifyOptions;
+import io.vicinal.core.io.FaultyDirectory;
+import io.vicinal.core.io.GoldenFile;
+import io.vicinal.core.kmeans.KMeans;
+import io.vicinal.core.vector.IndexResult;
+import io.vicinal.core.vector.MarkedRows;
+import io.vicinal.core.vector.SearchPlan;
+import io.vicinal.core.vector.VectorSource;
+import io.vicinal.testkit.Seed;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Compares searches of inverted files with a scan in float64. */
+class IvfIndexTest {
+  private static final int ROWS = 6000;
+  private static final int DIMENSION = 24;
+  private static final int CLUSTERS = 40;
+  private static final int QUERIES = 40;
+  private static final int K = 10;
+  private static final UUID OWNER = UUID.fromString("00112233-4455-6677-8899-aabbccddeeff");
+  private static final BuildOptions OPTIONS = BuildOptions.onCaller(() -> {});
+  private static final IndexEffort DEFAULT = IndexEffort.of(new SearchEffort.Width(64));
+
+  private final IvfFormat format = new IvfFormat(new FlatFormat());
+  private final SplittableRandom random = Seed.ofRun().random();
+  private final float[][] centres = gaussian(CLUSTERS);
+
+  private float[][] gaussian(int count) {
+    float[][] vectors = new float[count][DIMENSION];
+    for (float[] vector : vectors) {
+      for (int i = 0; i < DIMENSION; i++) {
+        vector[i] = (float) random.nextGaussian();
+      }
+    }
+    return vectors;
+  }
+
+  /** Row i lies so far around centre i modulo their number. */
+  private float[][] clustered(int count, float spread, float shift) {
+    float[][] vectors = gaussian(count);
+    for (int row = 0; row < count; row++) {
+      for (int i = 0; i < DIMENSION; i++) {
+        vectors[row][i] = shift + centres[row % CLUSTERS][i] + spread * vectors[row][i];
+      }
+    }
+    return vectors;
+  }
+
+  private static DenseColumn column(Metric metric, float[]... rows) {
+    return new DenseColumn(
+        VectorField.of("v", rows[0].length, metric), rows.length, VectorSource.of(rows));
+  }
+
+  private VectorIndex index(Metric metric, float[][] rows) {
+    return format.write(
+        column(metric, rows), OPTIONS, new IndexOutput(FaultyDirectory.create(), OWNER, "v"));
+  }
+
+  private static IndexResult search(
+      VectorIndex index, float[] query, IndexEffort effort, @Nullable IntPredicate accept) {
+    int accepted =
+        accept == null
+            ? index.size()
+            : (int) IntStream.range(0, index.size()).filter(accept).count();
+    return index.search(
+        query, K, RowOrder.BY_ORDINAL, effort, accept, accepted, Float.POSITIVE_INFINITY);
+  }
+
+  private static double distance(Metric metric, float[] a, float[] b) {
+    double product = 0;
+    double squares = 0;
+    double ofA = 0;
+    double ofB = 0;
+    for (int i = 0; i < a.length; i++) {
+      product += (double) a[i] * b[i];
+      squares += ((double) a[i] - b[i]) * ((double) a[i] - b[i]);
+      ofA += (double) a[i] * a[i];
+      ofB += (double) b[i] * b[i];
+    }
+    return switch (metric) {
+      case DOT -> -product;
+      case COSINE -> 1 - product / Math.sqrt(ofA * ofB);
+      default -> Math.sqrt(squares);
+    };
+  }
+
+  /** Also requires k accepted rows, or all, each at its true distance. */
+  private static double recall(
+      Metric metric,
+      float[][] rows,
+      float[][] queries,
+      VectorIndex index,
+      IndexEffort effort,
+      @Nullable IntPredicate accept) {
+    IntPredicate passes = accept == null ? row -> true : accept;
+    double sum = 0;
+    for (float[] query : queries) {
+      double[] all =
+          IntStream.range(0, rows.length)
+              .filter(passes)
+              .mapToDouble(row -> distance(metric, query, rows[row]))
+              .sorted()
+              .toArray();
+      IndexResult found = search(index, query, effort, accept);
+      assertThat(found.ordinals()).hasSize(Math.min(K, all.length)).doesNotHaveDuplicates();
+      for (int i = 0; i < found.size(); i++) {
+        double real = distance(metric, query, rows[found.ordinal(i)]);
+        assertThat(passes.test(found.ordinal(i))).isTrue();
+        assertThat((double) found.distance(i)).isCloseTo(real, within(1e-4 * (1 + Math.abs(real))));
+        sum += real <= all[found.size() - 1] ? 1.0 / found.size() : 0;
+      }
+    }
+    return sum / queries.length;
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"EUCLIDEAN", "COSINE", "DOT"})
+  void findsTheNeighborsByAFewVectorsAndMeetsItsTargets(Metric metric) {
+    float[][] rows = clustered(ROWS, 0.7f, 0.5f);
+    float[][] queries = clustered(QUERIES, 0.7f, 0.5f);
+    VectorIndex index = index(metric, rows);
+
+    IndexResult one = search(index, queries[0], DEFAULT, null);
+    assertThat(one.plan()).isEqualTo(SearchPlan.LIST_SCAN);
+    assertThat(one.distanceComputations()).isLessThan(ROWS * 2 / 3);
+    assertThat(one.vectorComparisons()).isBetween((long) K, 100L);
+    assertThat(recall(metric, rows, queries, index, DEFAULT, null)).isGreaterThan(0.97);
+    for (double target : new double[] {0.9, 0.99}) {
+      IndexEffort effort = IndexEffort.of(new SearchEffort.RecallTarget(target));
+      assertThat(recall(metric, rows, queries, index, effort, null)).isGreaterThan(target - 0.03);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0.01, 0", "0.7, 1000"})
+  void keepsItsRecallInTightClustersAndFarFromTheOrigin(float spread, float shift) {
+    // Few enough clusters that each has lists of its own.
+    Arrays.setAll(centres, cluster -> centres[cluster % 4]);
+    float[][] rows = clustered(ROWS, spread, shift);
+    VectorIndex index = index(Metric.EUCLIDEAN, rows);
+
+    assertThat(
+            recall(Metric.EUCLIDEAN, rows, clustered(QUERIES, spread, shift), index, DEFAULT, null))
+        .isGreaterThan(0.95);
+  }
+
+  @Test
+  void findsWhatAnyFilterAcceptsAlsoFarFromTheQuery() {
+    float[][] rows = clustered(ROWS, 0.7f, 0);
+    float[][] queries = clustered(QUERIES, 0.7f, 0);
+    VectorIndex index = index(Metric.EUCLIDEAN, rows);
+    List<IntPredicate> filters =
+        List.of(
+            row -> row % 11 != 0,
+            row -> row % 3 == 0,
+            row -> row % 23 == 0,
+            row -> row % CLUSTERS == 7,
+            row -> row % CLUSTERS < CLUSTERS / 2,
+            row -> row % 1001 == 5);
+
+    for (IntPredicate filter : filters) {
+      BitSet marked = new BitSet();
+      IntStream.range(0, ROWS).filter(filter).forEach(marked::set);
+      for (IntPredicate accept : List.of(filter, MarkedRows.of(marked))) {
+        assertThat(recall(Metric.EUCLIDEAN, rows, queries, index, DEFAULT, accept))
+            .as("%d rows", marked.cardinality())
+            .isGreaterThan(0.95);
+      }
+    }
+    assertThat(search(index, queries[0], DEFAULT, row -> false).size()).isZero();
+  }
+
+  @Test
+  void readsNoVectorThatOtherSegmentsHaveBeaten() {
+    float[][] rows = clustered(ROWS, 0.7f, 0);
+    VectorIndex index = index(Metric.EUCLIDEAN, rows);
+    IndexResult whole = search(index, rows[5], DEFAULT, null);
+
+    IndexResult bounded = index.search(rows[5], K, RowOrder.BY_ORDINAL, DEFAULT, null, ROWS, 0.1f);
+
+    assertThat(bounded.ordinal(0)).isEqualTo(5);
+    assertThat(bounded.vectorComparisons()).isLessThan(K).isLessThan(whole.vectorComparisons());
+  }
+
+  @Test
+  void bearsDuplicatesAndTheExtremesOfFloats() {
+    float[][] rows = clustered(ROWS, 0.7f, 0);
+    for (int row = 0; row < ROWS; row += 2) {
+      rows[row] = rows[0];
+    }
+    Arrays.fill(rows[1], Float.MAX_VALUE);
+    Arrays.fill(rows[3], -1e30f);
+    Arrays.fill(rows[5], Float.MIN_VALUE);
+    VectorIndex index = index(Metric.EUCLIDEAN, rows);
+
+    assertThat(search(index, rows[0], DEFAULT, null).ordinals())
+        .containsExactly(0, 2, 4, 6, 8, 10, 12, 14, 16, 18);
+    for (int row : new int[] {5, 7, 101, 5999}) {
+      assertThat(search(index, rows[row], DEFAULT, null).ordinal(0)).isEqualTo(row);
+    }
+    assertThat(search(index, rows[1], DEFAULT, null).size()).isEqualTo(K);
+  }
+
+  @Test
+  void writesTheSameFileThroughASmallBufferAndLeavesNoOther() {
+    DenseColumn column = column(Metric.COSINE, clustered(1000, 0.7f, 0));
+    FaultyDirectory atOnce = FaultyDirectory.create();
+    FaultyDirectory inPasses = FaultyDirectory.create();
+
+    format.write(column, OPTIONS, new IndexOutput(atOnce, OWNER, "v"));
+    new IvfFormat(new FlatFormat(), 3000)
+        .write(column, OPTIONS, new IndexOutput(inPasses, OWNER, "v"));
+
+    assertThat(inPasses.list()).containsExactly("v.ivf");
+    assertThat(inPasses.bytes("v.ivf")).isEqualTo(atOnce.bytes("v.ivf"));
+  }
+
+  @Test
+  void needsNoMoreHeapForTenTimesTheRows() {
+    VectorField field = VectorField.of("v", 768, Metric.COSINE);
+
+    assertThat(format.mergeBytes(field, 160_000_000, BuildMemory.MAPPED))
+        .isEqualTo(format.mergeBytes(field, 16_000_000, BuildMemory.MAPPED))
+        .isLessThan(100 << 20);
+  }
+
+  @Test
+  void assignsRowsByGroupsAlmostAsByAllLists() {
+    float[][] rows = clustered(700, 0.7f, 0);
+    List<ListTraining.Group> groups = new ArrayList<>();
+    for (int group = 0; group < CLUSTERS; group++) {
+      float[][] lists =
+          IntStream.iterate(group, row -> row < 680, row -> row + CLUSTERS)
+              .mapToObj(row -> rows[row])
+              .toArray(float[][]::new);
+      groups.add(new ListTraining.Group(centres[group], lists));
+    }
+    float[][] centroids =
+        groups.stream().flatMap(group -> Arrays.stream(group.lists())).toArray(float[][]::new);
+    List<float[]> others = Arrays.asList(clustered(200, 0.7f, 0));
+
+    int[] lists = new ListAssignment(groups, centroids).assign(others);
+
+    int[] nearest = KMeans.SEQUENTIAL.assign(centroids, others);
+    assertThat(IntStream.range(0, lists.length).filter(i -> lists[i] == nearest[i]).count())
+        .isGreaterThan(195);
+  }
+
+  @Test
+  void writesAndReadsTheGoldenFile() {
+    DenseColumn column =
+        column(Metric.EUCLIDEAN, new float[] {0, 2}, new float[] {4, 0}, new float[] {1, 1});
+    FaultyDirectory directory = FaultyDirectory.create();
+    IndexOutput output = new IndexOutput(directory, OWNER, "v");
+
+    format.write(column, OPTIONS, output);
+
+    assertThat(directory.bytes("v.ivf")).isEqualTo(GoldenFile.read("ivf/v1/v.ivf"));
+    assertThat(format.verify(column, output.written(), new VerifyOptions(row -> true, 3)))
+        .isEmpty();
+  }
+}
