@@ -17,6 +17,7 @@ export interface VectorField {
   dimension?: number;
   metric?: string;
   nullable?: boolean;
+  index?: string;
   quantization?: string;
   recallTarget?: number;
   hnsw?: { m: number; efConstruction: number; efSearch: number };

@@ -43,10 +43,12 @@ function fieldTable({ fields, statistics }) {
     ["Metric", ({ metric }) => metric ?? "dot"],
     [
       "Index",
-      ({ hnsw }) =>
-        hnsw
-          ? `HNSW: m ${hnsw.m}, efConstruction ${hnsw.efConstruction}, efSearch ${hnsw.efSearch}`
-          : "inverted",
+      ({ hnsw, index }) => {
+        if (!hnsw) return "inverted";
+        return index === "ivf"
+          ? `IVF: efSearch ${hnsw.efSearch}`
+          : `HNSW: m ${hnsw.m}, efConstruction ${hnsw.efConstruction}, efSearch ${hnsw.efSearch}`;
+      },
     ],
     ["Quantization", ({ dimension, quantization = "auto" }) => (dimension ? quantization : "–")],
     ["Model", ({ model }) => model ?? "–"],

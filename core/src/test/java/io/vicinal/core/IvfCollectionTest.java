@@ -24,15 +24,23 @@ import io.vicinal.api.Storage;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.filter.FilterParser;
+import io.vicinal.core.bulk.SegmentBuilder;
+import io.vicinal.core.bulk.SegmentUpload;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.encryption.TestKeys;
 import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.engine.collection.EngineFixture;
+import io.vicinal.core.io.FaultyDirectory;
+import io.vicinal.core.io.FileSystemDirectory;
+import io.vicinal.core.io.ReadableFile;
+import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.memory.Demand;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
+import io.vicinal.core.segment.SegmentCopies;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -40,6 +48,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.memory.RootAllocator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -150,7 +160,11 @@ class IvfCollectionTest {
       awaitWay(books, Way.POSTINGS);
       assertFinds(books, 5999, Way.POSTINGS);
 
-      database.alterCollection("books", present -> schema(FIELD.with(IndexType.HNSW)));
+      // The segments stay in the first schema, which still says IVF.
+      List<Attribute> added = List.of(new Attribute("year", ScalarType.INT32));
+      database.addAttributes("books", added);
+      database.alterCollection(
+          "books", present -> schema(FIELD.with(IndexType.HNSW)).withAttributes(added));
       awaitWay(books, Way.GRAPH_WALK);
       assertThat(books.count(Optional.empty())).isEqualTo(6000);
     }
@@ -208,6 +222,31 @@ class IvfCollectionTest {
                   .filter(id -> id % 100 != 0)
                   .forEach(id -> assertFinds(books, id, Way.POSTINGS)),
           name);
+    }
+  }
+
+  @Test
+  void takesAnUploadedInvertedFileOnlyForAFieldThatAsksForOne() {
+    CollectionSpec listed = CollectionSpec.of("books", schema(FIELD.with(IndexType.IVF)));
+    try (BufferAllocator allocator = new RootAllocator();
+        SegmentBuilder builder = new SegmentBuilder(listed, allocator);
+        SegmentUpload upload = SegmentUpload.begin(FaultyDirectory.create())) {
+      builder.add(List.of(book(1), book(2)));
+      StorageDirectory built = FileSystemDirectory.open(builder.seal(folder, Runnable::run, 1));
+      for (String name : built.list()) {
+        try (ReadableFile file = built.open(name)) {
+          ByteBuffer bytes = ByteBuffer.allocate((int) file.length());
+          file.read(0, bytes);
+          upload.append(name, bytes.flip());
+        }
+      }
+
+      assertThat(SegmentCopies.isUpgraded(built)).isTrue();
+      assertThat(upload.verify(listed, allocator).shard()).isZero();
+      assertRefused(
+          ErrorCode.INVALID_ARGUMENT,
+          () -> upload.verify(CollectionSpec.of("books", schema(FIELD)), allocator),
+          "'v' has an inverted file");
     }
   }
 

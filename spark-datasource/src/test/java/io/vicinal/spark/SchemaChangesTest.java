@@ -280,12 +280,10 @@ final class SchemaChangesTest {
         "CREATE TABLE vec.listed (id BIGINT NOT NULL, v ARRAY<FLOAT>) USING vicinal TBLPROPERTIES"
             + " ('vector.v.dimension' = '2', 'vector.v.metric' = 'l2', 'vector.v.index' = 'IVF')");
     spark
-        .sql("SELECT id, array(float(id % 50), float(id DIV 50)) AS v FROM range(0, 2500, 1, 1)")
+        .sql("SELECT id, array(float(id % 100), float(id DIV 100)) AS v FROM range(21000)")
+        .coalesce(1)
         .write()
-        .format("vicinal")
-        .option("write-mode", "bulk")
-        .mode("append")
-        .saveAsTable("vec.listed");
+        .insertInto("vec.listed");
     Supplier<IndexType> index =
         () -> spark.database().collection("listed").schema().vectorField("v").index();
 
@@ -294,7 +292,7 @@ final class SchemaChangesTest {
             .database()
             .collection("listed")
             .search(SearchRequest.nearest("v", DenseVector.of(7, 2), 1));
-    assertThat(found.neighbors().get(0).record().id()).isEqualTo(RecordId.of(107));
+    assertThat(found.neighbors().get(0).record().id()).isEqualTo(RecordId.of(207));
     assertThat(found.statistics().plan()).contains("LIST_SCAN");
 
     spark.sql("ALTER TABLE vec.listed SET TBLPROPERTIES ('vector.v.index' = 'hnsw')");

@@ -58,6 +58,7 @@ final class UserGuideTest {
     properties.add("attribute.COLUMN.type");
     properties.add("primary-key");
     properties.add("partition-key");
+    properties.add("vector.COLUMN.index");
     properties.add("vector.COLUMN.nullable");
     properties.add("vector.COLUMN.recall-target");
     Map<String, String> documented = table(GUIDE, "property");

@@ -4,6 +4,7 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.IndexType;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.schema.SchemaHistory;
@@ -52,6 +53,13 @@ final class SegmentVerification {
         files.descriptor().layout().isEmpty(),
         SegmentDescriptor.FILE
             + " has version 2, which only a node writes; expected a segment from SegmentBuilder");
+    // Only a field that asks for one proves that every replica can read it.
+    for (VectorField field : files.fieldsOnDisk()) {
+      require(
+          field.index() == IndexType.IVF,
+          "'%s' has an inverted file, and its field has not index ivf; build it for the present schema"
+              .formatted(field.name()));
+    }
     for (String file : files.directory().list()) {
       require(
           file.equals(SegmentDescriptor.FILE) || files.names().contains(file),

@@ -2,6 +2,7 @@ package io.vicinal.core.hnsw;
 
 import io.vicinal.api.FieldStatistics;
 import io.vicinal.api.IndexMemory;
+import io.vicinal.api.IndexType;
 import io.vicinal.api.Quantization;
 import io.vicinal.api.Storage;
 import io.vicinal.api.VectorField;
@@ -97,7 +98,9 @@ public final class HnswFormat implements VectorIndexFormat {
   }
 
   /** The field whose storage and quantization have {@link HnswMerge} keep to so much memory. */
-  private static VectorField merged(VectorField field, BuildMemory memory) {
+  private static VectorField merged(VectorField stored, BuildMemory memory) {
+    // An earlier version of the schema may still name another index.
+    VectorField field = stored.with(IndexType.HNSW);
     return switch (memory) {
       case COPIES -> field.with(Storage.MEMORY);
       case MAPPED -> field.with(Storage.MAPPED);

@@ -28,6 +28,9 @@ final class IvfFile {
   private static final FormatVersions VERSIONS = FormatVersions.only(1);
   private static final int ALIGNMENT = 64;
 
+  /** Of the lists. It bounds the heap that the centroids of an uploaded file can take. */
+  private static final int LEAST_MEAN_ROWS = 128;
+
   private final CodeSpace space;
   private final ListTable table;
   private final CachedInput input;
@@ -73,7 +76,7 @@ final class IvfFile {
     read(head, "rows", column.size(), column.size());
     read(head, "dimension", field.dimension(), field.dimension());
     read(head, "metric", MetricCode.of(field.metric()), MetricCode.of(field.metric()));
-    int lists = read(head, "lists", 0, column.size());
+    int lists = read(head, "lists", 0, 1 + column.size() / LEAST_MEAN_ROWS);
     long seed = head.getLong();
     float[] centre = new float[field.dimension()];
     head.getFloats(centre, 0, centre.length);

@@ -135,6 +135,12 @@ public final class IvfFormat implements VectorIndexFormat {
     if (lost > 0) {
       return List.of(new IndexFault(input.name(LISTS), lost + " rows are in no list", lost));
     }
+    ListTable table = file.table();
+    if (!IntStream.range(0, table.lists())
+        .allMatch(list -> table.hasItsLength(list, file.space().bits()))) {
+      return List.of(
+          new IndexFault(input.name(LISTS), "a centroid has another length than is stored"));
+    }
     int sample = Math.min(options.sample(), column.size());
     return IntStream.range(0, sample)
         .map(i -> IndexVectors.spread(i, sample, column.size()))

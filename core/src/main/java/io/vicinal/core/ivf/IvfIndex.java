@@ -3,9 +3,11 @@ package io.vicinal.core.ivf;
 import io.vicinal.api.FieldStatistics;
 import io.vicinal.api.IndexMemory;
 import io.vicinal.api.SearchEffort;
+import io.vicinal.api.SearchRequest;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.exact.ExactSearch;
 import io.vicinal.core.index.IndexEffort;
+import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.index.RecallCurves;
 import io.vicinal.core.index.SearchForecast;
 import io.vicinal.core.index.VectorIndex;
@@ -21,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,18 +111,27 @@ final class IvfIndex implements VectorIndex {
     return effort.widen(width(curves, size(), effort.asked(), k));
   }
 
-  /** Where no trial has reached a target, all lists are scanned. */
   private static OptionalInt width(RecallCurves curves, int rows, SearchEffort effort, int k) {
     if (rows < LEAST_ROWS) {
       return OptionalInt.empty();
     }
     int ef =
         effort instanceof SearchEffort.RecallTarget target
-            ? curves
-                .width(k, 1 - MISSED * (1 - target.recall()))
-                .orElseGet(() -> (int) Math.ceil(rows / IvfSearch.scannedRows(1, rows)))
+            ? width(curves, 1 - MISSED * (1 - target.recall()), k)
             : ((SearchEffort.Width) effort).ef();
-    return OptionalInt.of(Math.max(k, ef));
+    return OptionalInt.of(Math.max(k, Math.min(ef, SearchRequest.MAX_K)));
+  }
+
+  /**
+   * The trials of a small k have too few neighbors to vouch for a high recall, and those of a
+   * larger one do for it. Where none does, all lists are scanned.
+   */
+  private static int width(RecallCurves curves, double recall, int k) {
+    return IntStream.concat(IntStream.of(k), curves.recall().stream().mapToInt(RecallCurve::k))
+        .filter(tried -> tried >= k)
+        .flatMap(tried -> curves.width(tried, recall).stream())
+        .findFirst()
+        .orElse(SearchRequest.MAX_K);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.vicinal.core.ivf;
 
+import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.exact.NearestSelection;
 import io.vicinal.core.vector.Candidates;
@@ -32,6 +33,10 @@ final class IvfSearch {
 
   private static final double MOST_RARITY = 4;
 
+  /** In the selection, which has room for twice as many, and in its result. */
+  private static final long CANDIDATE_BYTES = 3 * Long.BYTES;
+
+  private final RequestMeter meter = RequestMeter.current();
   private final IvfFile file;
   private final IndexVectors vectors;
   private final VectorSource source;
@@ -67,11 +72,23 @@ final class IvfSearch {
     return 4 * width + 8 * k + 64;
   }
 
-  /** Scans lists until they have had as many accepted rows as the width says. */
+  /** Searches the nearest lists, as many as the width says. */
   IndexResult byLists(int width, RowOrder ties, @Nullable IntPredicate accept, int accepted) {
-    ListFilter filter = ListFilter.of(file, vectors.size(), accept, accepted);
     int candidates = Math.min(vectors.size(), mostRescored(width, k));
-    ListScan scan = new ListScan(file, prepared, filter, candidates, limit);
+    long bytes = CANDIDATE_BYTES * candidates + (accept == null ? 0 : vectors.size() / Byte.SIZE);
+    meter.take(bytes);
+    try {
+      ListFilter filter = ListFilter.of(file, vectors.size(), accept, accepted);
+      ListScan scan = new ListScan(file, prepared, filter, candidates, limit);
+      probe(scan, filter, width, accepted);
+      return rescore(scan.finish(), ties, scan.scanned(), SearchPlan.LIST_SCAN);
+    } finally {
+      meter.giveBack(bytes);
+    }
+  }
+
+  /** Scans lists until they have had enough accepted rows. */
+  private void probe(ListScan scan, ListFilter filter, int width, int accepted) {
     ProbeOrder order = new ProbeOrder(scan.listRanks(), file.table().lists());
     double usual = scannedRows(width, vectors.size(), accepted);
     double wanted = usual;
@@ -79,6 +96,7 @@ final class IvfSearch {
     boolean needsK = limit == Float.POSITIVE_INFINITY;
     int[] lists = new int[MOST_FETCHED];
     while (order.hasNext() && (filter.passed < wanted || (needsK && scan.kept() < k))) {
+      meter.requireWanted();
       int count = 0;
       double missing = Math.max(1, wanted - filter.passed);
       while (missing > 0 && count < lists.length && order.hasNext()) {
@@ -96,7 +114,6 @@ final class IvfSearch {
       double rarity = (double) accepted * covered / vectors.size() / Math.max(1, filter.passed);
       wanted = usual * (rarity < LEAST_RARITY ? 1 : Math.min(MOST_RARITY, rarity));
     }
-    return rescore(scan.finish(), ties, scan.scanned(), SearchPlan.LIST_SCAN);
   }
 
   /** Reads the vector of each row of a small set. */

@@ -16,9 +16,8 @@ import java.util.stream.IntStream;
 /**
  * Builds an {@link IvfFile} in memory that does not grow with the column. For one thread.
  *
- * <p>It reads the vectors once, in their order, and writes the list and the code of each to a
- * scratch file. Each pass over that file then sorts as many codes into their slots as a buffer
- * holds.
+ * <p>It reads the vectors in their order, and writes the list and the code of each to a scratch
+ * file. The codes are then sorted into their slots.
  */
 final class IvfWriter {
   /** Of the buffer of codes. */
@@ -64,7 +63,10 @@ final class IvfWriter {
             try (ChecksummedOutput file =
                 ChecksummedOutput.createFramed(directory, name, IvfFile.header(owner))) {
               IvfFile.writeHead(file, column.size(), space, table);
-              writeCodes(codes, table, file);
+              try (SlotSort sort =
+                  new SlotSort(column.size(), RowCode.longs(space.bits()), bufferBytes)) {
+                sort.run(visitor -> forEachRow(codes, table, visitor), output, file);
+              }
               forEachRow(codes, table, (code, slot) -> file.putInt(slot));
               file.finish();
             }
@@ -119,25 +121,6 @@ final class IvfWriter {
       }
     }
     return matrix;
-  }
-
-  private void writeCodes(ScratchFile codes, ListTable table, ChecksummedOutput file) {
-    int longs = RowCode.longs(space.bits());
-    int step = Math.max(1, bufferBytes / Long.BYTES / longs);
-    long[] buffer = new long[Math.min(step, column.size()) * longs];
-    for (int from = 0; from < column.size(); from += step) {
-      int first = from;
-      int count = Math.min(step, column.size() - from);
-      forEachRow(
-          codes,
-          table,
-          (code, slot) -> {
-            if (slot >= first && slot - first < count) {
-              System.arraycopy(code, 0, buffer, (slot - first) * longs, longs);
-            }
-          });
-      file.putLongs(buffer, 0, count * longs);
-    }
   }
 
   /**

@@ -2,6 +2,7 @@ package io.vicinal.core.ivf;
 
 import io.vicinal.api.Metric;
 import io.vicinal.core.distance.Kernels;
+import io.vicinal.core.distance.MetricDistance;
 import io.vicinal.core.io.ChecksummedInput;
 import io.vicinal.core.io.ChecksummedOutput;
 import io.vicinal.core.io.DamagedFileException;
@@ -83,6 +84,12 @@ final class ListTable {
       list++;
     }
     return list;
+  }
+
+  /** Whether the stored length of a list's centroid is its own. */
+  boolean hasItsLength(int list, int bits) {
+    float length = (float) MetricDistance.squaredLength(centroid(list, bits), 0, bits);
+    return Float.compare(length, squaredLengths[list]) == 0;
   }
 
   float[] centroid(int list, int bits) {

@@ -79,6 +79,11 @@ public final class IndexFormats {
     return Stream.of(HNSW, IVF, FLAT).filter(format -> format.name().equals(name)).findFirst();
   }
 
+  /** Whether a file of a segment belongs to an IVF index. */
+  static boolean isInvertedFile(String name) {
+    return IVF.files("", Set.of()).stream().anyMatch(name::endsWith);
+  }
+
   /** What the files of a field begin with: its name if any system takes that, else a digest. */
   static String stem(TableColumn field) {
     return PlainNames.includes(field.name())

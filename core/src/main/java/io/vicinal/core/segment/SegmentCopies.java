@@ -30,8 +30,12 @@ public final class SegmentCopies {
    * Whether a directory holds a segment that releases before version 2 of its format cannot read.
    */
   public static boolean isUpgraded(StorageDirectory segment) {
-    return segment.exists(SegmentDescriptor.FILE)
-        && SegmentDescriptor.read(segment).layout().isPresent();
+    if (!segment.exists(SegmentDescriptor.FILE)) {
+      return false;
+    }
+    SegmentDescriptor descriptor = SegmentDescriptor.read(segment);
+    return descriptor.layout().isPresent()
+        || descriptor.files().keySet().stream().anyMatch(IndexFormats::isInvertedFile);
   }
 
   /** Whether a directory holds the segment with that descriptor, complete and undamaged. */

@@ -201,11 +201,9 @@ public final class SegmentFiles {
                             descriptor.layout().orElseThrow().formats().get(field.name()))));
   }
 
-  /** Whether a field's index is one that stays on disk. */
-  boolean hasDiskIndex() {
-    return schema.vectorFields().stream()
-        .map(this::format)
-        .anyMatch(VectorIndexFormat::staysOnDisk);
+  /** The fields whose index is one that stays on disk. */
+  public List<VectorField> fieldsOnDisk() {
+    return schema.vectorFields().stream().filter(field -> format(field).staysOnDisk()).toList();
   }
 
   /** The names of the files of a field's index. */

@@ -35,7 +35,7 @@ final class SegmentInputs implements AutoCloseable {
       SegmentFiles segment, Set<String> stored, BlockCache cache, DecryptedRows room) {
     this.directory = segment.directory();
     this.descriptor = segment.descriptor();
-    this.hasDiskIndex = !stored.isEmpty() && segment.hasDiskIndex();
+    this.hasDiskIndex = !stored.isEmpty() && !segment.fieldsOnDisk().isEmpty();
     this.stored = stored;
     this.cache = cache;
     this.room = room;

@@ -3,6 +3,7 @@ package io.vicinal.tools.bench;
 import io.vicinal.api.SearchEffort;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.hnsw.HnswIndex;
+import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.MarkedRows;
 import java.util.BitSet;
@@ -31,12 +32,18 @@ final class AnnSearch {
     }
     BitSet accepted = filtered.evaluate();
     return index.search(
-        query, k, RowOrder.BY_ORDINAL, effort, MarkedRows.of(accepted), accepted.cardinality());
+        query,
+        k,
+        RowOrder.BY_ORDINAL,
+        IndexEffort.of(effort),
+        MarkedRows.of(accepted),
+        accepted.cardinality(),
+        Float.POSITIVE_INFINITY);
   }
 
   /** The width that the effort comes to; all rows where they are compared. */
   int width(SearchEffort effort) {
-    return index.width(effort, k).orElse(index.size());
+    return index.width(IndexEffort.of(effort), k).orElse(index.size());
   }
 
   /** Compares each query with every row that counts, by all processors. */

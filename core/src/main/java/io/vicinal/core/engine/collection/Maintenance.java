@@ -195,11 +195,14 @@ public final class Maintenance {
             });
   }
 
-  /** Runs checks of recall in the background, one at a time; it drops one while another runs. */
+  /**
+   * Runs checks of recall in the background, one at a time; it drops one while another runs. They
+   * use a builder's thread, since merges can hold theirs for as long as a load lasts.
+   */
   static Executor recallChecks(
       EngineOptions options, EngineState state, Lifetime lifetime, String location) {
     return new BackgroundTask(
-            options.mergeExecutor(), "checking the recall of " + location, lifetime, state.damage())
+            options.buildExecutor(), "checking the recall of " + location, lifetime, state.damage())
         ::start;
   }
 

@@ -110,12 +110,14 @@ public final class Compactor {
   public boolean followIndexChoice() {
     try (EngineView view = state.acquire()) {
       IndexChoice indexes = state.indexChoice();
-      if (indexes.outdated(view.schema(), view.segments()).isEmpty()) {
+      // A compaction is chosen by these alone, and would be chosen again if more were counted here.
+      List<SegmentView> sealed =
+          view.segments().stream().filter(each -> each.segment() instanceof SealedSegment).toList();
+      if (indexes.outdated(view.schema(), sealed).isEmpty()) {
         return false;
       }
       MergeTarget target = building.get();
-      if (target != null
-          && !target.formats().equals(indexes.formats(target.version(), view.segments()))) {
+      if (target != null && !target.formats().equals(indexes.formats(target.version(), sealed))) {
         building.compareAndSet(target, null);
       }
       return true;

@@ -34,7 +34,7 @@ final class FieldRecall {
   private final Set<SearchQuery> queries = new LinkedHashSet<>();
   private final Set<RecallGoal> goals = new LinkedHashSet<>();
   private volatile Map<RecallGoal, ObservedRecall> observed = Map.of();
-  private volatile ObservedRecall ofOtherGoals = ObservedRecall.NONE;
+
   private long searchNanosOwed;
   private long resumesAt;
 
@@ -46,9 +46,23 @@ final class FieldRecall {
     this.clock = clock;
   }
 
-  /** A goal that was not checked gets the greatest widening of the others. */
+  /**
+   * A goal that was not checked gets the greatest finite widening of those with no higher target.
+   */
   ObservedRecall observed(RecallGoal goal) {
-    return observed.getOrDefault(goal, ofOtherGoals);
+    Map<RecallGoal, ObservedRecall> all = observed;
+    ObservedRecall own = all.get(goal);
+    if (own != null || all.isEmpty()) {
+      return own == null ? ObservedRecall.NONE : own;
+    }
+    double widest =
+        all.entrySet().stream()
+            .filter(each -> each.getKey().target().recall() <= goal.target().recall())
+            .mapToDouble(each -> each.getValue().widening())
+            .filter(Double::isFinite)
+            .max()
+            .orElse(1);
+    return new ObservedRecall(widest, OptionalDouble.empty());
   }
 
   /** The lowest recall that was found for a target, with any k. */
@@ -103,9 +117,9 @@ final class FieldRecall {
             all.putIfAbsent(goal, earlier);
           }
         });
-    double widest = all.values().stream().mapToDouble(ObservedRecall::widening).max().orElse(1);
+
     observed = Map.copyOf(all);
-    ofOtherGoals = new ObservedRecall(widest, OptionalDouble.empty());
+
     queries.clear();
     goals.clear();
     searchNanosOwed += SEARCH_TIME_PER_CHECK * nanos;

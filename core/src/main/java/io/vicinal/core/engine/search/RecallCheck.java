@@ -44,8 +44,9 @@ final class RecallCheck {
     return SearchRequest.nearest(field, (DenseVector) queries.get(0), k);
   }
 
-  /** The least widening that meets a goal; it tries one step below the present one first. */
-  ObservedRecall meet(RecallGoal goal, double present) {
+  /** The least widening that meets a goal; it begins one step below that of its last check. */
+  ObservedRecall meet(RecallGoal goal, ObservedRecall last) {
+    double present = last.recall().isPresent() ? last.widening() : 1;
     double first = Math.max(1, Math.min(present, MOST_WIDENING) / STEP);
     for (double widening = first; widening <= MOST_WIDENING; widening *= STEP) {
       IndexEffort effort = new IndexEffort(goal.target(), widening);

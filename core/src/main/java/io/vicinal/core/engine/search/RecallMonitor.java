@@ -90,7 +90,7 @@ public final class RecallMonitor {
     try (EngineSearch search = searches.apply(schema)) {
       RecallCheck check = new RecallCheck(search, field, sample, beforeQuery);
       for (RecallGoal goal : sample.goals()) {
-        found.put(goal, check.meet(goal, of(schema, field).observed(goal).widening()));
+        found.put(goal, check.meet(goal, of(schema, field).observed(goal)));
       }
     } catch (VicinalException e) {
       if (e.code() != ErrorCode.UNAVAILABLE) {

@@ -84,7 +84,7 @@ class RecallMonitorTest {
             .withRecallTarget(TARGET);
     CollectionSchema schema = new CollectionSchema(IdType.INT64, List.of(field), List.of());
     EngineOptions options =
-        EngineOptions.of(StorageOptions.DEFAULT, 1, Runnable::run, Runnable::run, background::add);
+        EngineOptions.of(StorageOptions.DEFAULT, 1, background::add, Runnable::run, Runnable::run);
     try (BufferAllocator allocator = new RootAllocator();
         CollectionEngine engine =
             CollectionEngine.open(
@@ -95,7 +95,9 @@ class RecallMonitorTest {
               .toList();
       EngineFixture.apply(engine, 1, rows, allocator);
       engine.checkpoint();
-      background.clear(); // Of merges.
+      while (!background.isEmpty()) {
+        background.remove().run(); // The linking of rows, which the seal has done.
+      }
 
       assertThat(recall(engine, FieldRecall.QUERIES - 1)).isLessThan(TARGET - 0.1);
       assertThat(background).isEmpty();
@@ -146,5 +148,7 @@ class RecallMonitorTest {
     assertThat(field.record(queries, GOAL, 0)).isTrue();
     assertThat(field.observed(new RecallGoal(GOAL.target(), 1)))
         .isEqualTo(new ObservedRecall(3, OptionalDouble.empty()));
+    assertThat(field.observed(new RecallGoal(new SearchEffort.RecallTarget(0.8), K)))
+        .isEqualTo(ObservedRecall.NONE);
   }
 }
