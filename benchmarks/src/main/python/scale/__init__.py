@@ -1,0 +1,1 @@
+"""The command bin/bench scale: a collection several times the size of its node's heap."""

@@ -1,0 +1,169 @@
+"""A node and LanceDB behind the same few steps."""
+
+import json
+import os
+import pathlib
+import re
+import shutil
+import time
+from typing import Any, Protocol
+
+import lancedb
+from pyarrow import flight
+
+from cluster import processes
+from scale.data import DIMENSION, Blends, K
+
+COLLECTION = "/v1/collections/blends"
+IDLE_SECONDS = 4
+IDLE_SHARE = 0.05
+
+Effort = dict[str, Any]
+
+
+class Engine(Protocol):
+    name: str
+    folder: pathlib.Path
+    # Ways to search, of which the cheapest that reaches the recall is measured.
+    ladders: list[list[Effort]]
+
+    def load(self, data: Blends) -> None: ...
+
+    def stop(self) -> None: ...
+
+    def start(self) -> None: ...
+
+    def search(self, query: Any, effort: Effort) -> list[int]: ...
+
+    def cpu_seconds(self) -> float: ...
+
+    def compiler_seconds(self) -> float: ...
+
+    def pid(self) -> int: ...
+
+
+def io_bytes(engine: Engine, counter: str) -> int:
+    """What Linux has read from the disk for a process, or has taken from it to write."""
+    text = pathlib.Path(f"/proc/{engine.pid()}/io").read_text(encoding="ascii")
+    return int(re.findall(rf"^{counter}: (\d+)", text, re.MULTILINE)[0])
+
+
+def evict(engine: Engine) -> None:
+    """Takes the engine's files out of the page cache, but for pages that it has mapped."""
+    os.sync()
+    for file in filter(pathlib.Path.is_file, engine.folder.rglob("*")):
+        descriptor = os.open(file, os.O_RDONLY)
+        os.posix_fadvise(descriptor, 0, 0, os.POSIX_FADV_DONTNEED)
+        os.close(descriptor)
+
+
+def preload(engine: Engine) -> None:
+    """Brings the engine's files into the page cache."""
+    for file in filter(pathlib.Path.is_file, engine.folder.rglob("*")):
+        with file.open("rb") as content:
+            while content.read(1 << 24):
+                pass
+
+
+class Vicinal:
+    name = "Vicinal"
+
+    def __init__(self, node: processes.Node, index: str) -> None:
+        self.node, self.index = node, index
+        self.folder: pathlib.Path = node.data
+        self.ladders = [[{"ef": ef} for ef in (16, 24, 32, 48, 64, 96, 128, 192, 256, 384)]]
+
+    def load(self, data: Blends) -> None:
+        field = {"dimension": DIMENSION, "metric": "cosine", "index": self.index}
+        attributes = {"random": "int32", "topic": "int32", "text": "string"}
+        definition = {"name": "blends", "vectors": {"v": field}, "attributes": attributes}
+        self.node.ask("/v1/collections", definition)
+        descriptor = flight.FlightDescriptor.for_path("blends")
+        with flight.connect(f"grpc://127.0.0.1:{self.node.flight}") as client:
+            writer, acknowledgements = client.do_put(descriptor, next(data.record_batches()).schema)
+            with writer:
+                for batch in data.record_batches():
+                    writer.write_batch(batch)
+                    if acknowledgements.read() is None:
+                        break  # Closing the stream raises what ended it.
+        self.node.ask(f"{COLLECTION}/flush", b"")
+        self.await_idle()
+
+    def await_idle(self) -> None:
+        """Until merges and checks of recall have ended."""
+
+        def is_idle() -> bool:
+            before = self.cpu_seconds()
+            time.sleep(IDLE_SECONDS)
+            return self.cpu_seconds() - before < IDLE_SHARE * IDLE_SECONDS
+
+        processes.wait("the node to be idle", is_idle)
+
+    def stop(self) -> None:
+        self.node.kill()
+
+    def start(self) -> None:
+        self.node.start()
+        self.node.await_ready()
+
+    def search(self, query: Any, effort: Effort) -> list[int]:
+        request = {"vector": query.tolist(), "k": K, "fields": ["text"], **effort}
+        answer = json.loads(self.node.ask(f"{COLLECTION}/search", request))
+        return [each["id"] for each in answer["results"][0]["neighbors"]]
+
+    def segments(self) -> int:
+        return int(json.loads(self.node.ask(COLLECTION))["statistics"]["segments"])
+
+    def cpu_seconds(self) -> float:
+        return float(processes.cpu_seconds(self.node.process))
+
+    def compiler_seconds(self) -> float:
+        return float(processes.compiler_seconds(self.node.process))
+
+    def pid(self) -> int:
+        process: Any = self.node.process
+        return int(process.pid)
+
+
+class Lance:
+    name = "LanceDB"
+
+    def __init__(self, folder: pathlib.Path) -> None:
+        shutil.rmtree(folder, ignore_errors=True)
+        self.folder = folder
+        self.ladders = [
+            [{"nprobes": probes, "refine": refine} for probes in (10, 20, 30, 50, 80, 120)]
+            for refine in (5, 10, 20)
+        ]
+        self._table: Any = None
+        self._making_seconds = 0.0
+
+    def load(self, data: Blends) -> None:
+        began = time.process_time()
+        (schema,) = {batch.schema for batch in data.record_batches()}
+        # Once here, and once for the table.
+        self._making_seconds = 2 * (time.process_time() - began)
+        database = lancedb.connect(self.folder)
+        table = database.create_table("blends", data.record_batches(), schema=schema)
+        table.create_index(metric="cosine", vector_column_name="v", index_type="IVF_RQ")
+
+    def stop(self) -> None:
+        self._table = None
+
+    def start(self) -> None:
+        self._table = lancedb.connect(self.folder).open_table("blends")
+
+    def search(self, query: Any, effort: Effort) -> list[int]:
+        search = self._table.search(query).distance_type("cosine").limit(K)
+        search = search.nprobes(effort["nprobes"]).refine_factor(effort["refine"])
+        return list(search.select(["id", "text", "_distance"]).to_arrow()["id"].to_pylist())
+
+    def cpu_seconds(self) -> float:
+        """Of this process, less what making the rows has taken."""
+        return time.process_time() - self._making_seconds
+
+    def compiler_seconds(self) -> float:
+        return 0
+
+    def pid(self) -> int:
+        return os.getpid()

@@ -1,0 +1,137 @@
+"""The measurements of one engine."""
+
+import statistics
+import time
+from typing import Any
+
+from ann.commandline import say
+from ann.errors import Refused
+
+from scale import data
+from scale.data import Blends
+from scale.engines import Effort, Engine, Vicinal, evict, io_bytes, preload
+
+LEAST_RECALL = 0.95
+TARGETS = (0.9, 0.95, 0.99)
+COLD_SEARCHES = 21
+MB = 1e6
+
+
+def _search_seconds(engine: Engine) -> float:
+    """Without the JVM's compilers, which a node that has run for long does not have."""
+    return engine.cpu_seconds() - engine.compiler_seconds()
+
+
+def _run(engine: Engine, queries: Any, effort: Effort, truth: Any) -> tuple[float, float]:
+    """The recall of some queries, and the milliseconds of CPU for each."""
+    before = _search_seconds(engine)
+    found = [engine.search(query, effort) for query in queries]
+    return data.recall(found, truth), 1000 * (_search_seconds(engine) - before) / len(queries)
+
+
+def _cheapest(engine: Engine, blends: Blends) -> tuple[Effort, float]:
+    """The cheapest of the first efforts of each ladder that reach the recall, and its recall."""
+    reached = []
+    for ladder in engine.ladders:
+        for effort in ladder:
+            recall, millis = _run(engine, blends.queries, effort, blends.truth["all"])
+            say(f"{engine.name} {effort}: recall {recall:.3f}, {millis:.1f} ms")
+            if recall >= LEAST_RECALL:
+                reached.append((millis, effort, recall))
+                break
+    if not reached:
+        raise Refused(f"{engine.name} reaches no recall of {LEAST_RECALL}")
+    return min(reached, key=lambda each: each[0])[1:]
+
+
+def _warm_millis(engine: Engine, queries: Any, effort: Effort) -> float:
+    """The median of five rounds of new queries, after as many for the compilers and caches."""
+    rounds = []
+    for first in range(10):
+        before = _search_seconds(engine)
+        for query in queries[first::10]:
+            engine.search(query, effort)
+        rounds.append(1000 * (_search_seconds(engine) - before) / len(queries[first::10]))
+    return statistics.median(rounds[5:])
+
+
+def _cold(engine: Engine, blends: Blends, effort: Effort) -> tuple[float, float]:
+    """The median milliseconds and MB of searches that each begin with an empty page cache."""
+    millis, read = [], []
+    for query in blends.cold_queries[:COLD_SEARCHES]:
+        evict(engine)
+        began, before = time.perf_counter(), io_bytes(engine, "read_bytes")
+        engine.search(query, effort)
+        millis.append(1000 * (time.perf_counter() - began))
+        read.append((io_bytes(engine, "read_bytes") - before) / MB)
+    return statistics.median(millis), statistics.median(read)
+
+
+def compare(engine: Engine, blends: Blends) -> tuple[dict[str, str], Effort]:
+    """The column of an engine, and the effort that it was searched with."""
+    say(f"{engine.name}: loading {blends.rows:,} rows")
+    cpu, written = engine.cpu_seconds(), io_bytes(engine, "write_bytes")
+    engine.load(blends)
+    cpu, written = engine.cpu_seconds() - cpu, io_bytes(engine, "write_bytes") - written
+    say(f"{engine.name}: {cpu:.0f} s of CPU")
+    pid, read = engine.pid(), io_bytes(engine, "read_bytes")
+    engine.stop()
+    evict(engine)
+    began = time.perf_counter()
+    engine.start()
+    engine.search(blends.cold_queries[-1], engine.ladders[0][0])
+    start = time.perf_counter() - began
+    read = io_bytes(engine, "read_bytes") - (read if pid == engine.pid() else 0)
+    preload(engine)
+    effort, recall = _cheapest(engine, blends)
+    warm = _warm_millis(engine, blends.spare_queries, effort)
+    cold_millis, cold_read = _cold(engine, blends, effort)
+    loaded = blends.rows * next(blends.record_batches()).nbytes / data.BATCH
+    column = {
+        "CPU to load and index": f"{cpu:.0f} s",
+        "bytes written for a byte loaded": f"{written / loaded:.2f}",
+        "start to first answer": f"{start:.2f} s, {read / MB:,.0f} MB read",
+        "effort": ", ".join(f"{name} {value}" for name, value in effort.items()),
+        "recall@10": f"{recall:.3f}",
+        "CPU of a warm search": f"{warm:.2f} ms",
+        "a search with an empty page cache": f"{cold_millis:.1f} ms, {cold_read:.2f} MB read",
+    }
+    say(f"{engine.name}: {column}")
+    return column, effort
+
+
+def filters(node: Vicinal, blends: Blends, effort: Effort) -> list[list[str]]:
+    """Recall and CPU without a filter and under each."""
+    preload(node)
+    rows = []
+    for name in ["all", *(f"{column} < {below}" for column, below in data.FILTERS)]:
+        filtered = effort if name == "all" else {**effort, "filter": name}
+        recall, _ = _run(node, blends.queries, filtered, blends.truth[name])
+        millis = _warm_millis(node, blends.spare_queries[:1000], filtered)
+        rows.append(["none" if name == "all" else f"`{name}`", f"{recall:.3f}", f"{millis:.2f}"])
+        say(" ".join(rows[-1]))
+    return rows
+
+
+def targets(node: Vicinal, blends: Blends) -> list[list[str]]:
+    """What each target gives queries of another kind, at first and after 500 of them."""
+    rows = []
+    lead, measured = blends.foreign[: data.FOREIGN_LEAD], blends.foreign[data.FOREIGN_LEAD :]
+    few = 100  # Fewer than a node checks at a time.
+    firsts = [
+        _first_recall(node, measured[: few // len(TARGETS)], target, blends) for target in TARGETS
+    ]
+    for target, first in zip(TARGETS, firsts, strict=True):
+        effort = {"recallTarget": target}
+        for query in lead:
+            node.search(query, effort)
+        node.await_idle()
+        recall, millis = _run(node, measured, effort, blends.truth["foreign"])
+        rows.append([str(target), f"{first:.3f}", f"{recall:.3f}", f"{millis:.2f}"])
+        say(" ".join(rows[-1]))
+    return rows
+
+
+def _first_recall(node: Vicinal, queries: Any, target: float, blends: Blends) -> float:
+    truth = blends.truth["foreign"][: len(queries)]
+    return _run(node, queries, {"recallTarget": target}, truth)[0]
