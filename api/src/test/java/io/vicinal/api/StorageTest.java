@@ -36,8 +36,9 @@ class StorageTest {
             auto.with(Storage.MAPPED),
             auto.withRecallTarget(0.9),
             auto.with(ElementType.FLOAT64),
+            auto.with(IndexType.IVF),
             auto.asNullable());
-    assertThat(VectorField.class.getRecordComponents()).as("that equals compares").hasSize(9);
+    assertThat(VectorField.class.getRecordComponents()).as("that equals compares").hasSize(10);
   }
 
   private static CollectionSchema schema(VectorField field) {

@@ -57,7 +57,7 @@ final class SegmentVerification {
     for (VectorField field : files.fieldsOnDisk()) {
       require(
           field.index() == IndexType.IVF,
-          "'%s' has an inverted file, and its field has not index ivf; build it for the present schema"
+          "'%s' has an inverted file; expected a graph, since the field's index is not ivf"
               .formatted(field.name()));
     }
     for (String file : files.directory().list()) {

@@ -119,7 +119,7 @@ public record SchemaPlan(
     if (!edited.vectorFields().equals(result.vectorFields())) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          "Cannot change columns and a field's index or search defaults at once; use two statements");
+          "Cannot change columns and an index or search defaults at once; use two statements");
     }
     differences(
         edited.layout().properties(),
