@@ -277,27 +277,27 @@ final class SchemaChangesTest {
   @Test
   void bulkLoadsAnInvertedFileAndAltersTheKindOfIndex() {
     spark.sql(
-        "CREATE TABLE vec.listed (id BIGINT NOT NULL, v ARRAY<FLOAT>) USING vicinal TBLPROPERTIES"
+        "CREATE TABLE vec.rabitq (id BIGINT NOT NULL, v ARRAY<FLOAT>) USING vicinal TBLPROPERTIES"
             + " ('vector.v.dimension' = '2', 'vector.v.metric' = 'l2', 'vector.v.index' = 'IVF')");
     spark
         .sql("SELECT id, array(float(id % 100), float(id DIV 100)) AS v FROM range(21000)")
         .coalesce(1)
         .write()
-        .insertInto("vec.listed");
+        .insertInto("vec.rabitq");
     Supplier<IndexType> index =
-        () -> spark.database().collection("listed").schema().vectorField("v").index();
+        () -> spark.database().collection("rabitq").schema().vectorField("v").index();
 
     SearchResult found =
         spark
             .database()
-            .collection("listed")
+            .collection("rabitq")
             .search(SearchRequest.nearest("v", DenseVector.of(7, 2), 1));
     assertThat(found.neighbors().get(0).record().id()).isEqualTo(RecordId.of(207));
     assertThat(found.statistics().plan()).contains("LIST_SCAN");
 
-    spark.sql("ALTER TABLE vec.listed SET TBLPROPERTIES ('vector.v.index' = 'hnsw')");
+    spark.sql("ALTER TABLE vec.rabitq SET TBLPROPERTIES ('vector.v.index' = 'hnsw')");
     assertThat(index.get()).isEqualTo(IndexType.HNSW);
-    spark.sql("ALTER TABLE vec.listed UNSET TBLPROPERTIES ('vector.v.index')");
+    spark.sql("ALTER TABLE vec.rabitq UNSET TBLPROPERTIES ('vector.v.index')");
     assertThat(index.get()).isEqualTo(IndexType.AUTO);
   }
 
