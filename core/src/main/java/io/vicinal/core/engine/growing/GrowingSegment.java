@@ -14,7 +14,6 @@ import io.vicinal.core.index.IndexOutput;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.index.VectorIndexFormat;
 import io.vicinal.core.segment.ChunkBuilder;
-import io.vicinal.core.segment.IndexFormats;
 import io.vicinal.core.segment.Keys;
 import io.vicinal.core.segment.ProjectedSegment;
 import io.vicinal.core.segment.RowChunk;
@@ -72,11 +71,6 @@ public final class GrowingSegment implements Segment {
     this.schema = version.schema();
     this.limits = limits;
     this.allocator = allocator;
-  }
-
-  /** One whose fields have the indexes that they name. */
-  public static GrowingSegment create(long id, SchemaVersion version, BufferAllocator allocator) {
-    return create(id, version, ChunkLimits.of(version.schema()), IndexFormats::of, allocator);
   }
 
   /** One that merges its chunks up to these limits, and indexes its fields in these formats. */

@@ -18,6 +18,7 @@ import io.vicinal.api.filter.FilterBinding;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.core.engine.ChunkLimits;
 import io.vicinal.core.engine.search.AcceptedRows;
 import io.vicinal.core.engine.search.FilterCache;
 import io.vicinal.core.engine.view.SegmentView;
@@ -25,6 +26,7 @@ import io.vicinal.core.filter.FilterPlanner;
 import io.vicinal.core.filter.RowFilter;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.segment.ChunkBuilder;
+import io.vicinal.core.segment.IndexFormats;
 import io.vicinal.core.segment.RowChunk;
 import io.vicinal.core.segment.RowSet;
 import io.vicinal.core.segment.SegmentSchema;
@@ -86,7 +88,9 @@ class GrowingSegmentTest {
   /** With rows whose indices are all different. */
   private static void withSegment(Consumer<GrowingSegment> test) {
     try (BufferAllocator allocator = new RootAllocator()) {
-      GrowingSegment segment = GrowingSegment.create(1, SchemaVersion.first(SCHEMA), allocator);
+      GrowingSegment segment =
+          GrowingSegment.create(
+              1, SchemaVersion.first(SCHEMA), ChunkLimits.of(SCHEMA), IndexFormats::of, allocator);
       segment.append(List.of(chunk(allocator)));
       test.accept(segment);
       segment.release();

@@ -87,7 +87,12 @@ class ChunkLimitsTest {
               List<VectorRecord> records = records(random);
               Rows rows = SegmentFixture.rows(SCHEMA, records, 7, allocator);
               GrowingSegment segment =
-                  GrowingSegment.create(1, SchemaVersion.first(SCHEMA), allocator);
+                  GrowingSegment.create(
+                      1,
+                      SchemaVersion.first(SCHEMA),
+                      ChunkLimits.of(SCHEMA),
+                      IndexFormats::of,
+                      allocator);
               RoaringBitmap deleted = RoaringBitmap.bitmapOf(3, 4, 50, 51, 52, 199);
               List<VectorRecord> live = new ArrayList<>(records);
               deleted.forEach((int row) -> live.remove(records.get(row)));
