@@ -5,6 +5,7 @@ import java.util.UUID;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds a CRC32C of each block of a file, so that a range can be verified without reading the rest.
@@ -29,12 +30,12 @@ public final class BlockChecksums {
 
   private final long length;
   private final IntUnaryOperator checksums;
-  private final boolean isStored;
+  private final @Nullable CachedInput stored;
 
-  private BlockChecksums(long length, IntUnaryOperator checksums, boolean isStored) {
+  private BlockChecksums(long length, IntUnaryOperator checksums, @Nullable CachedInput stored) {
     this.length = length;
     this.checksums = checksums;
-    this.isStored = isStored;
+    this.stored = stored;
   }
 
   /**
@@ -74,7 +75,7 @@ public final class BlockChecksums {
       }
       expected.requireEqual(new FileChecksum(length, (int) whole.getValue()), directory, name);
 
-      return new BlockChecksums(length, number -> checksums[number], false);
+      return new BlockChecksums(length, number -> checksums[number], null);
     }
   }
 
@@ -98,9 +99,12 @@ public final class BlockChecksums {
     }
     input.pass((long) count * Integer.BYTES);
     input.finish();
-    RandomInput table = stored.cached();
-    return new BlockChecksums(
-        length, block -> table.getInt(CHECKSUMS_OFFSET + (long) block * Integer.BYTES), true);
+    CachedInput table = stored.cached();
+    return new BlockChecksums(length, block -> table.getInt(position(block)), table);
+  }
+
+  private static long position(long block) {
+    return CHECKSUMS_OFFSET + block * Integer.BYTES;
   }
 
   /** Writes and syncs them; the file's name is the caller's to sync. */
@@ -127,7 +131,14 @@ public final class BlockChecksums {
 
   /** Whether they were stored, so that the file itself has not been read. */
   boolean isStored() {
-    return isStored;
+    return stored != null;
+  }
+
+  /** Announces a read of the checksums of the bytes {@code from} to {@code to − 1}. */
+  void prefetch(long from, long to) {
+    if (stored != null) {
+      stored.prefetch(position(from / BLOCK_BYTES), position(blocks(to)));
+    }
   }
 
   int of(int block) {
@@ -136,7 +147,7 @@ public final class BlockChecksums {
 
   /** The heap that they take for as long as they are used. */
   long memoryBytes() {
-    return isStored ? 0 : (long) blocks(length) * Integer.BYTES;
+    return isStored() ? 0 : (long) blocks(length) * Integer.BYTES;
   }
 
   static int crc32c(byte[] bytes, int from, int count) {

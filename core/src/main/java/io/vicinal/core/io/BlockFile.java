@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads ranges of a file that never changes, and verifies each block before its first use. It is
- * mapped where its directory allows that, and otherwise read by position, as encrypted files are.
+ * mapped where its directory allows that, and otherwise read by position, as encrypted and remote
+ * files are.
  *
  * <p>A mapping shows whatever is on the disk now, so there are three ways to read:
  *
@@ -45,6 +46,7 @@ public final class BlockFile implements ReadableFile {
       ThreadLocal.withInitial(() -> new byte[RUN_BLOCKS * BLOCK_BYTES]);
 
   private final String location;
+  private final boolean isRemote;
   private final BlockChecksums checksums;
   private final BlockCache cache;
   private final Function<DamagedFileException, VicinalException> report;
@@ -61,12 +63,14 @@ public final class BlockFile implements ReadableFile {
 
   private BlockFile(
       String location,
+      boolean isRemote,
       List<ReadableFile> handles,
       @Nullable MappedFile mapping,
       BlockChecksums checksums,
       BlockCache cache,
       Function<DamagedFileException, VicinalException> report) {
     this.location = location;
+    this.isRemote = isRemote;
     this.checksums = checksums;
     this.cache = cache;
     this.report = report;
@@ -127,7 +131,13 @@ public final class BlockFile implements ReadableFile {
       MappedFile mapping = directory.mapsFiles() ? new MappedFile(file, length) : null;
       kept = handleCount;
       return new BlockFile(
-          file.location(), all.subList(0, kept), mapping, checksums, cache, report);
+          file.location(),
+          directory.isRemote(),
+          all.subList(0, kept),
+          mapping,
+          checksums,
+          cache,
+          report);
     } finally {
       all.subList(kept, all.size()).forEach(ReadableFile::close);
     }
@@ -141,6 +151,11 @@ public final class BlockFile implements ReadableFile {
   @Override
   public long length() {
     return checksums.length();
+  }
+
+  /** See {@link StorageDirectory#isRemote}. */
+  public boolean isRemote() {
+    return isRemote;
   }
 
   /** Whether it is mapped. */
@@ -164,12 +179,25 @@ public final class BlockFile implements ReadableFile {
       throw new DamagedFileException(
           location, position, target.remaining() + " more bytes", (length() - position) + " bytes");
     }
+    prefetch(position, position + target.remaining());
     for (long next = position; target.hasRemaining(); ) {
       int skipped = (int) (next % BLOCK_BYTES);
       int count = Math.min(target.remaining(), RUN_BLOCKS * BLOCK_BYTES - skipped);
       int blocks = BlockChecksums.blocks((long) skipped + count);
       target.put(load((int) (next / BLOCK_BYTES), blocks), skipped, count);
       next += count;
+    }
+  }
+
+  /**
+   * Announces the checksums of the range too, which would otherwise be a round trip of their own.
+   */
+  @Override
+  public void prefetch(long from, long to) {
+    long end = Math.min(to, length());
+    if (isRemote && from < end) {
+      checksums.prefetch(from, end);
+      handles.get(0).prefetch(from, end);
     }
   }
 
@@ -270,6 +298,7 @@ public final class BlockFile implements ReadableFile {
   }
 
   private VicinalException damaged(long start, int checksum, String found) {
+    handles.forEach(ReadableFile::dropCopies);
     String expected = "a block with CRC32C " + HexFormat.of().toHexDigits(checksum);
     return report.apply(new DamagedFileException(location, start, expected, found));
   }

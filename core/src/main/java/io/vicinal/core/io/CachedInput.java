@@ -10,14 +10,16 @@ public final class CachedInput implements RandomInput {
 
   private static final int BLOCK_BYTES = 1 << SHIFT;
 
+  private final BlockFile file;
   private final BlockCache.Blocks blocks;
 
   CachedInput(BlockFile file, BlockCache cache) {
     int count = number(file.length() + BLOCK_BYTES - 1);
-    this.blocks = cache.blocks(count, number -> load(file, (long) number << SHIFT));
+    this.file = file;
+    this.blocks = cache.blocks(count, number -> read(file, (long) number << SHIFT));
   }
 
-  private static ByteBuffer load(BlockFile file, long start) {
+  private static ByteBuffer read(BlockFile file, long start) {
     ByteBuffer block = ByteBuffer.allocate((int) Math.min(BLOCK_BYTES, file.length() - start));
     file.read(start, block);
     return block.flip();
@@ -68,9 +70,18 @@ public final class CachedInput implements RandomInput {
   }
 
   /** Has the bytes {@code from} to {@code to − 1} in the cache, for a read that follows soon. */
-  public void prefetch(long from, long to) {
+  public void load(long from, long to) {
     for (int block = number(from); block <= number(to - 1); block++) {
       BlockCache.Block unused = blocks.get(block);
+    }
+  }
+
+  /** As {@link ReadableFile#prefetch}, for the blocks of a range that are not in the cache. */
+  public void prefetch(long from, long to) {
+    for (int block = number(from); file.isRemote() && block <= number(to - 1); block++) {
+      if (!blocks.isCached(block)) {
+        file.prefetch((long) block << SHIFT, (block + 1L) << SHIFT);
+      }
     }
   }
 

@@ -63,7 +63,7 @@ public final class FileSystemDirectory implements StorageDirectory {
               ? absolute + " is a file; expected a directory"
               : "no directory " + absolute + "; expected one that exists");
     }
-    return new ReadOnlyDirectory(
+    return new ReadOnlyView(
         new FileSystemDirectory(absolute),
         () -> call("lock", absolute, () -> FileSystemLock.share(absolute)));
   }

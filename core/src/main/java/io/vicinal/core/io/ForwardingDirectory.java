@@ -59,6 +59,11 @@ public abstract class ForwardingDirectory implements StorageDirectory {
   }
 
   @Override
+  public boolean isRemote() {
+    return directory.isRemote();
+  }
+
+  @Override
   public AppendableFile create(String file) {
     return directory.create(file);
   }

@@ -28,6 +28,15 @@ public interface ReadableFile extends AutoCloseable {
     read(position, target);
   }
 
+  /**
+   * Announces that the bytes {@code from} to {@code to − 1} will be read soon. A remote file
+   * fetches all announced ranges together when the next read has to wait. Other files ignore this.
+   */
+  default void prefetch(long from, long to) {}
+
+  /** Has a remote file fetch its bytes again, since some have proved to be wrong. */
+  default void dropCopies() {}
+
   /** Appends the first {@code length} bytes to another file. */
   default void copyTo(AppendableFile target, long length) {
     ByteBuffer buffer = ByteBuffer.allocate(1 << 16);

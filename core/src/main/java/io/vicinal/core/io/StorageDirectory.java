@@ -53,6 +53,14 @@ public interface StorageDirectory {
     return true;
   }
 
+  /**
+   * Whether its files are on another machine, so that readers should {@linkplain
+   * ReadableFile#prefetch announce} their ranges, and copy no more than they need.
+   */
+  default boolean isRemote() {
+    return false;
+  }
+
   /** Creates a file; one of that name must not be here. The name is durable after {@link #sync}. */
   AppendableFile create(String file);
 

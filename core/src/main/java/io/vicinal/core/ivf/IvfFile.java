@@ -109,7 +109,7 @@ final class IvfFile {
 
   /** Has the codes of a list in the cache. */
   void prefetch(int list) {
-    input.prefetch(position(table.firstSlot(list)), position(table.firstSlot(list + 1)));
+    input.load(position(table.firstSlot(list)), position(table.firstSlot(list + 1)));
   }
 
   /** The length of a code. */

@@ -106,6 +106,11 @@ public final class BlockCache {
       return block;
     }
 
+    /** Whether {@link #get} would load nothing. */
+    public boolean isCached(int number) {
+      return cached[number] != null;
+    }
+
     /** The bytes that are cached. */
     public long cachedBytes() {
       return held;

@@ -153,6 +153,7 @@ public final class SealedSegment implements Segment {
       BlockCache cache,
       Consumer<FieldIndex> placement) {
     SegmentInputs inputs = SegmentInputs.byRange(files, cache);
+    inputs.prefetch(files.names());
     Rows rows = files.rows(inputs, allocator);
     try {
       SealedSegment segment = new SealedSegment(files, checksum, inputs, rows);

@@ -18,6 +18,7 @@ import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.io.StoredJson;
+import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.sparse.SealedPostings;
 import io.vicinal.core.sparse.SparseRows;
 import java.util.ArrayList;
@@ -147,12 +148,17 @@ public final class SegmentFiles {
   }
 
   /**
-   * Verifies and maps the rows; the caller is their first user.
+   * Verifies and maps the rows; the caller is their first user. Remote rows are fetched and
+   * verified as they are read.
    *
    * @throws DamagedFileException when they are not those that were written
    */
   public Rows rows(BufferAllocator allocator) {
-    return rows(SegmentInputs.whole(this), allocator);
+    return rows(
+        directory.isRemote()
+            ? SegmentInputs.byRange(this, MemoryBudget.shared().blockCache())
+            : SegmentInputs.whole(this),
+        allocator);
   }
 
   /** Opens rows that take over the files, which are closed if this fails. */

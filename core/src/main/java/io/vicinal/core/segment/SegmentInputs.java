@@ -5,10 +5,12 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.core.io.BlockChecksums;
 import io.vicinal.core.io.BlockFile;
 import io.vicinal.core.io.DamagedFileException;
+import io.vicinal.core.io.ReadableFile;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.memory.BlockCache;
 import io.vicinal.core.memory.DecryptedRows;
 import io.vicinal.core.memory.MemoryBudget;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,6 +24,9 @@ import org.apache.arrow.memory.BufferAllocator;
  * index are read by position, since they are not expected to be in memory. Thread safe.
  */
 final class SegmentInputs implements AutoCloseable {
+  /** Of each end of a file: its header and its footer, or all of a small file. */
+  private static final long END_BYTES = 64 << 10;
+
   private final StorageDirectory directory;
   private final SegmentDescriptor descriptor;
   private final boolean hasDiskIndex;
@@ -41,10 +46,14 @@ final class SegmentInputs implements AutoCloseable {
     this.room = room;
   }
 
-  /** Opens files by their stored checksums, where they have some. */
+  /**
+   * Opens files by their stored checksums, where they have some. Remote rows are never copied
+   * whole.
+   */
   static SegmentInputs byRange(SegmentFiles segment, BlockCache cache) {
-    return new SegmentInputs(
-        segment, segment.descriptor().files().keySet(), cache, cache.decryptedRows());
+    DecryptedRows room =
+        segment.directory().isRemote() ? new DecryptedRows(0) : cache.decryptedRows();
+    return new SegmentInputs(segment, segment.descriptor().files().keySet(), cache, room);
   }
 
   /** Reads every file whole when it is opened, for a reader that goes through the rows once. */
@@ -80,6 +89,19 @@ final class SegmentInputs implements AutoCloseable {
       files.put(name, file);
     }
     return file;
+  }
+
+  /** Announces what opening some files reads, so that remote ones are fetched side by side. */
+  void prefetch(Collection<String> names) {
+    if (!directory.isRemote()) {
+      return;
+    }
+    for (String name : names) {
+      try (ReadableFile file = directory.open(name)) {
+        file.prefetch(0, END_BYTES);
+        file.prefetch(Math.max(0, file.length() - END_BYTES), file.length());
+      }
+    }
   }
 
   /** Opens the rows, which take over these files. They are closed if this fails. */

@@ -1,0 +1,231 @@
+package io.vicinal.core.remote;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fetches the pages that the {@link PageStore} lacks. Announced pages wait until a reader misses
+ * one. Then all of them are sent for at once, and those that lie close together share a request.
+ * Readers of a page that is on its way wait for that request. Thread safe.
+ */
+final class Fetcher implements AutoCloseable {
+  /** The heap that answers take at most, until they are on the disk. */
+  static final int MOST_BYTES_IN_FLIGHT = 16 << 20;
+
+  private static final Logger logger = LoggerFactory.getLogger(Fetcher.class);
+
+  private static final int REQUEST_PAGES = (512 << 10) / Pages.BYTES;
+
+  /** So many unwanted pages between two wanted ones cost less than another request. */
+  private static final int GAP_PAGES = 8;
+
+  /** Of announced pages, and of those on their way. Further announcements are ignored. */
+  private static final int MOST_PAGES = 1 << 14;
+
+  private static final int IDLE_SECONDS = 30;
+
+  private static final ThreadLocal<byte[]> PAGE =
+      ThreadLocal.withInitial(() -> new byte[Pages.BYTES]);
+
+  private final PageStore cache;
+  private final ThreadPoolExecutor pool;
+  private final Semaphore memory = new Semaphore(MOST_BYTES_IN_FLIGHT, true);
+  private final int mostPages;
+  private final LongAdder hits = new LongAdder();
+  private final LongAdder requests = new LongAdder();
+  private final LongAdder fetchedBytes = new LongAdder();
+
+  // By the keys of their pages, and guarded by this object's monitor.
+  private final SortedMap<Long, Pages> announced = new TreeMap<>();
+  private final Map<Long, Request> inFlight = new HashMap<>();
+
+  /** A read of the pages {@code from} to {@code to − 1}. */
+  private record Request(Pages file, int from, int to, CompletableFuture<byte[]> answer) {}
+
+  Fetcher(PageStore cache) {
+    this.cache = cache;
+    // More would evict each other before they are read.
+    this.mostPages = (int) Math.min(MOST_PAGES, cache.capacity() / 2);
+    this.pool =
+        new ThreadPoolExecutor(
+            RangeCache.MOST_REQUESTS,
+            RangeCache.MOST_REQUESTS,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            Fetcher::thread);
+    pool.allowCoreThreadTimeOut(true);
+  }
+
+  private static Thread thread(Runnable work) {
+    Thread thread = new Thread(work, "vicinal-fetch");
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  /** Has the next miss fetch the pages {@code from} to {@code to − 1} too. */
+  void announce(Pages file, int from, int to) {
+    for (int page = from; page < to; page++) {
+      if (!cache.contains(file.key(page)) && !add(file, page)) {
+        return;
+      }
+    }
+  }
+
+  /** Says whether there was room. */
+  private synchronized boolean add(Pages file, int page) {
+    if (announced.size() + inFlight.size() >= mostPages) {
+      return false;
+    }
+    if (!inFlight.containsKey(file.key(page))) {
+      announced.put(file.key(page), file);
+    }
+    return true;
+  }
+
+  /**
+   * The bytes of a page, which are valid until this thread reads another.
+   *
+   * @param end the page after the last that the caller is going to read
+   */
+  ByteBuffer read(Pages file, int page, int end, ReadAhead readAhead) {
+    int length = file.bytes(page, page + 1);
+    byte[] copy = PAGE.get();
+    while (!cache.read(file.key(page), copy, length)) {
+      Optional<Request> request = request(file, page, end, readAhead);
+      if (request.isPresent()) {
+        int offset = file.bytes(request.get().from(), page);
+        return ByteBuffer.wrap(await(request.get())).slice(offset, length);
+      }
+    }
+    hits.increment();
+    return ByteBuffer.wrap(copy, 0, length);
+  }
+
+  /** Sends for a page and all announced ones; empty if the page has been cached meanwhile. */
+  private synchronized Optional<Request> request(
+      Pages file, int page, int end, ReadAhead readAhead) {
+    long key = file.key(page);
+    if (!inFlight.containsKey(key)) {
+      if (cache.contains(key)) {
+        return Optional.empty();
+      }
+      announced.put(key, file);
+      announce(file, page, Math.min(readAhead.end(page, end), Pages.covering(file.length())));
+    }
+    sendAnnounced();
+    return Optional.of(Objects.requireNonNull(inFlight.get(key)));
+  }
+
+  private void sendAnnounced() {
+    while (!announced.isEmpty()) {
+      long first = announced.firstKey();
+      Pages file = Objects.requireNonNull(announced.get(first));
+      long last = first;
+      for (long key : announced.subMap(first, first + REQUEST_PAGES).keySet()) {
+        if (key - last > GAP_PAGES + 1) {
+          break;
+        }
+        last = key;
+      }
+      announced.headMap(last + 1).clear();
+      send(new Request(file, Pages.of(first), Pages.of(last) + 1, new CompletableFuture<>()));
+    }
+  }
+
+  private void send(Request request) {
+    if (pool.isShutdown()) {
+      throw closed(request);
+    }
+    for (int page = request.from(); page < request.to(); page++) {
+      inFlight.putIfAbsent(request.file().key(page), request);
+    }
+    pool.execute(() -> fetch(request));
+  }
+
+  private void fetch(Request request) {
+    Pages file = request.file();
+    int length = file.bytes(request.from(), request.to());
+    memory.acquireUninterruptibly(length);
+    try {
+      byte[] bytes = new byte[length];
+      requests.increment();
+      file.store().read(file.path(), Pages.start(request.from()), bytes);
+      fetchedBytes.add(length);
+      request.answer().complete(bytes);
+      for (int page = request.from(); page < request.to(); page++) {
+        int offset = file.bytes(request.from(), page);
+        cache.write(file.key(page), bytes, offset, file.bytes(page, page + 1));
+      }
+      end(request);
+    } catch (RuntimeException | Error e) {
+      logger.debug("a read of {} failed", file.store().location(file.path()), e);
+      // First, so that a reader who tries again sends a new request.
+      end(request);
+      request.answer().completeExceptionally(e);
+    } finally {
+      memory.release(length);
+    }
+  }
+
+  private synchronized void end(Request request) {
+    for (int page = request.from(); page < request.to(); page++) {
+      inFlight.remove(request.file().key(page), request);
+    }
+  }
+
+  private static byte[] await(Request request) {
+    try {
+      return request.answer().get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new VicinalException(
+          ErrorCode.UNAVAILABLE, "interrupted while reading " + location(request), e);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof VicinalException known
+          ? known
+          : new VicinalException(
+              ErrorCode.STORAGE_FAILURE,
+              "cannot read " + location(request) + ": " + e.getCause(),
+              e.getCause());
+    }
+  }
+
+  private static String location(Request request) {
+    return request.file().store().location(request.file().path());
+  }
+
+  private static VicinalException closed(Request request) {
+    return new VicinalException(
+        ErrorCode.UNAVAILABLE, "cannot read " + location(request) + ": its cache was closed");
+  }
+
+  RangeCache.Statistics statistics() {
+    return new RangeCache.Statistics(
+        hits.sum() * Pages.BYTES, requests.sum(), fetchedBytes.sum(), cache.faults());
+  }
+
+  /** Fails the readers that wait. */
+  @Override
+  public synchronized void close() {
+    List<Runnable> unused = pool.shutdownNow();
+    inFlight.values().forEach(request -> request.answer().completeExceptionally(closed(request)));
+  }
+}

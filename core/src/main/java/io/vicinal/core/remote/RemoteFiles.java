@@ -1,0 +1,37 @@
+package io.vicinal.core.remote;
+
+import io.vicinal.api.VicinalException;
+import io.vicinal.core.io.DamagedFileException;
+import java.nio.file.Path;
+import java.util.Map;
+
+/**
+ * Reads files that never change from a store where each request takes long, as in S3. A path has
+ * slashes, and starts below the root of these files.
+ *
+ * <p>Every failure is a {@link VicinalException}, after any retries. Many threads call at once.
+ */
+public interface RemoteFiles {
+  /** Where a path is, for messages. The empty path is the root. */
+  String location(String path);
+
+  /** The lengths of the files directly in a folder, by name; empty if there is no such folder. */
+  Map<String, Long> list(String folder);
+
+  /**
+   * Fills a whole array with the bytes of a file from a position on.
+   *
+   * @throws DamagedFileException if the file is {@linkplain #missing missing}, or ends before that
+   */
+  void read(String path, long position, byte[] into);
+
+  /** The error for a file that is not there. */
+  default DamagedFileException missing(String path) {
+    return new DamagedFileException(location(path), 0, "a file", "none of that name");
+  }
+
+  /** The files below a folder of a mounted file system. */
+  static RemoteFiles of(Path folder) {
+    return new MountedFiles(folder.toAbsolutePath().normalize());
+  }
+}
