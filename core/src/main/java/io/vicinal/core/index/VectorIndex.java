@@ -8,6 +8,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.exact.ExactSearch;
 import io.vicinal.core.vector.IndexResult;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,19 @@ public interface VectorIndex {
       @Nullable IntPredicate accept,
       int estimatedAccepted,
       float farthest);
+
+  /**
+   * Begins the same search in stages, and announces its first reads. Empty if the index is not
+   * remote, or cannot tell what it is going to read.
+   */
+  default Optional<StagedSearch> begin(
+      float[] query,
+      int k,
+      IndexEffort effort,
+      @Nullable IntPredicate accept,
+      int estimatedAccepted) {
+    return Optional.empty();
+  }
 
   /** Exact searches of the same vectors. */
   ExactSearch exact();

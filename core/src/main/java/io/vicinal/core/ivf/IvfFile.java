@@ -33,16 +33,18 @@ final class IvfFile {
 
   private final CodeSpace space;
   private final ListTable table;
+  private final boolean isRemote;
   private final CachedInput input;
   private final int codeLongs;
   private final long codesStart;
   private final long slotsStart;
 
   private IvfFile(
-      CodeSpace space, ListTable table, CachedInput input, long codesStart, long slotsStart) {
+      CodeSpace space, ListTable table, BlockFile file, long codesStart, long slotsStart) {
     this.space = space;
     this.table = table;
-    this.input = input;
+    this.isRemote = file.isRemote();
+    this.input = file.cached();
     this.codeLongs = RowCode.longs(space.bits());
     this.codesStart = codesStart;
     this.slotsStart = slotsStart;
@@ -86,7 +88,7 @@ final class IvfFile {
     long codes = head.pass((long) column.size() * RowCode.longs(space.bits()) * Long.BYTES);
     long slots = head.pass((long) column.size() * Integer.BYTES);
     head.finish();
-    return new IvfFile(space, table, file.cached(), codes, slots);
+    return new IvfFile(space, table, file, codes, slots);
   }
 
   private static int read(ChecksummedInput head, String what, int least, int most) {
@@ -107,8 +109,23 @@ final class IvfFile {
     return table;
   }
 
-  /** Has the codes of a list in the cache. */
+  boolean isRemote() {
+    return isRemote;
+  }
+
+  /** Announces a read of the codes of a list. */
   void prefetch(int list) {
+    input.prefetch(position(table.firstSlot(list)), position(table.firstSlot(list + 1)));
+  }
+
+  /** Announces a read of the slot of an ordinal. */
+  void prefetchSlot(int ordinal) {
+    long position = slotsStart + (long) ordinal * Integer.BYTES;
+    input.prefetch(position, position + Integer.BYTES);
+  }
+
+  /** Has the codes of a list in the cache. */
+  void load(int list) {
     input.load(position(table.firstSlot(list)), position(table.firstSlot(list + 1)));
   }
 

@@ -10,11 +10,11 @@ import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.index.RecallCurves;
 import io.vicinal.core.index.SearchForecast;
+import io.vicinal.core.index.StagedSearch;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.quantization.CodeShape;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.IndexVectors;
-import io.vicinal.core.vector.MarkedRows;
 import io.vicinal.core.vector.SearchPlan;
 import io.vicinal.core.vector.VectorSource;
 import java.util.Map;
@@ -33,9 +33,6 @@ import org.jspecify.annotations.Nullable;
 final class IvfIndex implements VectorIndex {
   /** An index with fewer vectors compares them all, and is not calibrated. */
   static final int LEAST_ROWS = 2000;
-
-  /** The vectors of so few accepted rows are read sooner than their lists. */
-  private static final int FEW_ACCEPTED = 128;
 
   /** The share of what a search may miss that a trial may miss, since rescoring loses some too. */
   private static final double MISSED = 0.7;
@@ -88,17 +85,30 @@ final class IvfIndex implements VectorIndex {
     if (width.isEmpty()) {
       return exact.nearest(query, k, ties, accept);
     }
-    vectors.checkSearch(query, k);
-    float limit = vectors.metric().greatestRank(farthest);
-    IvfSearch search = new IvfSearch(file, vectors, source, query, k, limit);
-    // A narrowed set may have many more rows than a sample of it says.
-    if (accept instanceof MarkedRows marked
-        && estimatedAccepted <= FEW_ACCEPTED
-        && marked.count() <= FEW_ACCEPTED) {
-      return search.among(marked, ties);
+    IvfSearch search = newSearch(query, k, farthest);
+    search.begin(width.getAsInt(), accept, estimatedAccepted);
+    return search.run(ties);
+  }
+
+  @Override
+  public Optional<StagedSearch> begin(
+      float[] query,
+      int k,
+      IndexEffort effort,
+      @Nullable IntPredicate accept,
+      int estimatedAccepted) {
+    OptionalInt width = width(effort, k);
+    if (width.isEmpty() || !file.isRemote()) {
+      return Optional.empty();
     }
-    return search.byLists(
-        width.getAsInt(), ties, accept, accept == null ? size() : estimatedAccepted);
+    IvfSearch search = newSearch(query, k, Float.POSITIVE_INFINITY);
+    search.begin(width.getAsInt(), accept, estimatedAccepted);
+    return Optional.of(search);
+  }
+
+  private IvfSearch newSearch(float[] query, int k, float farthest) {
+    vectors.checkSearch(query, k);
+    return new IvfSearch(file, vectors, source, query, k, vectors.metric().greatestRank(farthest));
   }
 
   @Override
@@ -143,7 +153,7 @@ final class IvfIndex implements VectorIndex {
     int rows = accepted.orElse(size());
     double codes = Math.min(rows, IvfSearch.scannedRows(width.getAsInt(), size(), rows));
     Map<SearchPlan, Double> costs =
-        rows <= FEW_ACCEPTED
+        rows <= IvfSearch.FEW_ACCEPTED
             ? Map.of(SearchPlan.EXACT_SCAN, (double) rows)
             : Map.of(SearchPlan.LIST_SCAN, file.table().lists() + codes / CODES_PER_DISTANCE);
     CodeShape shape = CodeShape.ofSigns(file.space().bits());

@@ -76,9 +76,10 @@ abstract class ListFilter {
     Marked(IvfFile file, int size, MarkedRows rows) {
       super(file);
       slots = new BitSet(size);
-      for (int row = rows.next(0); row != Integer.MAX_VALUE; row = rows.next(row + 1)) {
-        slots.set(file.slot(row));
+      if (file.isRemote()) {
+        rows.stream().forEach(file::prefetchSlot);
       }
+      rows.stream().forEach(row -> slots.set(file.slot(row)));
     }
 
     @Override

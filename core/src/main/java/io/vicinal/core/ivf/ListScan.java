@@ -15,6 +15,9 @@ final class ListScan {
   /** Only neighbors near the last are at risk, so far fewer are lost than a normal tail holds. */
   private static final double DEVIATIONS = 2.0;
 
+  /** So far above its estimate lies the rank that a near row probably does not exceed. */
+  private static final double LIKELY_DEVIATIONS = 0.75;
+
   /** The error of the query's planes may be this share of that of a row's code. */
   private static final double QUERY_ERROR = 0.5;
 
@@ -25,6 +28,7 @@ final class ListScan {
   private final ListFilter filter;
   private final TopCandidates top = new TopCandidates();
 
+  private final TopCandidates likely = new TopCandidates();
   private final long[] codes;
   private final int[] distances = new int[ListFilter.RUN];
 
@@ -45,6 +49,9 @@ final class ListScan {
   private float greatest;
   private float slope;
 
+  /** A row's likely rank is its bound plus this times its factor. */
+  private float spread;
+
   /**
    * A scan that has seen no row.
    *
@@ -52,7 +59,7 @@ final class ListScan {
    * @param candidates how many rows it keeps at most
    * @param limit a rank beyond which no row is wanted
    */
-  ListScan(IvfFile file, float[] prepared, ListFilter filter, int candidates, float limit) {
+  ListScan(IvfFile file, float[] prepared, ListFilter filter, int k, int candidates, float limit) {
     CodeSpace space = file.space();
     float[] query = space.ofQuery(prepared);
     float[] centre = space.centre();
@@ -66,6 +73,7 @@ final class ListScan {
     this.origin = -Kernels.best().dot(prepared, 0, centre, 0, centre.length);
     this.limit = limit;
     top.reset(candidates);
+    likely.reset(k);
   }
 
   /** See {@link ListTable#ranks}. */
@@ -81,6 +89,12 @@ final class ListScan {
   /** How many codes it has compared. */
   long scanned() {
     return scanned;
+  }
+
+  /** The ranks that the nearest k rows probably do not exceed, ascending; ends the scan. */
+  float[] likelyRanks() {
+    int count = likely.finish();
+    return Candidates.ranks(likely.sorted(), count);
   }
 
   /** The {@link Candidates} by ascending bound; ends the scan. */
@@ -110,6 +124,7 @@ final class ListScan {
     base = isDot ? origin + listRanks[list] : weight * listRanks[list];
     greatest = (float) (ofProduct * (planes.greatestProduct(planeCount) + margin));
     slope = (float) (ofProduct * planes.slope(planeCount));
+    spread = (float) (ofProduct * margin * (1 + LIKELY_DEVIATIONS / DEVIATIONS));
   }
 
   private void scanRun(int rows) {
@@ -122,14 +137,15 @@ final class ListScan {
       float bound =
           base + weight * RowCode.offset(codes, end) - RowCode.factor(codes, end) * product;
       if (!(bound > limit)) {
-        offer(RowCode.ordinal(codes, end), bound);
+        offer(RowCode.ordinal(codes, end), bound, RowCode.factor(codes, end));
       }
     }
   }
 
-  private void offer(int ordinal, float bound) {
+  private void offer(int ordinal, float bound, float factor) {
     if (filter.accepts(ordinal)) {
       kept++;
+      likely.offer(Candidates.of(bound + spread * factor, ordinal));
       // An estimate that overflowed says nothing against its row.
       top.offer(Candidates.of(Float.isNaN(bound) ? Float.NEGATIVE_INFINITY : bound, ordinal));
       limit = top.farthest() < limit ? top.farthest() : limit;

@@ -49,6 +49,7 @@ final class Fetcher implements AutoCloseable {
   private final Semaphore memory = new Semaphore(MOST_BYTES_IN_FLIGHT, true);
   private final int mostPages;
   private final LongAdder hits = new LongAdder();
+  private final LongAdder rounds = new LongAdder();
   private final LongAdder requests = new LongAdder();
   private final LongAdder fetchedBytes = new LongAdder();
 
@@ -135,6 +136,7 @@ final class Fetcher implements AutoCloseable {
   }
 
   private void sendAnnounced() {
+    rounds.add(announced.isEmpty() ? 0 : 1);
     while (!announced.isEmpty()) {
       long first = announced.firstKey();
       Pages file = Objects.requireNonNull(announced.get(first));
@@ -219,7 +221,7 @@ final class Fetcher implements AutoCloseable {
 
   RangeCache.Statistics statistics() {
     return new RangeCache.Statistics(
-        hits.sum() * Pages.BYTES, requests.sum(), fetchedBytes.sum(), cache.faults());
+        hits.sum() * Pages.BYTES, rounds.sum(), requests.sum(), fetchedBytes.sum(), cache.faults());
   }
 
   /** Fails the readers that wait. */

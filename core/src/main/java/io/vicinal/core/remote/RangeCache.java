@@ -33,11 +33,13 @@ public final class RangeCache implements AutoCloseable {
    * What a cache has done since it was opened.
    *
    * @param hitBytes read from the local disk
+   * @param rounds in which it has sent requests together
    * @param requests for ranges of files
    * @param fetchedBytes that these have returned
    * @param faults pages that the local disk could not take or give back
    */
-  public record Statistics(long hitBytes, long requests, long fetchedBytes, long faults) {}
+  public record Statistics(
+      long hitBytes, long rounds, long requests, long fetchedBytes, long faults) {}
 
   private RangeCache(Path directory, long bytes, Optional<SecretKey> key) {
     if (bytes < LEAST_BYTES) {

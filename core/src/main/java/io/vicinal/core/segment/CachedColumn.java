@@ -35,6 +35,17 @@ record CachedColumn(BlockFile file, long offsets, long values) {
     bytes.flip().order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().get(into, 0, dimension);
   }
 
+  /** Announces one {@linkplain RowChunk#prefetch step} of {@link #readLoneVector}. */
+  void prefetchVector(int row, int dimension, int step) {
+    if (offsets >= 0 && step == 0) {
+      long position = offsets + (long) row * Integer.BYTES;
+      file.cached().prefetch(position, position + Integer.BYTES);
+    } else if (step == 1) {
+      long position = vectorPosition(row, dimension);
+      file.prefetch(position, position + (long) dimension * Float.BYTES);
+    }
+  }
+
   private long vectorPosition(int row, int dimension) {
     return values + (offsets < 0 ? (long) row * dimension : offset(row)) * Float.BYTES;
   }

@@ -11,7 +11,7 @@ import org.apache.arrow.memory.util.MemoryUtil;
  * operating system backs only those with memory. For one thread at a time.
  */
 final class PartialCopy implements MappedRegion {
-  private static final int PAGE_BYTES = 4096;
+  static final int PAGE_BYTES = 4096;
 
   /** A longer run is part of a scan, and would only push other blocks out of the cache. */
   private static final int MOST_CACHED_BYTES = 512 << 10;

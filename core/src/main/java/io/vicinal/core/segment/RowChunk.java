@@ -14,6 +14,7 @@ import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.complex.ListVector;
 import org.apache.arrow.vector.complex.StructVector;
+import org.apache.arrow.vector.types.pojo.Field;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * that stays in memory, whether or not there is room for it.
  */
 public final class RowChunk implements AutoCloseable {
+  /** See {@link #prefetch}. Values behind more levels of offsets are fetched as they are read. */
+  public static final int PREFETCH_STEPS = 2;
+
   private final int rowCount;
   private final @Nullable StoredBatch stored;
   private final ReferenceCount users;
@@ -146,7 +150,7 @@ public final class RowChunk implements AutoCloseable {
     }
     CachedColumn ids = cachedIds;
     if (ids == null) {
-      ids = Objects.requireNonNull(stored).locateIds();
+      ids = Objects.requireNonNull(stored).layout().locateIds();
       cachedIds = ids;
     }
     return ids.id(row);
@@ -154,7 +158,26 @@ public final class RowChunk implements AutoCloseable {
 
   /** Finds a column of vectors in the file of a chunk that is in its stored schema. */
   CachedColumn locate(String name) {
-    return Objects.requireNonNull(stored).locate(name);
+    return Objects.requireNonNull(stored).layout().locate(name);
+  }
+
+  /** Whether each read of its file may take a round trip. */
+  boolean isRemote() {
+    return stored != null && stored.isRemote();
+  }
+
+  /**
+   * Announces a read of some columns of the rows {@code from} to {@code to − 1}, if they are
+   * remote. Step 0 announces values of fixed size and offsets, and step 1 what these offsets lead
+   * to. A caller with rows in many chunks takes each step for all of them, in one round trip.
+   */
+  public void prefetch(List<Field> columns, int from, int to, int step) {
+    if (stored != null && stored.isRemote() && view == null) {
+      if (step == 0 && root == null) {
+        stored.layout().prefetchLoad();
+      }
+      stored.layout().prefetch(columns, from, to, step);
+    }
   }
 
   /** Whether single rows are read from the file by position, and only then from its mapping. */

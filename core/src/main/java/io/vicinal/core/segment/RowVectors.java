@@ -3,10 +3,14 @@ package io.vicinal.core.segment;
 import io.vicinal.api.VectorField;
 import io.vicinal.core.index.DenseColumn;
 import io.vicinal.core.vector.VectorSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.IntToDoubleFunction;
+import java.util.function.IntUnaryOperator;
 import org.apache.arrow.memory.ArrowBuf;
 import org.apache.arrow.vector.FieldVector;
+import org.apache.arrow.vector.types.pojo.ArrowType;
+import org.apache.arrow.vector.types.pojo.Field;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +46,8 @@ public final class RowVectors implements VectorSource {
   }
 
   private static VectorOrdinals readOrdinals(Rows rows, VectorField field) {
+    List<Field> column = List.of(Field.nullable(field.name(), ArrowType.List.INSTANCE));
+    rows.chunks().forEach(chunk -> chunk.prefetch(column, 0, chunk.rowCount(), 0));
     try (OpenChunks chunks = new OpenChunks()) {
       return VectorOrdinals.EMPTY.append(
           rows.chunks().stream()
@@ -90,12 +96,27 @@ public final class RowVectors implements VectorSource {
     assert rows.isInUse() : "rows are read that nobody uses";
     int row = ordinals.row(ordinal);
     int chunk = rows.chunkOf(row);
+    located(chunk).readLoneVector(row - rows.start(chunk), field.dimension(), into);
+  }
+
+  @Override
+  public void prefetch(int count, IntUnaryOperator wanted) {
+    for (int step = 0; rows.isRemote() && step < RowChunk.PREFETCH_STEPS; step++) {
+      for (int i = 0; i < count; i++) {
+        int row = ordinals.row(wanted.applyAsInt(i));
+        int chunk = rows.chunkOf(row);
+        located(chunk).prefetchVector(row - rows.start(chunk), field.dimension(), step);
+      }
+    }
+  }
+
+  private CachedColumn located(int chunk) {
     CachedColumn column = located[chunk];
     if (column == null) {
       column = rows.chunks().get(chunk).locate(field.name());
       located[chunk] = column;
     }
-    column.readLoneVector(row - rows.start(chunk), field.dimension(), into);
+    return column;
   }
 
   /** The vectors of a chunk, by their rows in it. */

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.apache.arrow.memory.ArrowBuf;
 import org.apache.arrow.vector.BaseFixedWidthVector;
 import org.apache.arrow.vector.BaseVariableWidthVector;
@@ -33,9 +34,21 @@ public final class RowVerifier {
 
   /** Verifies the id and some columns of the selected rows. */
   public void verify(RowChunk chunk, List<Field> columns, BitSet rows) {
+    if (chunk.isRemote()) {
+      IntStream.range(0, RowChunk.PREFETCH_STEPS)
+          .forEach(step -> eachRun(rows, (from, to) -> chunk.prefetch(columns, from, to, step)));
+    }
+    eachRun(rows, (from, to) -> verify(chunk, columns, from, to));
+  }
+
+  private interface Run {
+    void accept(int from, int to);
+  }
+
+  private static void eachRun(BitSet rows, Run run) {
     for (int from = rows.nextSetBit(0); from >= 0; ) {
       int to = rows.nextClearBit(from);
-      verify(chunk, columns, from, to);
+      run.accept(from, to);
       from = rows.nextSetBit(to);
     }
   }

@@ -17,6 +17,7 @@ public final class Rows {
   private final List<RowChunk> chunks;
   private final int[] starts;
   private final int count;
+  private final boolean isRemote;
   private final ReferenceCount users;
   private final Queue<Runnable> dependents = new ConcurrentLinkedQueue<>();
   private final Runnable afterFreed;
@@ -37,6 +38,7 @@ public final class Rows {
       rows = Math.addExact(rows, chunks.get(i).rowCount());
     }
     this.count = rows;
+    this.isRemote = !chunks.isEmpty() && chunks.get(0).isRemote();
     this.users = new ReferenceCount(this::free);
     this.source = this;
   }
@@ -46,6 +48,7 @@ public final class Rows {
     this.chunks = source.chunks.stream().map(chunk -> chunk.as(mapping)).toList();
     this.starts = source.starts;
     this.count = source.count;
+    this.isRemote = source.isRemote;
     this.users = source.users;
     this.source = source;
   }
@@ -90,6 +93,11 @@ public final class Rows {
   /** The number of rows. */
   public int count() {
     return count;
+  }
+
+  /** Whether each read of their file may take a round trip. */
+  public boolean isRemote() {
+    return isRemote;
   }
 
   /** The chunks in order. */

@@ -105,12 +105,18 @@ final class RowsFile {
         0,
         batchRows.size() + " batches",
         "" + blocks.size());
+    blocks.forEach(
+        block -> file.prefetch(block.getOffset(), block.getOffset() + block.getMetadataLength()));
     List<RowChunk> chunks = new ArrayList<>();
     try (ReadableFile mappable = file.isMapped() ? directory.open(FILE) : null) {
       for (ArrowBlock block : blocks) {
         MappedRegion mapping =
             mappable == null ? null : mappable.map(block.getOffset(), StoredBatch.length(block));
         StoredBatch batch = new StoredBatch(source, block, mapping);
+        if (file.isRemote()) {
+          // Now, or every search would wait for headers before it can ask for anything else.
+          batch.layout();
+        }
         if (!file.wasReadWhole()) {
           chunks.add(RowChunk.unloaded(batch, batchRows.get(chunks.size())));
         } else {

@@ -24,14 +24,12 @@ import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.ForeignAllocation;
 import org.apache.arrow.memory.util.MemoryUtil;
 import org.apache.arrow.vector.FieldVector;
-import org.apache.arrow.vector.TypeLayout;
 import org.apache.arrow.vector.VectorLoader;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.ipc.message.ArrowBlock;
 import org.apache.arrow.vector.ipc.message.ArrowFieldNode;
 import org.apache.arrow.vector.ipc.message.ArrowRecordBatch;
 import org.apache.arrow.vector.ipc.message.MessageSerializer;
-import org.apache.arrow.vector.types.pojo.ArrowType;
 import org.apache.arrow.vector.types.pojo.Field;
 import org.apache.arrow.vector.types.pojo.Schema;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +57,8 @@ final class StoredBatch {
 
   private final long address;
   private final @Nullable PartialCopy partial;
+
+  private volatile @Nullable BatchLayout layout;
 
   /** Whether its copy is counted among the {@link DecryptedRows}. */
   private volatile boolean isKept;
@@ -108,33 +108,20 @@ final class StoredBatch {
     return source.file().isMapped() && source.file().isPositional();
   }
 
-  /** Finds the buffers of the ids, by the header of the batch. */
-  CachedColumn locateIds() {
-    return locate(source.stored().getFields().get(1).getName());
+  /** See {@link BlockFile#isRemote}. */
+  boolean isRemote() {
+    return source.file().isRemote();
   }
 
-  /** The same of a stored column of ids or vectors. */
-  CachedColumn locate(String name) {
-    RecordBatch header = (RecordBatch) readHeader().header(new RecordBatch());
-    long body = block.getOffset() + block.getMetadataLength();
-    int first = 0;
-    for (Field field : source.stored().getFields()) {
-      int end = first + bufferCount(field);
-      if (field.getName().equals(name)) {
-        // The offsets follow the validity, and the values come last.
-        boolean hasOffsets =
-            field.getType() instanceof ArrowType.Utf8 || field.getType() instanceof ArrowType.List;
-        long offsets = hasOffsets ? body + header.buffers(first + 1).offset() : -1;
-        return new CachedColumn(source.file(), offsets, body + header.buffers(end - 1).offset());
-      }
-      first = end;
+  /** Where its buffers are, by its header. */
+  BatchLayout layout() {
+    BatchLayout known = layout;
+    if (known == null) {
+      RecordBatch header = (RecordBatch) readHeader().header(new RecordBatch());
+      known = new BatchLayout(source.file(), block, source.stored(), header);
+      layout = known;
     }
-    throw new IllegalStateException("no column '" + name + "' in " + source.stored());
-  }
-
-  private static int bufferCount(Field field) {
-    return TypeLayout.getTypeBufferCount(field.getType())
-        + field.getChildren().stream().mapToInt(StoredBatch::bufferCount).sum();
+    return known;
   }
 
   /** Whether it is one reader's partial copy. */
@@ -156,8 +143,12 @@ final class StoredBatch {
 
   /** The same batch for one reader, who closes it. */
   StoredBatch partialCopy() {
-    return new StoredBatch(
-        source, block, new PartialCopy(source.file(), block.getOffset(), length(block)));
+    BatchLayout known = layout();
+    StoredBatch copy =
+        new StoredBatch(
+            source, block, new PartialCopy(source.file(), block.getOffset(), length(block)));
+    copy.layout = known;
+    return copy;
   }
 
   /** Whether its columns may have bytes that were never verified. */
@@ -212,6 +203,9 @@ final class StoredBatch {
   /** Loads the columns, which the caller closes. After it has succeeded it is not called again. */
   synchronized VectorSchemaRoot load() {
     BlockFile file = source.file();
+    if (isRemote()) {
+      layout().prefetchLoad();
+    }
     Message message = readHeader();
     if (!isMapped()) {
       if (!isKept) {
@@ -220,12 +214,8 @@ final class StoredBatch {
       }
       return completed(load(message, file.map(block.getOffset(), length(block))));
     }
-    RecordBatch header = (RecordBatch) message.header(new RecordBatch());
-    long body = block.getOffset() + block.getMetadataLength();
-    for (int i = 0; isVerifiedOnUse() && i < header.buffersLength(); i++) {
-      long start = body + header.buffers(i).offset();
-      long end = start + header.buffers(i).length();
-      verifyOnce(Math.max(start, end - BUFFER_TAIL), end);
+    if (isVerifiedOnUse()) {
+      layout().offsetEnds().forEach(end -> verifyOnce(end - BUFFER_TAIL, end));
     }
     MappedRegion region = mapping;
     if (region == null) {

@@ -38,6 +38,15 @@ public final class Candidates {
     return FloatOrder.number(sortableRank(candidate));
   }
 
+  /** The ranks of the first so many candidates. */
+  public static float[] ranks(long[] candidates, int count) {
+    float[] ranks = new float[count];
+    for (int i = 0; i < count; i++) {
+      ranks[i] = rank(candidates[i]);
+    }
+    return ranks;
+  }
+
   /** The rank of a candidate as an int in float order. */
   public static int sortableRank(long candidate) {
     return (int) (candidate >> 32);

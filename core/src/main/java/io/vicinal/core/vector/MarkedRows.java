@@ -2,6 +2,7 @@ package io.vicinal.core.vector;
 
 import java.util.BitSet;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * Accepts the rows of a set. A scan goes from one of them to the next, where it has to ask any
@@ -86,5 +87,10 @@ public abstract class MarkedRows implements IntPredicate {
     public int count() {
       return rows.cardinality();
     }
+  }
+
+  /** The rows, ascending. */
+  public IntStream stream() {
+    return IntStream.iterate(next(0), row -> row != Integer.MAX_VALUE, row -> next(row + 1));
   }
 }

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntToDoubleFunction;
+import java.util.function.IntUnaryOperator;
 
 /**
  * Supplies vectors by row number: to one thread while an index is built or loaded, and to every
@@ -21,6 +22,9 @@ public interface VectorSource {
   default void readLone(int row, float[] into) {
     read(row, into, 0);
   }
+
+  /** Announces that some rows will be {@linkplain #readLone read}; only a remote source cares. */
+  default void prefetch(int count, IntUnaryOperator rows) {}
 
   /** The factor that scales each row to length 1, if these are stored. */
   default Optional<IntToDoubleFunction> factors() {

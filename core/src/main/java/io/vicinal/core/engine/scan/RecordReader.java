@@ -24,6 +24,13 @@ public record RecordReader(RecordBatches batches) {
     }
   }
 
+  /** Announces one {@linkplain RowChunk#prefetch step} of reading a hit. */
+  public void prefetch(Rows rows, int row, int step) {
+    int index = rows.chunkOf(row);
+    int inChunk = row - rows.start(index);
+    rows.chunks().get(index).prefetch(columns(), inChunk, inChunk + 1, step);
+  }
+
   /** The columns that it reads. */
   List<Field> columns() {
     return batches.schema().getFields();

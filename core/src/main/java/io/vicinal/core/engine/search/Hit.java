@@ -2,7 +2,9 @@ package io.vicinal.core.engine.search;
 
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.core.segment.RowChunk;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -30,4 +32,18 @@ public interface Hit {
 
   /** The record, with the fields that the request asked for. */
   VectorRecord read();
+
+  /** Announces one {@linkplain RowChunk#prefetch step} of {@link #read}, if the row is remote. */
+  default void prefetch(int step) {}
+
+  /** Fetches the records of remote hits together, before they are read one by one. */
+  static void prefetch(List<List<Hit>> hits) {
+    for (int step = 0; step < RowChunk.PREFETCH_STEPS; step++) {
+      for (List<Hit> ofQuery : hits) {
+        for (Hit hit : ofQuery) {
+          hit.prefetch(step);
+        }
+      }
+    }
+  }
 }

@@ -15,7 +15,6 @@ import io.vicinal.api.internal.AlikeRequests;
 import io.vicinal.api.internal.RequestMeter;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,6 +30,9 @@ public final class NearestSearch {
 
   /** So many hits they keep together, unless a single query wants more. */
   private static final int MOST_HITS = 1 << 17;
+
+  /** The records of so many queries are fetched together, if they are remote. */
+  private static final int MOST_FETCHED = 16;
 
   /** A result without its neighbours. */
   private static final long RESULT_BYTES = 128;
@@ -99,8 +101,7 @@ public final class NearestSearch {
       while (!asking.isEmpty()) {
 
         hits.requireWanted();
-        Iterator<Hits> found = hits.call(() -> shards.nearest(batches)).iterator();
-        asking.forEach(query -> query.take(found.next()));
+        take(asking, hits.call(() -> shards.nearest(batches)));
         asking.removeIf(Query::isDone);
         batches.clear();
         asking.forEach(query -> batches.add(query.nextRound()));
@@ -108,6 +109,20 @@ public final class NearestSearch {
     }
     for (Query query : queries) {
       results.add(Objects.requireNonNull(query.result));
+    }
+  }
+
+  private static void take(List<Query> asking, List<Hits> found) {
+    for (int from = 0; from < asking.size(); from += MOST_FETCHED) {
+      int to = Math.min(asking.size(), from + MOST_FETCHED);
+      List<List<Hit>> returned = new ArrayList<>(to - from);
+      for (int i = from; i < to; i++) {
+        returned.add(asking.get(i).choose(found.get(i)));
+      }
+      Hit.prefetch(returned);
+      for (int i = from; i < to; i++) {
+        asking.get(i).take(found.get(i), returned.get(i - from));
+      }
     }
   }
 
@@ -122,10 +137,10 @@ public final class NearestSearch {
     return hits.subList(0, end);
   }
 
-  private static List<Neighbor> neighbors(List<Hit> hits, int offset) {
+  private static List<Neighbor> neighbors(List<Hit> hits) {
     List<Neighbor> neighbors = new ArrayList<>(hits.size());
-    for (int i = offset; i < hits.size(); i++) {
-      neighbors.add(new Neighbor(hits.get(i).read(), hits.get(i).distance()));
+    for (Hit hit : hits) {
+      neighbors.add(new Neighbor(hit.read(), hit.distance()));
     }
     return neighbors;
   }
@@ -169,20 +184,27 @@ public final class NearestSearch {
       return result != null;
     }
 
-    void take(Hits found) {
+    /** Those of the hits of a round that are returned; none if it groups. */
+    List<Hit> choose(Hits found) {
       rounds++;
       distances += found.distanceComputations();
+      if (groups != null) {
+        return List.of();
+      }
       List<Hit> hits = within(selection, found.nearest());
+      List<Hit> chosen = selection.mmr().isPresent() ? diverse(selection.mmr().get(), hits) : hits;
+      return chosen.subList(Math.min(selection.offset(), chosen.size()), chosen.size());
+    }
+
+    void take(Hits found, List<Hit> chosen) {
       if (groups == null) {
-        List<Hit> chosen =
-            selection.mmr().isPresent() ? diverse(selection.mmr().get(), hits) : hits;
-        result = new SearchResult(neighbors(chosen, selection.offset()), statistics(found));
-      } else if (groups.finishesWith(hits)) {
+        result = new SearchResult(neighbors(chosen), statistics(found));
+      } else if (groups.finishesWith(within(selection, found.nearest()))) {
         result =
             SearchResult.ofGroups(
                 groups.nearest().stream()
                     .skip(selection.offset())
-                    .map(group -> new NeighborGroup(group.getKey(), neighbors(group.getValue(), 0)))
+                    .map(group -> new NeighborGroup(group.getKey(), neighbors(group.getValue())))
                     .toList(),
                 statistics(found));
       }

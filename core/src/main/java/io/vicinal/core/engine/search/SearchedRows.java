@@ -31,6 +31,12 @@ record SearchedRows(
     return reader.read(segment.rows(), row);
   }
 
+  void prefetch(int row, int step) {
+    if (segment.rows().isRemote()) {
+      reader.prefetch(segment.rows(), row, step);
+    }
+  }
+
   void copyVector(int row, float[] into) {
     segment.segment().index(field).vector(segment.ordinals(field).ordinal(row), into);
   }

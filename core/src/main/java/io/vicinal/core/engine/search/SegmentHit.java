@@ -45,4 +45,9 @@ final class SegmentHit implements Hit {
   public VectorRecord read() {
     return source.read(row);
   }
+
+  @Override
+  public void prefetch(int step) {
+    source.prefetch(row, step);
+  }
 }

@@ -6,11 +6,13 @@ import io.vicinal.api.SearchQuery;
 import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.core.engine.search.SegmentSearch.Depth;
 import io.vicinal.core.index.IndexEffort;
+import io.vicinal.core.index.StagedSearch;
 import io.vicinal.core.vector.IndexResult;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -22,6 +24,9 @@ import java.util.stream.Collectors;
  * <p>In the first round a segment does its {@link QueryShare} of each query. If its whole quota is
  * within the bound that all segments have set by the end, the rows are not spread at random, and it
  * is searched again in full.
+ *
+ * <p>Remote segments take the first round together instead, for several queries at a time, since
+ * their cost is round trips.
  */
 final class SegmentRounds {
   /** Fewer rows are searched in full: that costs little, and often is an exact scan. */
@@ -29,6 +34,9 @@ final class SegmentRounds {
 
   /** Queries of one scan: a request whose client has gone stops between two. */
   private static final int MOST_SCANNED = 256;
+
+  /** Queries that share the round trips of remote segments. */
+  private static final int MOST_STAGED = 16;
 
   private final RequestMeter meter = RequestMeter.current();
   private final List<SegmentSearch> segments;
@@ -55,8 +63,19 @@ final class SegmentRounds {
   List<Hits> run() {
     meter.take((long) Long.BYTES * batch.size() * segments.size());
     batch.queries().forEach(vector -> queries.add(new Query(vector)));
-    for (int segment = 0; segment < segments.size(); segment++) {
-      firstRound(segment);
+    List<Part> remote = new ArrayList<>();
+    for (int number = 0; number < segments.size(); number++) {
+      Part part = part(number);
+      if (part.segment().isScanned(part.depth(), batch.together())) {
+        scan(number, new Depth(quota, effort));
+      } else if (part.segment().isRemote()) {
+        remote.add(part);
+      } else {
+        queries.forEach(query -> query.firstRound(part));
+      }
+    }
+    for (int from = 0; !remote.isEmpty() && from < queries.size(); from += MOST_STAGED) {
+      stagedRound(remote, queries.subList(from, Math.min(queries.size(), from + MOST_STAGED)));
     }
     List<Hits> found = new ArrayList<>(queries.size());
     List<ShardPlan> plan = List.of();
@@ -71,21 +90,21 @@ final class SegmentRounds {
     return found;
   }
 
-  private void firstRound(int number) {
+  private Part part(int number) {
     SegmentSearch segment = segments.get(number);
     boolean shares = batch.isShareable() && segment.count() >= LEAST_SHARING_ROWS;
     QueryShare share = shares ? QueryShare.ofSegment(segment.count(), rows) : QueryShare.WHOLE;
-    Depth depth = shares ? depth(share) : new Depth(quota, effort);
-    if (segment.isScanned(depth, batch.together())) {
-      scan(number, new Depth(quota, effort));
-      return;
-    }
-    for (Query query : queries) {
-      List<Hit> hits = query.ask(number, () -> segment.nearest(query.vector, depth, query.top));
-      if (!share.isWhole() && hits.size() == depth.wanted()) {
-        query.filled.add(new FullQuota(number, hits.get(hits.size() - 1).distance()));
+    return new Part(number, segment, share, shares ? depth(share) : new Depth(quota, effort));
+  }
+
+  private void stagedRound(List<Part> parts, List<Query> some) {
+    List<StagedQuery> staged = some.stream().map(query -> query.begin(parts)).toList();
+    staged.forEach(StagedQuery::scan);
+    staged.forEach(StagedQuery::rescore);
+    for (int i = 0; i < some.size(); i++) {
+      for (Part part : parts) {
+        some.get(i).finish(part, staged.get(i));
       }
-      meter.take(query.top.add(hits));
     }
   }
 
@@ -125,6 +144,9 @@ final class SegmentRounds {
             : List.of());
   }
 
+  /** A segment, and what it does of each query in the first round. */
+  private record Part(int number, SegmentSearch segment, QueryShare share, Depth depth) {}
+
   /** A segment that found as many rows as it looked for, and the distance of the last. */
   private record FullQuota(int segment, float farthest) {}
 
@@ -148,6 +170,40 @@ final class SegmentRounds {
       distances += segment.distanceComputations() - before;
       plans[number] = segment.plan();
       return hits;
+    }
+
+    void firstRound(Part part) {
+      take(part, ask(part.number(), () -> part.segment().nearest(vector, part.depth(), top)));
+    }
+
+    StagedQuery begin(List<Part> parts) {
+      StagedQuery staged = new StagedQuery(quota);
+      for (Part part : parts) {
+        part.segment()
+            .begin(vector, part.depth())
+            .ifPresent(search -> staged.add(part.number(), search));
+      }
+      return staged;
+    }
+
+    void finish(Part part, StagedQuery staged) {
+      Optional<StagedSearch> search = staged.of(part.number());
+      if (search.isEmpty()) {
+        firstRound(part);
+      } else {
+        take(
+            part,
+            ask(
+                part.number(),
+                () -> part.segment().finish(search.get(), staged.bound(), part.depth(), top)));
+      }
+    }
+
+    private void take(Part part, List<Hit> hits) {
+      if (!part.share().isWhole() && hits.size() == part.depth().wanted()) {
+        filled.add(new FullQuota(part.number(), hits.get(hits.size() - 1).distance()));
+      }
+      meter.take(top.add(hits));
     }
 
     /** The most promising segment first: its hits may spare the others. */

@@ -9,6 +9,7 @@ import io.vicinal.api.SparseVector;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.index.IndexEffort;
+import io.vicinal.core.index.StagedSearch;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.segment.RowSet;
 import io.vicinal.core.segment.VectorOrdinals;
@@ -21,6 +22,7 @@ import io.vicinal.core.vector.Selectivity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -127,6 +129,33 @@ final class SegmentSearch {
         mode == SearchMode.EXACT ? exact(vector, depth) : approximate(vector, depth, bound),
         depth,
         bound);
+  }
+
+  /** Whether each read of its files may take a round trip. */
+  boolean isRemote() {
+    return segment.rows().isRemote();
+  }
+
+  /** Begins {@link #nearest} in stages, where the search and the index allow that. */
+  Optional<StagedSearch> begin(SearchQuery query, Depth depth) {
+    if (count == 0
+        || index == null
+        || mode == SearchMode.EXACT
+        || open != null
+        || explainer != null) {
+      return Optional.empty();
+    }
+    return index.begin(
+        ((DenseVector) query).toArray(),
+        depth.wanted(),
+        depth.effort(),
+        acceptsAll() ? null : accepting(),
+        count);
+  }
+
+  /** Ends what {@link #begin} began, without the rows beyond a rank. */
+  List<Hit> finish(StagedSearch search, float rank, Depth depth, TopHits bound) {
+    return hits(counted(search.finish(byId, rank)), depth, bound);
   }
 
   /** Compares all accepted rows with many queries, by the blocked kernel; see {@link #scanned}. */

@@ -1,0 +1,108 @@
+package io.vicinal.core.ivf;
+
+import io.vicinal.core.distance.RowOrder;
+import io.vicinal.core.exact.NearestSelection;
+import io.vicinal.core.vector.Candidates;
+import io.vicinal.core.vector.IndexResult;
+import io.vicinal.core.vector.IndexVectors;
+import io.vicinal.core.vector.SearchPlan;
+import io.vicinal.core.vector.VectorSource;
+import java.util.Arrays;
+
+/**
+ * Replaces the bounds of a query's candidates by the ranks of their vectors, for as long as a bound
+ * is within reach of the nearest k. For one thread.
+ */
+final class Rescoring {
+  /** Vectors that are read together; the bound of the next ones is then closer. */
+  private static final int FIRST_READ = 16;
+
+  private static final int MOST_READ = 64;
+
+  private final IndexVectors vectors;
+  private final VectorSource source;
+  private final float[] prepared;
+  private final int k;
+
+  /** First those that are done, by rank, and then the others, by bound. */
+  private final long[] candidates;
+
+  private int done;
+
+  /** A rank beyond which no row is wanted. */
+  private float limit;
+
+  /** Takes over {@link Candidates} that are sorted by their bounds. */
+  Rescoring(
+      IndexVectors vectors,
+      VectorSource source,
+      float[] prepared,
+      int k,
+      long[] candidates,
+      float limit) {
+    this.vectors = vectors;
+    this.source = source;
+    this.prepared = prepared;
+    this.k = k;
+    this.candidates = candidates;
+    this.limit = limit;
+  }
+
+  /** Announces the vectors that {@link #upTo} may read. */
+  void prefetch(float rank) {
+    int from = done;
+    source.prefetch(
+        end(rank, candidates.length) - from, i -> Candidates.node(candidates[from + i]));
+  }
+
+  /** Rescores the candidates that may be within a rank. */
+  void upTo(float rank) {
+    while (true) {
+      int from = done;
+      int to = end(rank, Math.max(k, from == 0 ? FIRST_READ : MOST_READ));
+      if (to == from) {
+        return;
+      }
+      ParallelReads.each(to - from, i -> candidates[from + i] = ranked(candidates[from + i]));
+      done = to;
+      Arrays.sort(candidates, 0, done);
+      if (done >= k && Candidates.rank(candidates[k - 1]) < limit) {
+        limit = Candidates.rank(candidates[k - 1]);
+      }
+    }
+  }
+
+  /** Where the next candidates end that may be within a rank and the limit. NaN excludes none. */
+  private int end(float rank, int most) {
+    float reach = rank < limit ? rank : limit;
+    int end = done;
+    while (end < candidates.length
+        && end - done < most
+        && !(Candidates.rank(candidates[end]) > reach)) {
+      end++;
+    }
+    return end;
+  }
+
+  /** The stored factor of a cosine row would be another read, so it is computed again. */
+  private long ranked(long candidate) {
+    int ordinal = Candidates.node(candidate);
+    float[] vector = new float[prepared.length];
+    source.readLone(ordinal, vector);
+    vectors.metric().prepare(vector, 0, vectors.dimension());
+    return Candidates.of(vectors.metric().rank(prepared, 0, vector, 0, vector.length), ordinal);
+  }
+
+  /** The ranks of the nearest k so far. */
+  float[] ranks() {
+    return Candidates.ranks(candidates, Math.min(k, done));
+  }
+
+  /** The nearest k so far, of a search that has compared so many codes. */
+  IndexResult result(RowOrder ties, long codes, SearchPlan plan) {
+    return new NearestSelection(vectors)
+        .begin(prepared, k, ties, codes + done, codes)
+        .among(plan, candidates, done)
+        .nearest();
+  }
+}

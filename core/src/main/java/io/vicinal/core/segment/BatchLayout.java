@@ -1,0 +1,164 @@
+package io.vicinal.core.segment;
+
+import io.vicinal.core.io.BlockFile;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.apache.arrow.flatbuf.RecordBatch;
+import org.apache.arrow.vector.TypeLayout;
+import org.apache.arrow.vector.ipc.message.ArrowBlock;
+import org.apache.arrow.vector.types.pojo.ArrowType;
+import org.apache.arrow.vector.types.pojo.Field;
+import org.apache.arrow.vector.types.pojo.Schema;
+
+/**
+ * Says where the buffers of a record batch are in its file, so that a few rows can be read or
+ * announced without loading the batch. Immutable.
+ */
+final class BatchLayout {
+  /** A {@link PartialCopy} reads whole pages, which do not begin where the file's blocks do. */
+  private static final int PAGE_BYTES = PartialCopy.PAGE_BYTES;
+
+  private final BlockFile file;
+  private final ArrowBlock block;
+  private final List<Field> columns;
+
+  // Of each buffer. A column has its validity, its offsets and its values, then its children's.
+  private final long[] starts;
+  private final long[] ends;
+
+  BatchLayout(BlockFile file, ArrowBlock block, Schema stored, RecordBatch header) {
+    this.file = file;
+    this.block = block;
+    this.columns = stored.getFields();
+    this.starts = new long[header.buffersLength()];
+    this.ends = new long[starts.length];
+    long body = block.getOffset() + block.getMetadataLength();
+    for (int i = 0; i < starts.length; i++) {
+      starts[i] = body + header.buffers(i).offset();
+      ends[i] = starts[i] + header.buffers(i).length();
+    }
+  }
+
+  /** Finds the buffers of the ids. */
+  CachedColumn locateIds() {
+    return locate(ids().getName());
+  }
+
+  private Field ids() {
+    return columns.get(1);
+  }
+
+  /** The same of a stored column of ids or vectors. */
+  CachedColumn locate(String name) {
+    int first = 0;
+    for (Field column : columns) {
+      int end = first + bufferCount(column);
+      if (column.getName().equals(name)) {
+        return new CachedColumn(file, hasOffsets(column) ? starts[first + 1] : -1, starts[end - 1]);
+      }
+      first = end;
+    }
+    throw new IllegalStateException("no column '" + name + "' in " + columns);
+  }
+
+  /** Where each buffer of offsets ends. Arrow reads the last offset when it loads a column. */
+  LongStream offsetEnds() {
+    LongStream.Builder found = LongStream.builder();
+    addOffsetEnds(columns, 0, found);
+    return found.build();
+  }
+
+  private void addOffsetEnds(List<Field> fields, int first, LongStream.Builder found) {
+    int buffer = first;
+    for (Field field : fields) {
+      if (hasOffsets(field)) {
+        found.add(ends[buffer + 1]);
+      }
+      addOffsetEnds(field.getChildren(), buffer + ownBuffers(field), found);
+      buffer += bufferCount(field);
+    }
+  }
+
+  /** Announces what loading the batch reads: its header, its last offsets, and all of its ids. */
+  void prefetchLoad() {
+    prefetch(block.getOffset(), block.getOffset() + block.getMetadataLength());
+    offsetEnds().forEach(end -> prefetch(end - 1, end));
+    int first = bufferCount(columns.get(0));
+    prefetch(starts[first], ends[first + bufferCount(ids()) - 1]);
+  }
+
+  /** See {@link RowChunk#prefetch}. */
+  void prefetch(List<Field> wanted, int from, int to, int step) {
+    int first = 0;
+    for (Field column : columns) {
+      if (wanted.stream().anyMatch(each -> each.getName().equals(column.getName()))) {
+        prefetch(column, first, from, to, step);
+      }
+      first += bufferCount(column);
+    }
+  }
+
+  /** Reads so many levels of offsets, and announces the buffers that they lead to. */
+  private void prefetch(Field field, int buffer, long from, long to, int levels) {
+    if (from == to) {
+      return;
+    }
+    int next = buffer + ownBuffers(field);
+    if (levels == 0) {
+      prefetch(starts[buffer] + from / Byte.SIZE, starts[buffer] + to / Byte.SIZE + 1);
+    }
+    if (hasOffsets(field)) {
+      long first = starts[buffer + 1] + from * Integer.BYTES;
+      long last = starts[buffer + 1] + to * Integer.BYTES;
+      if (levels == 0) {
+        prefetch(first, last + Integer.BYTES);
+      } else if (!field.getChildren().isEmpty()) {
+        prefetch(field.getChildren().get(0), next, offset(first), offset(last), levels - 1);
+      } else if (levels == 1) {
+        prefetch(starts[buffer + 2] + offset(first), starts[buffer + 2] + offset(last));
+      }
+    } else if (field.getType().isComplex()) {
+      int width = field.getType() instanceof ArrowType.FixedSizeList list ? list.getListSize() : 1;
+      for (Field child : field.getChildren()) {
+        prefetch(child, next, from * width, to * width, levels);
+        next += bufferCount(child);
+      }
+    } else if (levels == 0) {
+      long bits =
+          TypeLayout.getTypeLayout(field.getType()).getBufferLayouts().get(1).getTypeBitWidth();
+      prefetch(
+          starts[buffer + 1] + from * bits / Byte.SIZE,
+          starts[buffer + 1] + to * bits / Byte.SIZE + 1);
+    }
+  }
+
+  private int offset(long position) {
+    return file.cached().getInt(position);
+  }
+
+  private void prefetch(long from, long to) {
+    long start = block.getOffset();
+    long pages = (to - start + PAGE_BYTES - 1) / PAGE_BYTES;
+    file.cached()
+        .prefetch(
+            from - (from - start) % PAGE_BYTES,
+            Math.min(file.length(), start + pages * PAGE_BYTES));
+  }
+
+  private static boolean hasOffsets(Field field) {
+    ArrowType type = field.getType();
+    return type instanceof ArrowType.Utf8
+        || type instanceof ArrowType.Binary
+        || type instanceof ArrowType.List
+        || type instanceof ArrowType.Map;
+  }
+
+  private static int ownBuffers(Field field) {
+    return TypeLayout.getTypeBufferCount(field.getType());
+  }
+
+  private static int bufferCount(Field field) {
+    return ownBuffers(field)
+        + field.getChildren().stream().mapToInt(BatchLayout::bufferCount).sum();
+  }
+}
