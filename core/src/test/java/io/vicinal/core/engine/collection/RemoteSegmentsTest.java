@@ -1,0 +1,339 @@
+package io.vicinal.core.engine.collection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.vicinal.api.Attribute;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.IdType;
+import io.vicinal.api.IndexType;
+import io.vicinal.api.Metric;
+import io.vicinal.api.Neighbor;
+import io.vicinal.api.Projection;
+import io.vicinal.api.RecordCursor;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.ScalarType;
+import io.vicinal.api.ScanRequest;
+import io.vicinal.api.SearchMode;
+import io.vicinal.api.SearchRequest;
+import io.vicinal.api.SearchResult;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.filter.FilterParser;
+import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.api.internal.schema.SchemaVersion;
+import io.vicinal.core.DatabaseOptions;
+import io.vicinal.core.EmbeddedCollection;
+import io.vicinal.core.EmbeddedDatabase;
+import io.vicinal.core.engine.search.FilterCache;
+import io.vicinal.core.engine.search.RecallMonitor;
+import io.vicinal.core.engine.search.SearchObserver;
+import io.vicinal.core.engine.view.EngineView;
+import io.vicinal.core.engine.view.SegmentView;
+import io.vicinal.core.io.FileChecksum;
+import io.vicinal.core.io.FileSystemDirectory;
+import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.log.LogPosition;
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.remote.FaultyFiles;
+import io.vicinal.core.remote.RangeCache;
+import io.vicinal.core.remote.RemoteFiles;
+import io.vicinal.core.segment.SealedSegment;
+import io.vicinal.core.segment.SegmentDescriptor;
+import io.vicinal.core.segment.SegmentFiles;
+import io.vicinal.core.transaction.TransactionState;
+import io.vicinal.testkit.RecordGenerator;
+import io.vicinal.testkit.SchemaGenerator;
+import io.vicinal.testkit.Seed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.memory.RootAllocator;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.roaringbitmap.RoaringBitmap;
+
+/** Reads the same segments from the local disk and as remote files. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class RemoteSegmentsTest {
+  private static final int DIMENSION = 64;
+  private static final int SEGMENT_ROWS = 10_000;
+  private static final CollectionSchema SCHEMA =
+      new CollectionSchema(
+          IdType.STRING,
+          List.of(VectorField.of("v", DIMENSION, Metric.COSINE).with(IndexType.IVF).asNullable()),
+          List.of(
+              new Attribute("text", ScalarType.STRING), new Attribute("year", ScalarType.INT32)));
+
+  private final Path folder;
+  private final Path books;
+
+  RemoteSegmentsTest() throws IOException {
+    folder = Files.createTempDirectory("remote-segments");
+    books = write("books", SCHEMA, 3, SEGMENT_ROWS, RemoteSegmentsTest::book);
+  }
+
+  @AfterAll
+  void deleteFiles() {
+    FileSystemDirectory.open(folder.resolve(".."))
+        .deleteSubdirectory(folder.getFileName().toString());
+  }
+
+  private static DenseVector vector(int seed) {
+    float[] near = EngineFixture.vector(DIMENSION, new SplittableRandom(seed % 200)).toArray();
+    float[] noise = EngineFixture.vector(DIMENSION, new SplittableRandom(1000L + seed)).toArray();
+    IntStream.range(0, DIMENSION).forEach(i -> near[i] += noise[i] / 2);
+    return DenseVector.of(near);
+  }
+
+  private static VectorRecord book(int id) {
+    return new VectorRecord(
+        RecordId.of("book-" + id),
+        id % 97 == 0 ? Map.of() : Map.of("v", vector(id)),
+        Map.of("text", ("text " + id).repeat(20), "year", id % 50));
+  }
+
+  /** Returns the folder of the segments. */
+  private Path write(
+      String name,
+      CollectionSchema schema,
+      int segments,
+      int rows,
+      IntFunction<VectorRecord> records)
+      throws IOException {
+    Path data = folder.resolve(name);
+    try (EmbeddedDatabase database = EmbeddedDatabase.open(data, DatabaseOptions.DEFAULT)) {
+      EmbeddedCollection collection = database.createCollection(CollectionSpec.of(name, schema));
+      for (int from = 0; from < segments * rows; from += rows) {
+        collection.upsert(IntStream.range(from, from + rows).mapToObj(records).toList());
+        collection.flush();
+      }
+    }
+    try (Stream<Path> files = Files.walk(data)) {
+      Path descriptor =
+          files.filter(file -> file.endsWith(SegmentDescriptor.FILE)).findAny().orElseThrow();
+      return descriptor.resolve("../..").normalize();
+    }
+  }
+
+  /** One view of all segments in a folder, of which every seventh row is deleted. */
+  private static final class Opened implements AutoCloseable {
+    final BufferAllocator allocator = new RootAllocator();
+    final EngineView view;
+    final CollectionReader reader;
+
+    Opened(Path segments, StorageDirectory root, CollectionSchema schema) {
+      List<SegmentView> views = new ArrayList<>();
+      for (String name : FileSystemDirectory.openReadOnly(segments).subdirectories()) {
+        StorageDirectory own = root.subdirectory(name);
+        if (own.exists(SegmentDescriptor.FILE)) {
+          FileChecksum checksum = FileChecksum.of(own, SegmentDescriptor.FILE);
+          SegmentFiles files =
+              SegmentFiles.in(
+                  own,
+                  Long.parseLong(name.replaceAll("\\D", "")),
+                  checksum,
+                  SchemaHistory.of(schema));
+          SealedSegment segment = SealedSegment.openMapped(files, checksum, allocator);
+          schema.vectorFields().forEach(field -> segment.index(field.name()));
+          RoaringBitmap deleted = new RoaringBitmap();
+          IntStream.range(0, segment.rows().count() / 7).forEach(i -> deleted.add(7 * i));
+          views.add(new SegmentView(segment, segment.rows(), deleted));
+        }
+      }
+      SchemaVersion version = SchemaVersion.first(schema);
+      view = EngineView.of(LogPosition.START, TransactionState.NONE, version, views, () -> {});
+      views.forEach(each -> each.segment().release());
+      reader =
+          new CollectionReader(
+              version,
+              view::shared,
+              snapshot -> view.shared(),
+              SearchObserver.of(RecallMonitor.idle()),
+              new FilterCache(0).open(),
+              MemoryBudget.shared(),
+              each -> 0);
+    }
+
+    static Opened local(Path segments, CollectionSchema schema) {
+      return new Opened(segments, FileSystemDirectory.openReadOnly(segments), schema);
+    }
+
+    List<Neighbor> search(SearchRequest request) {
+      return reader.search(request).neighbors();
+    }
+
+    List<VectorRecord> scan(ScanRequest request) {
+      List<VectorRecord> records = new ArrayList<>();
+      try (RecordCursor cursor = reader.scan(request)) {
+        cursor.forEachRemaining(records::add);
+      }
+      return records;
+    }
+
+    @Override
+    public void close() {
+      view.close();
+      allocator.close();
+    }
+  }
+
+  private RangeCache cache(long bytes) {
+    return RangeCache.open(folder.resolve("cache"), bytes);
+  }
+
+  private Opened remote(RangeCache cache, RemoteFiles files) {
+    return new Opened(books, cache.directory(files), SCHEMA);
+  }
+
+  private static SearchRequest nearest(int seed) {
+    return SearchRequest.nearest("v", vector(100_000 + seed), 10).returning(Projection.of("text"));
+  }
+
+  @Test
+  void everyKindOfSearchFindsWhatAnExactOneDoesThroughTheSmallestCache() {
+    try (RangeCache cache = cache(RangeCache.LEAST_BYTES);
+        Opened remote = remote(cache, RemoteFiles.of(books));
+        Opened local = Opened.local(books, SCHEMA)) {
+      SearchRequest wide = nearest(1).withEf(1000).returning(Projection.ALL);
+      for (SearchRequest request :
+          List.of(
+              wide,
+              wide.explain(),
+              wide.offset(2),
+              wide.within(0.15f),
+              wide.groupBy("year", 2),
+              wide.mmr(0.5, 20),
+              wide.in(SearchMode.EXACT),
+              wide.where(FilterParser.parse("year < 2")),
+              wide.where(FilterParser.parse("year >= 20")),
+              wide.where(FilterParser.parse("id IN ('book-8', 'book-20001')")))) {
+        assertThat(remote.search(request))
+            .as("%s", request)
+            .isNotEmpty()
+            .isEqualTo(local.search(request.in(SearchMode.EXACT)));
+      }
+    }
+  }
+
+  @Test
+  void oneColdSearchOrSixteenOfThreeSegmentsTakeFourRoundsAtMost() {
+    for (int queries : new int[] {1, 16}) {
+      try (RangeCache cache = cache(64 << 20);
+          Opened remote = remote(cache, RemoteFiles.of(books));
+          Opened local = Opened.local(books, SCHEMA)) {
+        List<SearchRequest> requests =
+            IntStream.range(0, queries).mapToObj(RemoteSegmentsTest::nearest).toList();
+        RangeCache.Statistics before = cache.statistics();
+
+        List<SearchResult> found = remote.reader.searchAll(requests);
+
+        assertThat(found)
+            .extracting(SearchResult::neighbors)
+            .isEqualTo(requests.stream().map(local::search).toList());
+        assertThat(cache.statistics().rounds() - before.rounds()).isBetween(1L, 4L);
+      }
+    }
+  }
+
+  @Test
+  void aScanFetchesOnlyItsColumns() {
+    try (RangeCache cache = cache(64 << 20);
+        Opened remote = remote(cache, RemoteFiles.of(books));
+        Opened local = Opened.local(books, SCHEMA)) {
+      ScanRequest years = ScanRequest.ALL.returning(Projection.of("year"));
+      long before = cache.statistics().fetchedBytes();
+
+      assertThat(remote.scan(years)).isEqualTo(local.scan(years));
+      assertThat(cache.statistics().fetchedBytes() - before)
+          .isLessThan(remote.reader.statistics().bytes() / 10);
+    }
+  }
+
+  @Test
+  void aStoreThatFailsOrSpoilsAnswersGivesAnErrorOrTheRightNeighborsAndRecovers() {
+    FaultyFiles store = new FaultyFiles(books);
+    try (RangeCache cache = cache(RangeCache.LEAST_BYTES);
+        Opened remote = remote(cache, store);
+        Opened local = Opened.local(books, SCHEMA)) {
+      List<SearchRequest> requests =
+          IntStream.range(0, 60)
+              .mapToObj(i -> nearest(i).withEf(1000).where(FilterParser.parse("year <= " + i)))
+              .toList();
+      AtomicInteger reads = new AtomicInteger();
+      store.afterEachRead(
+          (path, bytes) -> {
+            int number = reads.incrementAndGet();
+            if (number % 40 == 1) {
+              throw new VicinalException(ErrorCode.UNAVAILABLE, "status 503");
+            } else if (number % 40 == 21) {
+              Arrays.fill(bytes, (byte) 1);
+            }
+          });
+      Set<ErrorCode> errors = new HashSet<>();
+      for (SearchRequest request : requests) {
+        try {
+          assertThat(remote.search(request)).isEqualTo(local.search(request));
+        } catch (VicinalException e) {
+          errors.add(e.code());
+        }
+      }
+      assertThat(errors).isNotEmpty().isSubsetOf(ErrorCode.UNAVAILABLE, ErrorCode.DAMAGED_FILE);
+
+      store.afterEachRead((path, bytes) -> {});
+      await()
+          .pollInSameThread()
+          .ignoreExceptionsInstanceOf(VicinalException.class)
+          .untilAsserted(
+              () ->
+                  requests.forEach(
+                      request ->
+                          assertThat(remote.search(request)).isEqualTo(local.search(request))));
+    }
+  }
+
+  @Test
+  void readsColumnsOfEveryType() throws IOException {
+    CollectionSchema schema = SchemaGenerator.everyColumn();
+    SplittableRandom random = Seed.ofRun().random();
+    Path wide =
+        write(
+            "wide",
+            schema,
+            1,
+            1500,
+            id -> RecordGenerator.any(schema, RecordGenerator.id(schema, id), random));
+    try (RangeCache cache = cache(64 << 20);
+        Opened remote = new Opened(wide, cache.directory(RemoteFiles.of(wide)), schema);
+        Opened local = Opened.local(wide, schema)) {
+      ScanRequest all = ScanRequest.ALL.returning(Projection.ALL);
+      List<VectorRecord> records = local.scan(all);
+      Map.Entry<String, DenseVector> query =
+          records.get(500).vectors().entrySet().iterator().next();
+      SearchRequest request =
+          SearchRequest.nearest(query.getKey(), query.getValue(), 20).returning(Projection.ALL);
+
+      assertThat(remote.search(request)).isEqualTo(local.search(request));
+      assertThat(remote.reader.get(List.of(records.get(9).id()), Projection.ALL))
+          .containsExactly(records.get(9));
+      assertThat(remote.scan(all)).isEqualTo(records);
+    }
+  }
+}
