@@ -3,6 +3,7 @@ package io.vicinal.core.ivf;
 import io.vicinal.core.exact.ExactSearch;
 import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.index.RecallCurves;
+import io.vicinal.core.index.SampleMean;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.IndexVectors;
 import java.util.ArrayList;
@@ -69,18 +70,13 @@ final class IvfCalibration {
     double mean = 0;
     for (int width = k; mean < 1; width = (int) Math.ceil(width * STEP)) {
       double scanned = IvfSearch.scannedRows(width, rows);
-      double sum = 0;
-      double squares = 0;
+      SampleMean recall = new SampleMean();
       for (int[] trial : trials) {
-        double recall =
-            Arrays.stream(trial, 0, k).filter(before -> before < scanned).count() / (double) k;
-        sum += recall;
-        squares += recall * recall;
+        recall.add(
+            Arrays.stream(trial, 0, k).filter(before -> before < scanned).count() / (double) k);
       }
-      mean = sum / trials.size();
-      double variance = Math.max(0, squares / trials.size() - mean * mean);
-      points.add(
-          new RecallCurve.Point(width, trials.size(), mean, Math.sqrt(variance / trials.size())));
+      mean = recall.mean();
+      points.add(new RecallCurve.Point(width, trials.size(), mean, recall.standardError()));
     }
     return new RecallCurve(k, points);
   }

@@ -1,5 +1,7 @@
 package io.vicinal.core.join;
 
+import io.vicinal.core.index.SampleMean;
+
 /** Averages the recall of sampled queries, each with the same weight. For one thread. */
 public final class SampledRecall {
   /** With fewer queries, the standard error says too little. */
@@ -10,9 +12,7 @@ public final class SampledRecall {
   /** With fewer, a single miss would decide the plan. */
   private static final int LEAST_ORDINARY_QUERIES = 20;
 
-  private int queries;
-  private double sum;
-  private double squares;
+  private final SampleMean all = new SampleMean();
   private int ordinaryQueries;
   private double ordinarySum;
   private int found;
@@ -34,9 +34,7 @@ public final class SampledRecall {
       return;
     }
     double recall = (double) foundByQuery / neighborsOfQuery;
-    queries++;
-    sum += recall;
-    squares += recall * recall;
+    all.add(recall);
     found += foundByQuery;
     neighbors += neighborsOfQuery;
     if (difficulty == Difficulty.ORDINARY) {
@@ -52,7 +50,7 @@ public final class SampledRecall {
 
   /** The mean over queries; 1 if there was nothing to find. */
   public double mean() {
-    return queries == 0 ? 1 : sum / queries;
+    return all.count() == 0 ? 1 : all.mean();
   }
 
   /**
@@ -60,9 +58,8 @@ public final class SampledRecall {
    * queries must also reach the target by themselves, or trivial ones could hide their misses.
    */
   public boolean reaches(double target) {
-    double standardError = Math.sqrt(Math.max(0, squares - sum * mean())) / queries;
-    return queries >= LEAST_QUERIES
-        && mean() - STANDARD_ERRORS * standardError >= target
+    return all.count() >= LEAST_QUERIES
+        && mean() - STANDARD_ERRORS * all.standardError() >= target
         && (ordinaryQueries < LEAST_ORDINARY_QUERIES || ordinarySum >= target * ordinaryQueries);
   }
 }

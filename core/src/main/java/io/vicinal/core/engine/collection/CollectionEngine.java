@@ -19,6 +19,7 @@ import io.vicinal.core.engine.memory.MemoryUse;
 import io.vicinal.core.engine.merge.Compactor;
 import io.vicinal.core.engine.search.EngineSearch;
 import io.vicinal.core.engine.search.FilterCache;
+import io.vicinal.core.engine.search.RecallFile;
 import io.vicinal.core.engine.search.RecallMonitor;
 import io.vicinal.core.engine.search.SearchObserver;
 import io.vicinal.core.engine.snapshot.Checkpoints;
@@ -83,6 +84,7 @@ public final class CollectionEngine implements AutoCloseable {
   private final CommitReads commits;
   private final EngineSnapshots snapshots;
   private final Maintenance maintenance;
+  private final RecallFile recallFile;
   private volatile LongSupplier logBytes = () -> 0;
 
   private final InstantSource clock;
@@ -108,11 +110,13 @@ public final class CollectionEngine implements AutoCloseable {
     this.checkpoints = checkpoints;
     this.lifetime = lifetime;
     this.rowSets = options.filterCache().open();
+    this.recallFile = RecallFile.in(checkpoints.directory());
     RecallMonitor recall =
         new RecallMonitor(
             Maintenance.recallChecks(options, state, lifetime, checkpoints.location()),
             this::openSearcher,
-            lifetime::requireOpen);
+            lifetime::requireOpen,
+            recallFile);
     this.snapshots = new EngineSnapshots(options, state, checkpoints, stored, rowSets, recall);
     this.maintenance = new Maintenance(options, state, checkpoints, snapshots, compactor, lifetime);
     this.reader =
@@ -442,6 +446,7 @@ public final class CollectionEngine implements AutoCloseable {
     lifetime.end(how);
     schemas().abandon(how);
     maintenance.stop();
+    recallFile.close();
     snapshots.close();
     rowSets.close();
     checkpoints.close(how);

@@ -33,17 +33,26 @@ final class FieldRecall {
   private final LongSupplier clock;
   private final Set<SearchQuery> queries = new LinkedHashSet<>();
   private final Set<RecallGoal> goals = new LinkedHashSet<>();
-  private volatile Map<RecallGoal, ObservedRecall> observed = Map.of();
-
+  private volatile Map<RecallGoal, ObservedRecall> observed;
   private long searchNanosOwed;
   private long resumesAt;
 
   /** Queries, and the goals that they came with. */
   record Sample(List<SearchQuery> queries, List<RecallGoal> goals) {}
 
-  /** The clock gives nanoseconds, as {@link System#nanoTime} does. */
-  FieldRecall(LongSupplier clock) {
+  /**
+   * One that samples at once.
+   *
+   * @param clock gives nanoseconds, as {@link System#nanoTime} does
+   * @param earlier what checks have found before a restart
+   */
+  FieldRecall(LongSupplier clock, Map<RecallGoal, ObservedRecall> earlier) {
     this.clock = clock;
+    this.observed = Map.copyOf(earlier);
+  }
+
+  Map<RecallGoal, ObservedRecall> observed() {
+    return observed;
   }
 
   /**

@@ -6,6 +6,7 @@ import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.core.index.IndexEffort;
+import io.vicinal.core.index.SampleMean;
 import java.util.List;
 import java.util.OptionalDouble;
 
@@ -49,21 +50,30 @@ final class RecallCheck {
     double present = last.recall().isPresent() ? last.widening() : 1;
     double first = Math.max(1, Math.min(present, MOST_WIDENING) / STEP);
     for (double widening = first; widening <= MOST_WIDENING; widening *= STEP) {
-      IndexEffort effort = new IndexEffort(goal.target(), widening);
-      double sum = 0;
-      double squares = 0;
-      for (int query = 0; query < queries.size(); query++) {
-        double recall = recall(query, goal.k(), effort);
-        sum += recall;
-        squares += recall * recall;
-      }
-      double mean = sum / queries.size();
-      double error = Math.sqrt(Math.max(0, squares - sum * mean)) / queries.size();
-      if (mean - error >= goal.target().recall() - TOLERANCE) {
-        return new ObservedRecall(widening, OptionalDouble.of(mean));
+      OptionalDouble recall = recallIfMet(goal, new IndexEffort(goal.target(), widening));
+      if (recall.isPresent()) {
+        return new ObservedRecall(widening, recall);
       }
     }
     return new ObservedRecall(Double.POSITIVE_INFINITY, OptionalDouble.of(1));
+  }
+
+  /** It stops as soon as the misses are too many, which for most efforts is early. */
+  private OptionalDouble recallIfMet(RecallGoal goal, IndexEffort effort) {
+    double least = goal.target().recall() - TOLERANCE;
+    SampleMean recall = new SampleMean();
+    double missed = 0;
+    for (int query = 0; query < queries.size(); query++) {
+      double found = recall(query, goal.k(), effort);
+      recall.add(found);
+      missed += 1 - found;
+      if (missed > (1 - least) * queries.size()) {
+        return OptionalDouble.empty();
+      }
+    }
+    return recall.mean() - recall.standardError() >= least
+        ? OptionalDouble.of(recall.mean())
+        : OptionalDouble.empty();
   }
 
   /** A hit counts by its distance, since rows may tie. Alone, since a batch might be scanned. */

@@ -9,16 +9,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Holds a shard's recall targets to the queries that really come. A segment is calibrated on its
  * own rows, and queries of another kind find less. So a sample of them is checked in the
- * background, and searches are widened by what it needs. Nothing of this is stored. Thread safe.
+ * background, and searches are widened by what it needs. Thread safe.
  */
 public final class RecallMonitor {
   private static final Logger logger = LoggerFactory.getLogger(RecallMonitor.class);
@@ -29,6 +31,7 @@ public final class RecallMonitor {
   private final Executor checks;
   private final Function<SchemaVersion, EngineSearch> searches;
   private final Runnable beforeQuery;
+  private final RecallFile file;
 
   /** By the id of the column. */
   private final Map<Integer, FieldRecall> fields = new ConcurrentHashMap<>();
@@ -42,9 +45,20 @@ public final class RecallMonitor {
    */
   public RecallMonitor(
       Executor checks, Function<SchemaVersion, EngineSearch> searches, Runnable beforeQuery) {
+    this(checks, searches, beforeQuery, RecallFile.none());
+  }
+
+  /** As above, for one that goes on from what a file has, and keeps it up to date. */
+  public RecallMonitor(
+      Executor checks,
+      Function<SchemaVersion, EngineSearch> searches,
+      Runnable beforeQuery,
+      RecallFile file) {
     this.checks = checks;
     this.searches = searches;
     this.beforeQuery = beforeQuery;
+    this.file = file;
+    file.read().forEach((id, goals) -> fields.put(id, new FieldRecall(System::nanoTime, goals)));
   }
 
   /** One that never checks, for a reader that has no thread in the background. */
@@ -58,7 +72,8 @@ public final class RecallMonitor {
   }
 
   FieldRecall of(SchemaVersion schema, String field) {
-    return fields.computeIfAbsent(columnId(schema, field), id -> new FieldRecall(System::nanoTime));
+    return fields.computeIfAbsent(
+        columnId(schema, field), id -> new FieldRecall(System::nanoTime, Map.of()));
   }
 
   /** The statistics of a field, with the observed recall of its target if there is one. */
@@ -81,7 +96,23 @@ public final class RecallMonitor {
 
   void checkLater(SchemaVersion schema, String field) {
     FieldRecall recall = of(schema, field);
-    checks.execute(() -> recall.check(sample -> check(schema, field, sample)));
+    checks.execute(
+        () -> {
+          Map<RecallGoal, Double> before = widenings(recall);
+          recall.check(sample -> check(schema, field, sample));
+          if (!widenings(recall).equals(before)) {
+            Map<Integer, Map<RecallGoal, ObservedRecall>> all = new TreeMap<>();
+            fields.forEach((id, each) -> all.put(id, each.observed()));
+            file.write(all);
+          }
+        });
+  }
+
+  /** Those above 1: a shard that needs none has no file. */
+  private static Map<RecallGoal, Double> widenings(FieldRecall recall) {
+    return recall.observed().entrySet().stream()
+        .filter(each -> each.getValue().widening() > 1)
+        .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().widening()));
   }
 
   private Map<RecallGoal, ObservedRecall> check(

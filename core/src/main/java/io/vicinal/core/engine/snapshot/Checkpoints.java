@@ -187,6 +187,11 @@ public final class Checkpoints {
     return directory.location();
   }
 
+  /** The engine's directory. */
+  public StorageDirectory directory() {
+    return directory;
+  }
+
   /** The position of the newest manifest: the log up to here is not needed any more. */
   public LogPosition durable() {
     return durable;

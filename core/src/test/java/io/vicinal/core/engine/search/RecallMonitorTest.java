@@ -24,7 +24,9 @@ import io.vicinal.core.engine.collection.CollectionEngine;
 import io.vicinal.core.engine.collection.EngineFixture;
 import io.vicinal.core.engine.collection.EngineOptions;
 import io.vicinal.core.io.FaultyDirectory;
+import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.testkit.Seed;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -85,10 +87,10 @@ class RecallMonitorTest {
     CollectionSchema schema = new CollectionSchema(IdType.INT64, List.of(field), List.of());
     EngineOptions options =
         EngineOptions.of(StorageOptions.DEFAULT, 1, background::add, Runnable::run, Runnable::run);
+    StorageDirectory directory = FaultyDirectory.create();
+    SchemaHistory schemas = SchemaHistory.of(schema);
     try (BufferAllocator allocator = new RootAllocator();
-        CollectionEngine engine =
-            CollectionEngine.open(
-                FaultyDirectory.create(), SchemaHistory.of(schema), options, allocator)) {
+        CollectionEngine engine = CollectionEngine.open(directory, schemas, options, allocator)) {
       List<Mutation> rows =
           IntStream.range(0, ROWS)
               .mapToObj(id -> EngineFixture.upsert(VectorRecord.of(RecordId.of(id), "v", row(id))))
@@ -122,12 +124,22 @@ class RecallMonitorTest {
           .isGreaterThan(TARGET - 0.02)
           .isCloseTo(reported, within(0.05));
     }
+
+    try (BufferAllocator allocator = new RootAllocator();
+        CollectionEngine engine = CollectionEngine.open(directory, schemas, options, allocator)) {
+      assertThat(recall(engine, 100)).as("after a restart").isGreaterThan(TARGET - 0.04);
+    }
+    directory.writeAtomically(RecallFile.FILE, ByteBuffer.allocate(10));
+    try (BufferAllocator allocator = new RootAllocator();
+        CollectionEngine engine = CollectionEngine.open(directory, schemas, options, allocator)) {
+      assertThat(recall(engine, 100)).as("with a damaged file").isLessThan(TARGET - 0.1);
+    }
   }
 
   @Test
   void samplesAgainOnlyAfterSearchesHavePaidForTheCheckOrMuchLater() {
     AtomicLong now = new AtomicLong();
-    FieldRecall field = new FieldRecall(now::get);
+    FieldRecall field = new FieldRecall(now::get, Map.of());
     List<SearchQuery> queries =
         Stream.generate(() -> foreign().query()).limit(FieldRecall.QUERIES).toList();
     Runnable check =
