@@ -72,6 +72,16 @@ final class IvfSearch implements StagedSearch {
     return 4 * width + 8 * k + 64;
   }
 
+  /**
+   * How many standard deviations a row's bound lies below its estimate. Only neighbors near the
+   * last are at risk, so two lose far fewer than a normal tail holds. A wide search is after those
+   * too.
+   */
+  static double deviations(int width) {
+    double doublings = Math.log(width / 256.0) / Math.log(2);
+    return 2 + Math.max(0, Math.min(1, doublings / 4));
+  }
+
   /** Chooses the nearest lists, as many as the width says, or else all of a few accepted rows. */
   void begin(int width, @Nullable IntPredicate accept, int estimatedAccepted) {
     // A narrowed set may have many more rows than a sample of it says.
@@ -91,7 +101,7 @@ final class IvfSearch implements StagedSearch {
     bytes = CANDIDATE_BYTES * candidates + (accept == null ? 0 : rows / Byte.SIZE);
     meter.take(bytes);
     ListFilter filter = ListFilter.of(file, rows, accept, accepted);
-    ListScan scan = new ListScan(file, prepared, filter, k, candidates, limit);
+    ListScan scan = new ListScan(file, prepared, filter, k, width, limit);
     probe = new ListProbe(file, scan, filter, width, rows, accepted);
   }
 

@@ -14,7 +14,7 @@ abstract class ListFilter {
   static final int RUN = 256;
 
   /** The slots of a set are looked up if it has at most one of so many rows. */
-  private static final int SELECTIVE = 16;
+  static final int SELECTIVE = 16;
 
   final IvfFile file;
 
@@ -28,11 +28,16 @@ abstract class ListFilter {
   /** For an index of so many rows, of which about so many are accepted; all if null. */
   static ListFilter of(IvfFile file, int rows, @Nullable IntPredicate accept, int accepted) {
     if (accept == null) {
-      return new All(file);
+      return none(file);
     }
     return accept instanceof MarkedRows marked && accepted <= rows / SELECTIVE
         ? new Marked(file, rows, marked)
         : new Tested(file, accept, accepted / (double) rows);
+  }
+
+  /** One that accepts every row. */
+  static ListFilter none(IvfFile file) {
+    return new All(file);
   }
 
   /** About how many rows of a list are accepted, without reading it; 0 only if none is. */

@@ -9,11 +9,9 @@ import java.util.Arrays;
 
 /**
  * Scans lists for one query, and keeps the accepted rows whose rank may be least. A row's bound is
- * its estimated rank less {@value #DEVIATIONS} standard deviations. For one thread.
+ * its estimated rank less some standard deviations. For one thread.
  */
 final class ListScan {
-  /** Only neighbors near the last are at risk, so far fewer are lost than a normal tail holds. */
-  private static final double DEVIATIONS = 2.0;
 
   /** So far above its estimate lies the rank that a near row probably does not exceed. */
   private static final double LIKELY_DEVIATIONS = 0.75;
@@ -33,6 +31,7 @@ final class ListScan {
   private final int[] distances = new int[ListFilter.RUN];
 
   private final double queryLength;
+  private final double deviations;
 
   /** Under dot, the rank of the centre. */
   private final float origin;
@@ -56,10 +55,10 @@ final class ListScan {
    * A scan that has seen no row.
    *
    * @param prepared the query as a row of the column's vectors
-   * @param candidates how many rows it keeps at most
+   * @param width which says how many rows it keeps, and how close its bounds are
    * @param limit a rank beyond which no row is wanted
    */
-  ListScan(IvfFile file, float[] prepared, ListFilter filter, int k, int candidates, float limit) {
+  ListScan(IvfFile file, float[] prepared, ListFilter filter, int k, int width, float limit) {
     CodeSpace space = file.space();
     float[] query = space.ofQuery(prepared);
     float[] centre = space.centre();
@@ -72,8 +71,29 @@ final class ListScan {
     this.queryLength = Math.sqrt(MetricDistance.squaredLength(query, 0, query.length));
     this.origin = -Kernels.best().dot(prepared, 0, centre, 0, centre.length);
     this.limit = limit;
-    top.reset(candidates);
+    this.deviations = IvfSearch.deviations(width);
+    top.reset(IvfSearch.mostRescored(width, k));
     likely.reset(k);
+  }
+
+  private ListScan(ListScan same, int k) {
+    this.file = same.file;
+    this.metric = same.metric;
+    this.listRanks = same.listRanks;
+    this.planes = same.planes;
+    this.filter = ListFilter.none(file);
+    this.codes = same.codes;
+    this.queryLength = same.queryLength;
+    this.origin = same.origin;
+    this.limit = Float.POSITIVE_INFINITY;
+    this.deviations = same.deviations;
+    top.reset(k);
+    likely.reset(k);
+  }
+
+  /** Another scan for the same query and thread, which keeps k rows whatever the filter says. */
+  ListScan unfiltered(int k) {
+    return new ListScan(this, k);
   }
 
   /** See {@link ListTable#ranks}. */
@@ -117,14 +137,14 @@ final class ListScan {
     double ofCodes = RowCode.DEVIATION * length;
     planeCount = planes.countFor(QUERY_ERROR * ofCodes);
     double ofQuery = planes.deviation(planeCount);
-    double margin = DEVIATIONS * Math.sqrt(ofCodes * ofCodes + ofQuery * ofQuery);
+    double margin = deviations * Math.sqrt(ofCodes * ofCodes + ofQuery * ofQuery);
     // Under cosine a rank is half the squared distance of the unit vectors.
     weight = isDot ? 0 : metric == Metric.COSINE ? 0.5f : 1;
     double ofProduct = isDot ? 1 : 2 * weight;
     base = isDot ? origin + listRanks[list] : weight * listRanks[list];
     greatest = (float) (ofProduct * (planes.greatestProduct(planeCount) + margin));
     slope = (float) (ofProduct * planes.slope(planeCount));
-    spread = (float) (ofProduct * margin * (1 + LIKELY_DEVIATIONS / DEVIATIONS));
+    spread = (float) (ofProduct * margin * (1 + LIKELY_DEVIATIONS / deviations));
   }
 
   private void scanRun(int rows) {

@@ -198,6 +198,22 @@ class IvfIndexTest {
   }
 
   @Test
+  void scansFarMoreWhereAFilterRejectsOnlyTheVeryNearestRows() {
+    float[][] rows = clustered(ROWS, 0.7f, 0);
+    VectorIndex index = index(Metric.EUCLIDEAN, rows);
+    IndexEffort narrow = IndexEffort.of(new SearchEffort.Width(K));
+    BitSet nearest = new BitSet();
+    IntStream.of(index.exact().nearest(rows[5], 40, RowOrder.BY_ORDINAL, null).ordinals())
+        .forEach(nearest::set);
+    IntPredicate half = row -> Integer.bitCount(row) % 2 == 0;
+
+    IndexResult usual = search(index, rows[5], narrow, half);
+    IndexResult widened = search(index, rows[5], narrow, half.and(row -> !nearest.get(row)));
+
+    assertThat(widened.distanceComputations()).isGreaterThan(4 * usual.distanceComputations());
+  }
+
+  @Test
   void readsNoVectorThatOtherSegmentsHaveBeaten() {
     float[][] rows = clustered(ROWS, 0.7f, 0);
     VectorIndex index = index(Metric.EUCLIDEAN, rows);
