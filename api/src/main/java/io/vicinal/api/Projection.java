@@ -87,12 +87,12 @@ public record Projection(Kind kind, List<String> names) {
    * @throws VicinalException {@link ErrorCode#UNKNOWN_FIELD}
    */
   public void check(CollectionSchema schema) {
-    if (names.isEmpty()) {
-      return;
-    }
-    List<String> fields = schema.fieldNames();
     for (String name : names) {
-      if (!fields.contains(name) && !name.equals(CollectionSchema.ID)) {
+      boolean isKnown =
+          schema.findAttribute(name).isPresent()
+              || schema.fieldNames().contains(name)
+              || name.equals(CollectionSchema.ID);
+      if (!isKnown) {
         throw new VicinalException(
             ErrorCode.UNKNOWN_FIELD,
             "no field '%s'; the fields are %s".formatted(name, schema.layout().order()));

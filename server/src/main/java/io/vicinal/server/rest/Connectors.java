@@ -28,9 +28,6 @@ final class Connectors {
   /** With longer pauses between its requests, a connection costs the node little anyway. */
   private static final Duration PATIENCE = Duration.ofMillis(20);
 
-  /** A client that falls silent within a request holds a thread and memory, unlike an idle one. */
-  private static final Duration REQUEST_IDLE_TIMEOUT = Duration.ofSeconds(30);
-
   private Connectors() {}
 
   static ServerConnector of(
@@ -60,7 +57,7 @@ final class Connectors {
   private static ConnectionFactory[] protocols(Optional<TlsIdentity> tls) {
     HttpConfiguration http = new HttpConfiguration();
     http.setSendServerVersion(false);
-    http.setIdleTimeout(REQUEST_IDLE_TIMEOUT.toMillis());
+    http.setIdleTimeout(SteadyTimerEndPoint.REQUEST_TIMEOUT_MILLIS);
     // Nothing is ambiguous to the router, which splits a path before it decodes the parts.
     http.setUriCompliance(UriCompliance.LEGACY);
     if (tls.isEmpty()) {

@@ -11,7 +11,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ManagedSelector;
-import org.eclipse.jetty.io.SocketChannelEndPoint;
 import org.eclipse.jetty.util.IO;
 import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * threads: a fifth of what a search costs. So where the last request came soon after an answer, the
  * thread that has answered waits a moment for the next one. A client that pauses loses the thread.
  */
-final class LingeringEndPoint extends SocketChannelEndPoint {
+final class LingeringEndPoint extends SteadyTimerEndPoint {
   private static final Logger logger = LoggerFactory.getLogger(LingeringEndPoint.class);
 
   private final Limits limits;
