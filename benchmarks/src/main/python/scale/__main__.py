@@ -1,5 +1,7 @@
-"""Loads a node and LanceDB with the same rows, measures both, and writes scale.md."""
+"""Runs the trials of a collection beyond memory, and writes their page."""
 
+import argparse
+import contextlib
 import os
 import shutil
 import sys
@@ -18,57 +20,98 @@ def parser() -> commandline.Parser:
     made = commandline.Parser(
         PROG,
         "Measures a node whose collection is larger than its heap, beside LanceDB. Linux only.",
-        "Writes scale.md. Takes over 25 minutes, and 10 GB of disk for a million rows.",
+        "Writes scale.md. Takes about 30 minutes, and 20 GB of disk for a million rows.",
     )
     add = made.add_argument
     add("--rows", type=positive, default=1_000_000, metavar="N", help="default 1000000")
     add("--heap", type=positive, default=1024, metavar="MIB", help="of the node; default 1024")
     add("--index", choices=["auto", "hnsw", "ivf"], default="auto", help="default auto")
     add("--no-peers", action="store_true", help="leave LanceDB out")
+    add("--no-store", action="store_true", help="leave the trials on S3 out")
+    add(
+        "--growth",
+        action="store_true",
+        help="instead compare directories of --rows and of ten times as many; scale-growth.md",
+    )
     options.add_out(add, "scale.md goes")
     return made
+
+
+def _with_heap(mebibytes: int) -> None:
+    flags = os.environ.get("VICINAL_JAVA_OPTS", processes.JAVA_OPTIONS)
+    os.environ["VICINAL_JAVA_OPTS"] = f"{flags} -Xmx{mebibytes}m"
+
+
+def _beside_lance(settings: argparse.Namespace) -> tuple[str, list[str]]:
+    """The first words of the page, and its tables."""
+    from scale import data, engines, lake, store, trials
+
+    _with_heap(settings.heap)
+    blends = data.Blends(settings.rows)
+    columns, efforts = {}, {}
+    lance = None if settings.no_peers else engines.Lance(WORK / "lance")
+    with contextlib.ExitStack() as running:
+        s3 = None if settings.no_store else running.enter_context(store.running(WORK / "store"))
+        # The same queries are sent to two collections, of which only one would cache results.
+        flags = ["--set=search.cache=none", *(s3.node_options() if s3 else [])]
+        (node,) = running.enter_context(processes.cluster(1, WORK / "node", options=flags))
+        vicinal = engines.Vicinal(node, settings.index)
+        for engine in filter(None, [vicinal, lance]):
+            columns[engine.name], efforts[engine.name] = trials.compare(engine, blends)
+        effort, segments = efforts[vicinal.name], vicinal.segments()
+        filters = trials.filters(vicinal, blends, effort)
+        remote = lake.compare(s3, vicinal, lance, blends, efforts) if s3 else {}
+        targets = trials.targets(vicinal, blends)
+        filters.append(trials.churn(vicinal, blends, effort))
+    shutil.rmtree(WORK / "lance", ignore_errors=True)
+    words = (
+        f"{blends.rows:,} rows of {data.DIMENSION} components and {data.TEXT_BYTES} bytes of text."
+        f" The node has {settings.heap} MiB of heap, and ends with {segments} segments."
+    )
+    return words, [
+        *_table("", columns),
+        "",
+        *tables.table(["filter", "recall@10", "CPU, ms"], filters),
+        "",
+        *tables.table(["target of foreign queries", "at first", "after 500", "CPU, ms"], targets),
+        *(["", *_table(f"on S3, {store.DELAY_MILLIS} ms away", remote)] if remote else []),
+    ]
+
+
+def _growth(settings: argparse.Namespace) -> tuple[str, list[str]]:
+    from scale import data, growth
+
+    _with_heap(growth.HEAP_MIB)
+    sizes = (settings.rows, 10 * settings.rows)
+    columns = {f"{rows:,} rows": growth.measure(rows, WORK / "growth") for rows in sizes}
+    words = (
+        f"Spark builds directories of rows with {data.SHORT_DIMENSION} components. A node with"
+        f" {growth.HEAP_MIB} MiB of heap attaches each, with a cache of a tenth of its size."
+    )
+    return words, _table("", columns)
+
+
+def _table(title: str, columns: dict[str, dict[str, str]]) -> list[str]:
+    names = next(iter(columns.values()))
+    rows = [[name, *(each.get(name, "") for each in columns.values())] for name in names]
+    return list(tables.table([title, *columns], rows))
 
 
 def main() -> None:
     settings = parser().parse_args()
     environment.enter("scale")
-    environment.install("pyarrow")
-    environment.install("lancedb")
-    from scale import data, engines, trials
-
-    flags = os.environ.get("VICINAL_JAVA_OPTS", processes.JAVA_OPTIONS)
-    os.environ["VICINAL_JAVA_OPTS"] = f"{flags} -Xmx{settings.heap}m"
-    blends = data.Blends(settings.rows)
-    columns = {}
-    with processes.cluster(1, WORK / "node") as (node,):
-        vicinal = engines.Vicinal(node, settings.index)
-        columns[vicinal.name], effort = trials.compare(vicinal, blends)
-        segments = vicinal.segments()
-        filters = trials.filters(vicinal, blends, effort)
-        targets = trials.targets(vicinal, blends)
-    if not settings.no_peers:
-        lance = engines.Lance(WORK / "lance")
-        columns[lance.name], _ = trials.compare(lance, blends)
-        shutil.rmtree(lance.folder)
-    rows = [[name, *(each[name] for each in columns.values())] for name in columns[vicinal.name]]
-    lines = [
-        *tables.table(["", *columns], rows),
-        "",
-        *tables.table(["filter", "recall@10", "CPU, ms"], filters),
-        "",
-        *tables.table(["target of foreign queries", "at first", "after 500", "CPU, ms"], targets),
-    ]
-    words = (
-        f"{blends.rows:,} rows of {data.DIMENSION} components and {data.TEXT_BYTES} bytes of text."
-        f" The node has {settings.heap} MiB of heap, and ends with {segments} segments."
-    )
+    for distribution in ("pyarrow", "lancedb", "pyspark"):
+        environment.install(distribution)
+    words, lines = _growth(settings) if settings.growth else _beside_lance(settings)
     facts = [
         *machine.facts(),
         ("Java", machine.java_version(os.environ["BENCH_JAVA"])),
-        ("Command", f"`{commandline.command(parser(), settings, {'out', 'no_peers'})}`"),
+        ("Command", f"`{commandline.command(parser(), settings, {'out'})}`"),
     ]
-    page = tables.page("Beyond memory", words, lines, facts, "beyond-memory-binbench-scale")
-    (settings.out / "scale.md").write_text(page, encoding="utf-8")
+    title = "Ten times the rows" if settings.growth else "Beyond memory"
+    page = tables.page(title, words, lines, facts, "beyond-memory-binbench-scale")
+    file = "scale-growth.md" if settings.growth else "scale.md"
+    (settings.out / file).write_text(page, encoding="utf-8")
     print(page)
 
 

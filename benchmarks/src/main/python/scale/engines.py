@@ -1,20 +1,24 @@
 """A node and LanceDB behind the same few steps."""
 
+import contextlib
+import http.client
+import itertools
 import json
 import os
 import pathlib
 import re
 import shutil
 import time
+from collections.abc import Iterator
 from typing import Any, Protocol
 
 import lancedb
+from ann.errors import Refused
 from pyarrow import flight
 
 from cluster import processes
 from scale.data import DIMENSION, Blends, K
 
-COLLECTION = "/v1/collections/blends"
 IDLE_SECONDS = 4
 IDLE_SHARE = 0.05
 
@@ -68,26 +72,44 @@ def preload(engine: Engine) -> None:
 class Vicinal:
     name = "Vicinal"
 
-    def __init__(self, node: processes.Node, index: str) -> None:
-        self.node, self.index = node, index
+    def __init__(self, node: processes.Node, index: str, collection: str = "blends") -> None:
+        self.node, self.index, self.collection = node, index, collection
+        self.path = f"/v1/collections/{collection}"
+        self.fields = ["text"]
         self.folder: pathlib.Path = node.data
         self.ladders = [[{"ef": ef} for ef in (16, 24, 32, 48, 64, 96, 128, 192, 256, 384)]]
 
     def load(self, data: Blends) -> None:
         field = {"dimension": DIMENSION, "metric": "cosine", "index": self.index}
         attributes = {"random": "int32", "topic": "int32", "text": "string"}
-        definition = {"name": "blends", "vectors": {"v": field}, "attributes": attributes}
+        definition = {"name": self.collection, "vectors": {"v": field}, "attributes": attributes}
         self.node.ask("/v1/collections", definition)
-        descriptor = flight.FlightDescriptor.for_path("blends")
+        self.upsert(data.record_batches())
+
+    def upsert(self, batches: Iterator[Any]) -> None:
+        """Returns when the rows are sealed and merged."""
+        first = next(batches)
+        descriptor = flight.FlightDescriptor.for_path(self.collection)
         with flight.connect(f"grpc://127.0.0.1:{self.node.flight}") as client:
-            writer, acknowledgements = client.do_put(descriptor, next(data.record_batches()).schema)
+            writer, acknowledgements = client.do_put(descriptor, first.schema)
             with writer:
-                for batch in data.record_batches():
+                for batch in itertools.chain([first], batches):
                     writer.write_batch(batch)
                     if acknowledgements.read() is None:
                         break  # Closing the stream raises what ended it.
-        self.node.ask(f"{COLLECTION}/flush", b"")
+        self.node.ask(f"{self.path}/flush", b"")
         self.await_idle()
+
+    def attach(self, location: str) -> None:
+        self.node.ask("/v1/attachments", {"name": self.collection, "location": location})
+
+    def drop(self) -> None:
+        connection = http.client.HTTPConnection("127.0.0.1", self.node.rest)
+        with contextlib.closing(connection):
+            connection.request("DELETE", self.path)
+            answer = connection.getresponse()
+            if answer.status >= http.HTTPStatus.BAD_REQUEST:
+                raise Refused(f"cannot drop {self.collection}: {answer.read()!r}")
 
     def await_idle(self) -> None:
         """Until merges and checks of recall have ended."""
@@ -107,12 +129,12 @@ class Vicinal:
         self.node.await_ready()
 
     def search(self, query: Any, effort: Effort) -> list[int]:
-        request = {"vector": query.tolist(), "k": K, "fields": ["text"], **effort}
-        answer = json.loads(self.node.ask(f"{COLLECTION}/search", request))
+        request = {"vector": query.tolist(), "k": K, "fields": self.fields, **effort}
+        answer = json.loads(self.node.ask(f"{self.path}/search", request))
         return [each["id"] for each in answer["results"][0]["neighbors"]]
 
     def segments(self) -> int:
-        return int(json.loads(self.node.ask(COLLECTION))["statistics"]["segments"])
+        return int(json.loads(self.node.ask(self.path))["statistics"]["segments"])
 
     def cpu_seconds(self) -> float:
         return float(processes.cpu_seconds(self.node.process))
@@ -151,7 +173,12 @@ class Lance:
         self._table = None
 
     def start(self) -> None:
-        self._table = lancedb.connect(self.folder).open_table("blends")
+        self.open(str(self.folder), {})
+
+    def open(self, location: str, storage_options: dict[str, str]) -> None:
+        """With empty caches."""
+        database = lancedb.connect(location, storage_options=storage_options)
+        self._table = database.open_table("blends")
 
     def search(self, query: Any, effort: Effort) -> list[int]:
         search = self._table.search(query).distance_type("cosine").limit(K)

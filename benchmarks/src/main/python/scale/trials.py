@@ -17,24 +17,24 @@ COLD_SEARCHES = 21
 MB = 1e6
 
 
-def _search_seconds(engine: Engine) -> float:
+def search_seconds(engine: Engine) -> float:
     """Without the JVM's compilers, which a node that has run for long does not have."""
     return engine.cpu_seconds() - engine.compiler_seconds()
 
 
-def _run(engine: Engine, queries: Any, effort: Effort, truth: Any) -> tuple[float, float]:
+def run(engine: Engine, queries: Any, effort: Effort, truth: Any) -> tuple[float, float]:
     """The recall of some queries, and the milliseconds of CPU for each."""
-    before = _search_seconds(engine)
+    before = search_seconds(engine)
     found = [engine.search(query, effort) for query in queries]
-    return data.recall(found, truth), 1000 * (_search_seconds(engine) - before) / len(queries)
+    return data.recall(found, truth), 1000 * (search_seconds(engine) - before) / len(queries)
 
 
-def _cheapest(engine: Engine, blends: Blends) -> tuple[Effort, float]:
+def cheapest(engine: Engine, queries: Any, truth: Any) -> tuple[Effort, float]:
     """The cheapest of the first efforts of each ladder that reach the recall, and its recall."""
     reached = []
     for ladder in engine.ladders:
         for effort in ladder:
-            recall, millis = _run(engine, blends.queries, effort, blends.truth["all"])
+            recall, millis = run(engine, queries, effort, truth)
             say(f"{engine.name} {effort}: recall {recall:.3f}, {millis:.1f} ms")
             if recall >= LEAST_RECALL:
                 reached.append((millis, effort, recall))
@@ -44,14 +44,14 @@ def _cheapest(engine: Engine, blends: Blends) -> tuple[Effort, float]:
     return min(reached, key=lambda each: each[0])[1:]
 
 
-def _warm_millis(engine: Engine, queries: Any, effort: Effort) -> float:
+def warm_millis(engine: Engine, queries: Any, effort: Effort) -> float:
     """The median of five rounds of new queries, after as many for the compilers and caches."""
     rounds = []
     for first in range(10):
-        before = _search_seconds(engine)
+        before = search_seconds(engine)
         for query in queries[first::10]:
             engine.search(query, effort)
-        rounds.append(1000 * (_search_seconds(engine) - before) / len(queries[first::10]))
+        rounds.append(1000 * (search_seconds(engine) - before) / len(queries[first::10]))
     return statistics.median(rounds[5:])
 
 
@@ -83,8 +83,8 @@ def compare(engine: Engine, blends: Blends) -> tuple[dict[str, str], Effort]:
     start = time.perf_counter() - began
     read = io_bytes(engine, "read_bytes") - (read if pid == engine.pid() else 0)
     preload(engine)
-    effort, recall = _cheapest(engine, blends)
-    warm = _warm_millis(engine, blends.spare_queries, effort)
+    effort, recall = cheapest(engine, blends.queries, blends.truth["all"])
+    warm = warm_millis(engine, blends.spare_queries, effort)
     cold_millis, cold_read = _cold(engine, blends, effort)
     loaded = blends.rows * next(blends.record_batches()).nbytes / data.BATCH
     column = {
@@ -106,11 +106,23 @@ def filters(node: Vicinal, blends: Blends, effort: Effort) -> list[list[str]]:
     rows = []
     for name in ["all", *(f"{column} < {below}" for column, below in data.FILTERS)]:
         filtered = effort if name == "all" else {**effort, "filter": name}
-        recall, _ = _run(node, blends.queries, filtered, blends.truth[name])
-        millis = _warm_millis(node, blends.spare_queries[:1000], filtered)
+        recall, _ = run(node, blends.queries, filtered, blends.truth[name])
+        millis = warm_millis(node, blends.spare_queries[:1000], filtered)
         rows.append(["none" if name == "all" else f"`{name}`", f"{recall:.3f}", f"{millis:.2f}"])
         say(" ".join(rows[-1]))
     return rows
+
+
+def churn(node: Vicinal, blends: Blends, effort: Effort) -> list[str]:
+    """The same after three rows in ten were replaced by rows of another kind."""
+    drift = data.Drift(blends)
+    node.upsert(drift.record_batches())
+    preload(node)
+    recall, _ = run(node, drift.queries, effort, drift.truth)
+    millis = warm_millis(node, drift.spare_queries[:1000], effort)
+    row = ["none, after 30 % churn with drift", f"{recall:.3f}", f"{millis:.2f}"]
+    say(" ".join(row))
+    return row
 
 
 def targets(node: Vicinal, blends: Blends) -> list[list[str]]:
@@ -126,7 +138,7 @@ def targets(node: Vicinal, blends: Blends) -> list[list[str]]:
         for query in lead:
             node.search(query, effort)
         node.await_idle()
-        recall, millis = _run(node, measured, effort, blends.truth["foreign"])
+        recall, millis = run(node, measured, effort, blends.truth["foreign"])
         rows.append([str(target), f"{first:.3f}", f"{recall:.3f}", f"{millis:.2f}"])
         say(" ".join(rows[-1]))
     return rows
@@ -134,4 +146,4 @@ def targets(node: Vicinal, blends: Blends) -> list[list[str]]:
 
 def _first_recall(node: Vicinal, queries: Any, target: float, blends: Blends) -> float:
     truth = blends.truth["foreign"][: len(queries)]
-    return _run(node, queries, {"recallTarget": target}, truth)[0]
+    return run(node, queries, {"recallTarget": target}, truth)[0]
