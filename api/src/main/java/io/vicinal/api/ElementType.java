@@ -2,7 +2,7 @@ package io.vicinal.api;
 
 /**
  * The declared type of the components of a vector field: the type in which tables show them. They
- * are stored and compared as float32 whatever it is.
+ * are compared as float32 whatever it is, and stored in the field's {@link Precision}.
  */
 public enum ElementType {
   /** Half precision, which float32 holds exactly. Engines that lack the type show float32. */

@@ -61,7 +61,8 @@ public record RecordPatch(
         throw invalid("a patch of '" + name + "'; expected fields outside the primary key");
       }
     }
-    vectors.forEach((name, vector) -> schema.vectorField(name).check(vector, "patch"));
+    vectors.forEach(
+        (name, vector) -> schema.vectorField(name).checkStored(vector.components(), "patch"));
     sparseVectors.keySet().forEach(schema::sparseField);
     attributes.forEach((name, value) -> checkValue(schema.attribute(name), value));
     removed.forEach(name -> checkNullable(schema, name));

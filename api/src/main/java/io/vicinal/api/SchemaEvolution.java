@@ -2,6 +2,7 @@ package io.vicinal.api;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -93,7 +94,8 @@ final class SchemaEvolution {
           "sparse vector fields cannot be added, changed or dropped by a whole schema; send a list"
               + " of changes (updateSchema)");
     }
-    return obstacle(next.vectorFields(), earlier.vectorFields())
+    return changedPrecision(next, earlier)
+        .or(() -> obstacle(next.vectorFields(), earlier.vectorFields()))
         .or(() -> obstacle(next.attributes(), earlier.attributes()))
         .or(() -> takenSystemName(next, earlier));
   }
@@ -117,6 +119,23 @@ final class SchemaEvolution {
                 "column '%s' cannot be added as NOT NULL, as present records lack it;"
                         .formatted(column.name())
                     + " declare it nullable");
+  }
+
+  private static Optional<String> changedPrecision(
+      CollectionSchema next, CollectionSchema earlier) {
+    return earlier.vectorFields().stream()
+        .filter(
+            field ->
+                next.findVectorField(field.name())
+                    .filter(now -> now.precision() != field.precision())
+                    .isPresent())
+        .findFirst()
+        .map(
+            field ->
+                ("the precision of vector field '%s' is %s, and cannot be changed; add a"
+                        + " field of the other precision, or copy the records to a new"
+                        + " collection")
+                    .formatted(field.name(), field.precision().name().toLowerCase(Locale.ROOT)));
   }
 
   private static boolean isStoredAlike(TableColumn next, TableColumn earlier) {

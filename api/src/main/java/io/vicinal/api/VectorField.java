@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param index the kind of index. {@link IndexType#IVF} needs a metric and a dimension that can be
  *     quantized, and another storage than {@link Storage#MEMORY}; of {@code hnsw} it uses only
  *     efSearch, and it has a quantization of its own
+ * @param precision in which the components are stored
  */
 public record VectorField(
     String name,
@@ -33,10 +34,16 @@ public record VectorField(
     Optional<SearchEffort.RecallTarget> recallTarget,
     ElementType elementType,
     boolean nullable,
-    IndexType index)
+    IndexType index,
+    Precision precision)
     implements TableColumn {
   /** The largest dimension. */
   public static final int MAX_DIMENSION = 65_536;
+
+  private static final float LARGEST_HALF = 65_504;
+
+  /** The largest magnitude that float16 rounds to zero. */
+  private static final float VANISHING_HALF = 0x1p-25f;
 
   /** Refuses illegal names and dimensions, and codes that the field cannot have. */
   public VectorField {
@@ -80,7 +87,7 @@ public record VectorField(
     }
   }
 
-  /** A field whose index is chosen by the size of the data. */
+  /** A field that stores float32, and whose index is chosen by the size of the data. */
   public VectorField(
       String name,
       int dimension,
@@ -101,7 +108,8 @@ public record VectorField(
         recallTarget,
         elementType,
         nullable,
-        IndexType.AUTO);
+        IndexType.AUTO,
+        Precision.FLOAT32);
   }
 
   /** A field of float32 in which every record has a vector. */
@@ -147,13 +155,24 @@ public record VectorField(
         recallTarget,
         elementType,
         nullable,
-        index);
+        index,
+        precision);
   }
 
   /** This field with the given quantization. */
   public VectorField with(Quantization other) {
     return new VectorField(
-        name, dimension, metric, hnsw, other, storage, recallTarget, elementType, nullable, index);
+        name,
+        dimension,
+        metric,
+        hnsw,
+        other,
+        storage,
+        recallTarget,
+        elementType,
+        nullable,
+        index,
+        precision);
   }
 
   /** This field with the given storage. */
@@ -168,13 +187,24 @@ public record VectorField(
         recallTarget,
         elementType,
         nullable,
-        index);
+        index,
+        precision);
   }
 
   /** This field with the given declared type of components. */
   public VectorField with(ElementType other) {
     return new VectorField(
-        name, dimension, metric, hnsw, quantization, storage, recallTarget, other, nullable, index);
+        name,
+        dimension,
+        metric,
+        hnsw,
+        quantization,
+        storage,
+        recallTarget,
+        other,
+        nullable,
+        index,
+        precision);
   }
 
   /** This field with the given kind of index. */
@@ -189,6 +219,23 @@ public record VectorField(
         recallTarget,
         elementType,
         nullable,
+        other,
+        precision);
+  }
+
+  /** This field with the given precision of stored components. */
+  public VectorField with(Precision other) {
+    return new VectorField(
+        name,
+        dimension,
+        metric,
+        hnsw,
+        quantization,
+        storage,
+        recallTarget,
+        elementType,
+        nullable,
+        index,
         other);
   }
 
@@ -213,7 +260,8 @@ public record VectorField(
         recallTarget,
         elementType,
         true,
-        index);
+        index,
+        precision);
   }
 
   /**
@@ -232,7 +280,8 @@ public record VectorField(
         Optional.of(new SearchEffort.RecallTarget(recall)),
         elementType,
         nullable,
-        index);
+        index,
+        precision);
   }
 
   /**
@@ -250,7 +299,8 @@ public record VectorField(
         target,
         elementType,
         nullable,
-        index);
+        index,
+        precision);
   }
 
   /**
@@ -281,7 +331,8 @@ public record VectorField(
         recallTarget,
         elementType,
         nullable,
-        index);
+        index,
+        precision);
   }
 
   /** How hard a search tries that does not say it itself. */
@@ -290,7 +341,7 @@ public record VectorField(
   }
 
   /**
-   * Refuses a vector that this field cannot hold: one of another dimension, with NaN or infinite
+   * Refuses a vector that this field cannot compare: one of another dimension, with NaN or infinite
    * components, or the zero vector under {@link Metric#COSINE}.
    *
    * @param owner what the vector belongs to, for the message, as in "record 42" or "query"
@@ -309,17 +360,57 @@ public record VectorField(
     }
   }
 
-  /** The same for a record's vector; allocates nothing for one that fits. */
+  /**
+   * The same for a record's vector, which must also fit the field's {@link Precision}; allocates
+   * nothing for one that fits.
+   */
   public void check(DenseVector vector, RecordId id) {
     check(vector.components(), id);
   }
 
   /** The same for a record's vector that is all of an array. */
   public void check(float[] components, RecordId id) {
-    if (components.length != dimension || fault(components, 0) != null) {
-      checkDimension(components.length, "record " + id);
-      check(components, 0, "record " + id);
+    if (components.length != dimension
+        || fault(components, 0) != null
+        || roundingFault(components) != null) {
+      checkStored(components, "record " + id);
     }
+  }
+
+  /** The same for a vector that is to be stored under any id. */
+  void checkStored(float[] components, String owner) {
+    checkDimension(components.length, owner);
+    check(components, 0, owner);
+    String fault = roundingFault(components);
+    if (fault != null) {
+      throw new VicinalException(ErrorCode.INVALID_VECTOR, place(owner) + fault);
+    }
+  }
+
+  private @Nullable String roundingFault(float[] components) {
+    if (precision == Precision.FLOAT32) {
+      return null;
+    }
+    String remedy = "; scale the vectors, or use a field of precision float32";
+    boolean vanishes = metric == Metric.COSINE;
+    for (int i = 0; i < dimension; i++) {
+      float magnitude = Math.abs(components[i]);
+      if (magnitude > LARGEST_HALF) {
+        return "component %s is %s, and precision float16 holds -65504 to 65504%s"
+            .formatted(i, components[i], remedy);
+      }
+      vanishes &= magnitude <= VANISHING_HALF;
+    }
+    if (!vanishes) {
+      return null;
+    }
+    float largest = 0;
+    for (float component : components) {
+      largest = Math.max(largest, Math.abs(component));
+    }
+    return ("the largest component has magnitude %s, so precision float16 rounds the vector to"
+            + " zero, which has no direction under cosine%s")
+        .formatted(largest, remedy);
   }
 
   private @Nullable String fault(float[] components, int offset) {

@@ -37,8 +37,9 @@ class StorageTest {
             auto.withRecallTarget(0.9),
             auto.with(ElementType.FLOAT64),
             auto.with(IndexType.IVF),
+            auto.with(Precision.FLOAT16),
             auto.asNullable());
-    assertThat(VectorField.class.getRecordComponents()).as("that equals compares").hasSize(10);
+    assertThat(VectorField.class.getRecordComponents()).as("that equals compares").hasSize(11);
   }
 
   private static CollectionSchema schema(VectorField field) {

@@ -7,6 +7,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IdType;
 import io.vicinal.api.LogicalType;
 import io.vicinal.api.Metric;
+import io.vicinal.api.Precision;
 import io.vicinal.api.Projection;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.SparseField;
@@ -154,6 +155,16 @@ public final class ArrowSchemas {
             FieldType.notNullable(new ArrowType.FloatingPoint(FloatingPointPrecision.SINGLE)),
             null);
     return new Field(field.name(), type, List.of(item));
+  }
+
+  /** The column of a vector field in a segment, with components of the field's precision. */
+  public static Field storedVector(VectorField field) {
+    Field column = vector(field);
+    if (field.precision() == Precision.FLOAT32) {
+      return column;
+    }
+    Field item = Field.notNullable(ITEM, new ArrowType.FloatingPoint(FloatingPointPrecision.HALF));
+    return new Field(column.getName(), column.getFieldType(), List.of(item));
   }
 
   /** The column of a vector field as lists of variable size, in which a null takes four bytes. */

@@ -4,12 +4,14 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.VectorField;
 import io.vicinal.api.internal.schema.ColumnIds;
 import io.vicinal.api.internal.schema.SchemaMapping;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.complex.FixedSizeListVector;
@@ -54,10 +56,20 @@ public record ColumnMapping(
 
   /** Those of the columns of {@link ArrowSchemas#records}, in their order. */
   public static List<ColumnMapping> ofRecords(SchemaMapping mapping) {
+    return ofRecords(mapping, ArrowSchemas::vector);
+  }
+
+  /** The same of the records in a segment; see {@link ArrowSchemas#storedVector}. */
+  public static List<ColumnMapping> ofStoredRecords(SchemaMapping mapping) {
+    return ofRecords(mapping, ArrowSchemas::storedVector);
+  }
+
+  private static List<ColumnMapping> ofRecords(
+      SchemaMapping mapping, Function<VectorField, Field> vectors) {
     CollectionSchema target = mapping.target().schema();
     List<ColumnMapping> columns = new ArrayList<>();
     columns.add(renamed(mapping.source().schema().idColumn(), ArrowSchemas.id(target)));
-    target.vectorFields().forEach(each -> columns.add(of(ArrowSchemas.vector(each), mapping)));
+    target.vectorFields().forEach(each -> columns.add(of(vectors.apply(each), mapping)));
     target.sparseFields().forEach(each -> columns.add(of(ArrowSchemas.sparse(each), mapping)));
     for (Attribute each : target.attributes()) {
       Field field = ArrowSchemas.attribute(each);

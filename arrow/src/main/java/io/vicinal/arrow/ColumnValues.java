@@ -23,7 +23,7 @@ import java.time.temporal.ChronoField;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
-import org.apache.arrow.memory.ArrowBuf;
+import org.apache.arrow.vector.BaseFixedWidthVector;
 import org.apache.arrow.vector.BigIntVector;
 import org.apache.arrow.vector.BitVector;
 import org.apache.arrow.vector.DateDayVector;
@@ -66,16 +66,22 @@ public final class ColumnValues {
     }
   }
 
-  /** The vector in a row, which is not null, of lists of fixed or variable size. */
+  /** The vector in a row, which is not null, of lists of any size and precision. */
   public static DenseVector readVector(FieldVector column, int row) {
     BaseListVector lists = (BaseListVector) column;
     int start = lists.getElementStartIndex(row);
     float[] components = new float[lists.getElementEndIndex(row) - start];
-    ArrowBuf data = column.getChildrenFromFields().get(0).getDataBuffer();
-    data.nioBuffer((long) start * Float.BYTES, components.length * Float.BYTES)
-        .order(ByteOrder.LITTLE_ENDIAN)
-        .asFloatBuffer()
-        .get(components);
+    BaseFixedWidthVector data = (BaseFixedWidthVector) column.getChildrenFromFields().get(0);
+    int width = data.getTypeWidth();
+    ByteBuffer bytes =
+        data.getDataBuffer()
+            .nioBuffer((long) start * width, components.length * width)
+            .order(ByteOrder.LITTLE_ENDIAN);
+    if (width == Float.BYTES) {
+      bytes.asFloatBuffer().get(components);
+    } else {
+      HalfFloats.widen(bytes.asShortBuffer(), 0, components, 0, components.length);
+    }
     return DenseVector.of(components);
   }
 

@@ -2,6 +2,8 @@ package io.vicinal.testkit;
 
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.Precision;
 import io.vicinal.api.VectorRecord;
 import java.math.BigDecimal;
 import java.util.LinkedHashMap;
@@ -13,11 +15,29 @@ import org.jspecify.annotations.Nullable;
 final class ExactValues {
   private ExactValues() {}
 
-  /** With the columns of its key, decimals in their type's scale, and no null field of a struct. */
+  /**
+   * With the columns of its key, vectors in their field's precision, decimals in their type's
+   * scale, and no null field of a struct.
+   */
   static VectorRecord asRead(CollectionSchema schema, VectorRecord record) {
     Map<String, Object> values = new LinkedHashMap<>(schema.withKeyColumns(record).attributes());
     values.replaceAll((name, value) -> asRead(schema.attribute(name).type(), value));
-    return record.withAttributes(values);
+    Map<String, DenseVector> vectors = new LinkedHashMap<>(record.vectors());
+    vectors.replaceAll((name, vector) -> asRead(schema.vectorField(name).precision(), vector));
+    return new VectorRecord(record.id(), vectors, record.sparseVectors(), values);
+  }
+
+  private static DenseVector asRead(Precision precision, DenseVector vector) {
+    if (precision == Precision.FLOAT32) {
+      return vector;
+    }
+    float[] components = vector.toArray();
+    for (int i = 0; i < components.length; i++) {
+      // Float16 has ten bits after the point, and no exponent below -14.
+      double step = Math.scalb(1.0, Math.max(-14, Math.getExponent(components[i])) - 10);
+      components[i] = (float) (Math.rint(components[i] / step) * step);
+    }
+    return DenseVector.of(components);
   }
 
   private static Object asRead(AttributeType type, Object value) {

@@ -12,8 +12,11 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.Neighbor;
+import io.vicinal.api.Precision;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.RecordPatch;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchRequest;
@@ -24,6 +27,8 @@ import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterParser;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** Bad input: the code, a message that names the thing and what would be right, no effect. */
@@ -38,6 +43,67 @@ interface RefusalContract extends DatabaseUnderTest {
     refusesVector(points, DenseVector.of(1, Float.NaN), "component 1 is NaN");
     refusesVector(points, DenseVector.of(Float.POSITIVE_INFINITY, 0), "component 0 is Infinity");
     refusesVector(points, DenseVector.of(0, Float.NEGATIVE_INFINITY), "component 1 is -Infinity");
+  }
+
+  @Test
+  default void refusesWhatFloat16CannotHoldButSearchesForIt() {
+    VectorField field = VectorField.of("v", 2, Metric.COSINE).with(Precision.FLOAT16);
+    VectorCollection halves =
+        create("halves", new CollectionSchema(IdType.INT64, List.of(field), List.of()));
+    DenseVector large = DenseVector.of(1, -65_505);
+
+    Function<DenseVector, List<VectorRecord>> record =
+        vector -> List.of(VectorRecord.of(RecordId.of(7), "v", vector));
+
+    assertRefused(
+        ErrorCode.INVALID_VECTOR,
+        () -> halves.upsert(record.apply(large)),
+        "record 7",
+        "'v'",
+        "component 1 is -65505.0",
+        "scale the vectors");
+    assertRefused(
+        ErrorCode.INVALID_VECTOR,
+        () -> halves.upsert(record.apply(DenseVector.of(0x1p-25f, -0x1p-26f))),
+        "record 7",
+        "rounds the vector to zero");
+    RecordPatch patch = new RecordPatch(Map.of("v", large), Map.of(), Map.of(), Set.of());
+    assertRefused(
+        ErrorCode.INVALID_VECTOR,
+        () -> halves.patchWhere(FilterParser.parse("id = 1"), patch),
+        "'v'",
+        "precision float32");
+    assertThat(records(halves)).isEmpty();
+
+    halves.upsert(record.apply(DenseVector.of(65_504, 0.1f)));
+    halves.upsert(record.apply(DenseVector.of(0, Math.nextUp(0x1p-25f))));
+    assertThat(
+            halves
+                .search(SearchRequest.nearest("v", large, 1).returning(Projection.ALL))
+                .neighbors())
+        .extracting(Neighbor::record)
+        .isEqualTo(record.apply(DenseVector.of(0, 0x1p-24f)));
+  }
+
+  @Test
+  default void refusesToChangeThePrecisionOfAField() {
+    points();
+    CollectionSchema half =
+        new CollectionSchema(
+            POINTS.idType(),
+            List.of(POINTS.vectorField("v").with(Precision.FLOAT16)),
+            POINTS.attributes());
+    create("halves", half);
+
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT,
+        () -> database().alterCollection("points", half),
+        "precision of vector field 'v' is float32",
+        "add a field");
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT,
+        () -> database().alterCollection("halves", POINTS),
+        "precision of vector field 'v' is float16");
   }
 
   @Test

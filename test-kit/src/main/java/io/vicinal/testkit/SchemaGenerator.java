@@ -13,6 +13,7 @@ import io.vicinal.api.IndexType;
 import io.vicinal.api.ListType;
 import io.vicinal.api.LogicalType;
 import io.vicinal.api.Metric;
+import io.vicinal.api.Precision;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.SparseField;
 import io.vicinal.api.Storage;
@@ -138,7 +139,7 @@ public final class SchemaGenerator {
           new VectorField(field.name(), random.nextInt(33, 73), field.metric(), SMALL)
               .with(field.storage())
               .with(field.elementType());
-      wide.add(indexed(field.nullable() ? wider.asNullable() : wider));
+      wide.add(varied(field.nullable() ? wider.asNullable() : wider));
     }
     return new CollectionSchema(
         narrow.idType(),
@@ -210,11 +211,12 @@ public final class SchemaGenerator {
   private static VectorField vectorField(String name, SplittableRandom random) {
     Metric metric = oneOf(List.of(Metric.values()), random);
     Storage storage = oneOf(List.of(Storage.values()), random);
-    return indexed(new VectorField(name, random.nextInt(1, 9), metric, SMALL).with(storage));
+    return varied(new VectorField(name, random.nextInt(1, 9), metric, SMALL).with(storage));
   }
 
-  /** Half of the fields that can have an inverted file get one. */
-  private static VectorField indexed(VectorField field) {
+  /** Half of the fields that can have an inverted file get one, and a third store float16. */
+  private static VectorField varied(VectorField plain) {
+    VectorField field = plain.dimension() % 3 == 0 ? plain.with(Precision.FLOAT16) : plain;
     return field.allowsIvf() && field.dimension() % 2 == 0 ? field.with(IndexType.IVF) : field;
   }
 

@@ -20,6 +20,7 @@ import io.vicinal.core.segment.SegmentFiles;
 import io.vicinal.core.segment.SegmentSchema;
 import io.vicinal.core.segment.StoredIndex;
 import java.util.List;
+import java.util.Optional;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -86,6 +87,14 @@ final class SegmentVerification {
       SegmentFiles files, CollectionSpec spec, BufferAllocator allocator) {
     files.verify(SegmentFiles.ROWS);
     files.requireBoundedRows(MOST_BATCHES);
+    Optional<VectorField> unrounded = SegmentSchema.unrounded(files.directory(), spec.schema());
+    if (unrounded.isPresent()) {
+      throw fault(
+          ("'%s' has float32 vectors, and the field's precision is float16; build the segment"
+                  + " for this collection with release 0.3 or later, or have Spark send rows with"
+                  + " write-mode 'direct'")
+              .formatted(unrounded.get().name()));
+    }
     SegmentRecords records = new SegmentRecords(spec);
     Rows rows = files.rows(allocator);
     try {

@@ -161,7 +161,7 @@ record CatalogContent(
   /** The oldest that all of it can be written in: what needs no newer release goes without. */
   private int version() {
     if (entries.stream().anyMatch(entry -> entry.schemas().hasEvolved())
-        || specs().anyMatch(spec -> SpecJson.namesIndex(spec.schema()))) {
+        || specs().anyMatch(spec -> SpecJson.namesIndexOrPrecision(spec.schema()))) {
       return WITH_HISTORY;
     }
     if (!keys.stream().allMatch(ApiKey::isPlain)) {

@@ -13,6 +13,7 @@ import io.vicinal.api.IdType;
 import io.vicinal.api.IndexType;
 import io.vicinal.api.ListType;
 import io.vicinal.api.Metric;
+import io.vicinal.api.Precision;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.Quantization;
 import io.vicinal.api.ScalarType;
@@ -39,8 +40,8 @@ import java.util.stream.StreamSupport;
  * <p>Version 1 has no sparse fields, quantization, storage and recall targets; its readers pass
  * over what they do not know. So a specification with one of them is of version 2. One with a
  * version field is of version 3. One that declares a table beyond {@code id}, vectors and nullable
- * attributes of plain names and types is of version 4. One that names a kind of index is of version
- * 5, and every other one of version 1.
+ * attributes of plain names and types is of version 4. One that names a kind of index or a
+ * precision is of version 5, and every other one of version 1.
  */
 public final class SpecJson {
   /** The first version with keys, orders of columns, names and types as tables have them. */
@@ -49,7 +50,7 @@ public final class SpecJson {
   /** The first version with more than one schema; see {@link SchemaJson}. */
   public static final int WITH_HISTORY = 5;
 
-  /** The first version in which a vector field may name its kind of index. */
+  /** The first version in which a vector field may name its kind of index, or its precision. */
   public static final int WITH_INDEX_TYPES = WITH_HISTORY;
 
   /** The versions read. */
@@ -60,13 +61,14 @@ public final class SpecJson {
   private static final String TYPE_NAME = "typeName";
   private static final String NULLABLE = "nullable";
   private static final String INDEX = "index";
+  private static final String PRECISION = "precision";
   private static final String ELEMENT_TYPE = "elementType";
 
   private SpecJson() {}
 
   /** The oldest version that has every field of a specification. */
   public static int version(CollectionSpec spec) {
-    if (namesIndex(spec.schema())) {
+    if (namesIndexOrPrecision(spec.schema())) {
       return WITH_INDEX_TYPES;
     }
     if (StagedName.is(spec.name())
@@ -84,8 +86,10 @@ public final class SpecJson {
   }
 
   /** Whether a schema needs {@link #WITH_INDEX_TYPES}. */
-  public static boolean namesIndex(CollectionSchema schema) {
-    return schema.vectorFields().stream().anyMatch(field -> field.index() != IndexType.AUTO);
+  public static boolean namesIndexOrPrecision(CollectionSchema schema) {
+    return schema.vectorFields().stream()
+        .anyMatch(
+            field -> field.index() != IndexType.AUTO || field.precision() != Precision.FLOAT32);
   }
 
   /** Whether versions before {@link #WITH_TABLES} can have a column that is not the key. */
@@ -140,6 +144,9 @@ public final class SpecJson {
       }
       if (field.index() != IndexType.AUTO) {
         node.put(INDEX, field.index().name());
+      }
+      if (field.precision() != Precision.FLOAT32) {
+        node.put(PRECISION, field.precision().name());
       }
     }
     // A key of version 2 is there only where it is needed.
@@ -224,7 +231,8 @@ public final class SpecJson {
                   : Optional.empty(),
               ElementType.valueOf(node.path(ELEMENT_TYPE).asText(ElementType.FLOAT32.name())),
               node.path(NULLABLE).asBoolean(false),
-              IndexType.valueOf(node.path(INDEX).asText(IndexType.AUTO.name()))));
+              IndexType.valueOf(node.path(INDEX).asText(IndexType.AUTO.name())),
+              Precision.valueOf(node.path(PRECISION).asText(Precision.FLOAT32.name()))));
     }
     List<SparseField> sparse = new ArrayList<>();
     for (JsonNode node : json.path("sparseFields")) {

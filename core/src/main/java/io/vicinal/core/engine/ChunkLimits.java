@@ -5,6 +5,7 @@ import io.vicinal.api.internal.RequestMeter;
 import org.apache.arrow.vector.BaseFixedWidthVector;
 import org.apache.arrow.vector.BaseVariableWidthVector;
 import org.apache.arrow.vector.FieldVector;
+import org.apache.arrow.vector.Float2Vector;
 import org.apache.arrow.vector.ValueVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.complex.FixedSizeListVector;
@@ -103,6 +104,9 @@ public record ChunkLimits(int rows, long bytes) {
     } else if (column instanceof FixedSizeListVector lists) {
       int width = lists.getListSize();
       return bytes(lists.getDataVector(), from * width, to * width);
+    } else if (column instanceof Float2Vector) {
+      // As they are written and read.
+      return (long) (to - from) * Float.BYTES;
     } else if (column instanceof BaseFixedWidthVector values) {
       return (long) (to - from) * values.getTypeWidth();
     } else if (column instanceof StructVector struct) {

@@ -54,7 +54,10 @@ final class BatchLayout {
     for (Field column : columns) {
       int end = first + bufferCount(column);
       if (column.getName().equals(name)) {
-        return new CachedColumn(file, hasOffsets(column) ? starts[first + 1] : -1, starts[end - 1]);
+        long offsets = hasOffsets(column) ? starts[first + 1] : -1;
+        int width =
+            column.getChildren().isEmpty() ? 0 : bits(column.getChildren().get(0)) / Byte.SIZE;
+        return new CachedColumn(file, offsets, starts[end - 1], width);
       }
       first = end;
     }
@@ -124,8 +127,7 @@ final class BatchLayout {
         next += bufferCount(child);
       }
     } else if (levels == 0) {
-      long bits =
-          TypeLayout.getTypeLayout(field.getType()).getBufferLayouts().get(1).getTypeBitWidth();
+      long bits = bits(field);
       prefetch(
           starts[buffer + 1] + from * bits / Byte.SIZE,
           starts[buffer + 1] + to * bits / Byte.SIZE + 1);
@@ -151,6 +153,11 @@ final class BatchLayout {
         || type instanceof ArrowType.Binary
         || type instanceof ArrowType.List
         || type instanceof ArrowType.Map;
+  }
+
+  /** Of a value of fixed size. */
+  private static int bits(Field field) {
+    return TypeLayout.getTypeLayout(field.getType()).getBufferLayouts().get(1).getTypeBitWidth();
   }
 
   private static int ownBuffers(Field field) {

@@ -1,7 +1,9 @@
 package io.vicinal.core.segment;
 
 import io.vicinal.api.RecordId;
+import io.vicinal.arrow.HalfFloats;
 import io.vicinal.core.io.BlockFile;
+import io.vicinal.core.vector.VectorSource;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -12,8 +14,9 @@ import java.nio.charset.StandardCharsets;
  *
  * @param offsets where the column's offsets are in the file; −1 if its values have one size
  * @param values where its bytes or components are
+ * @param width the bytes of a component, in a column of vectors
  */
-record CachedColumn(BlockFile file, long offsets, long values) {
+record CachedColumn(BlockFile file, long offsets, long values, int width) {
   RecordId id(int row) {
     if (offsets < 0) {
       return RecordId.of(file.cached().getLong(values + (long) row * Long.BYTES));
@@ -24,15 +27,33 @@ record CachedColumn(BlockFile file, long offsets, long values) {
     return RecordId.of(new String(text, StandardCharsets.UTF_8));
   }
 
-  void readVector(int row, int dimension, float[] into, int at) {
-    file.cached().getFloats(vectorPosition(row, dimension), into, at, dimension);
+  /** The vectors by their rows, through the block cache. */
+  VectorSource vectors(int dimension) {
+    if (width == Float.BYTES) {
+      return (row, into, at) ->
+          file.cached().getFloats(vectorPosition(row, dimension), into, at, dimension);
+    }
+    return (row, into, at) -> {
+      byte[] bytes = new byte[dimension * width];
+      file.cached().getBytes(vectorPosition(row, dimension), bytes, bytes.length);
+      decode(ByteBuffer.wrap(bytes), into, at, dimension);
+    };
   }
 
-  /** The same past the block cache, for a vector whose neighbors in the file nobody wants. */
+  /** Reads past the block cache, for a vector whose neighbors in the file nobody wants. */
   void readLoneVector(int row, int dimension, float[] into) {
-    ByteBuffer bytes = ByteBuffer.allocate(dimension * Float.BYTES);
+    ByteBuffer bytes = ByteBuffer.allocate(dimension * width);
     file.read(vectorPosition(row, dimension), bytes);
-    bytes.flip().order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().get(into, 0, dimension);
+    decode(bytes.flip(), into, 0, dimension);
+  }
+
+  private void decode(ByteBuffer bytes, float[] into, int at, int dimension) {
+    bytes.order(ByteOrder.LITTLE_ENDIAN);
+    if (width == Float.BYTES) {
+      bytes.asFloatBuffer().get(into, at, dimension);
+    } else {
+      HalfFloats.widen(bytes.asShortBuffer(), 0, into, at, dimension);
+    }
   }
 
   /** Announces one {@linkplain RowChunk#prefetch step} of {@link #readLoneVector}. */
@@ -42,12 +63,12 @@ record CachedColumn(BlockFile file, long offsets, long values) {
       file.cached().prefetch(position, position + Integer.BYTES);
     } else if (step == 1) {
       long position = vectorPosition(row, dimension);
-      file.prefetch(position, position + (long) dimension * Float.BYTES);
+      file.prefetch(position, position + (long) dimension * width);
     }
   }
 
   private long vectorPosition(int row, int dimension) {
-    return values + (offsets < 0 ? (long) row * dimension : offset(row)) * Float.BYTES;
+    return values + (offsets < 0 ? (long) row * dimension : offset(row)) * width;
   }
 
   private int offset(int row) {

@@ -1,6 +1,7 @@
 package io.vicinal.core.segment;
 
 import io.vicinal.arrow.AbsentVectors;
+import io.vicinal.arrow.HalfFloats;
 import org.apache.arrow.memory.ArrowBuf;
 import org.apache.arrow.vector.BitVectorHelper;
 import org.apache.arrow.vector.FieldVector;
@@ -10,8 +11,9 @@ import org.apache.arrow.vector.complex.ListVector;
 import org.apache.arrow.vector.complex.StructVector;
 
 /**
- * Copies runs of values between Arrow vectors of the same type, or between the two layouts of a
- * {@link VectorColumn}.
+ * Copies runs of values between Arrow vectors of the same type, or between the layouts and
+ * precisions of a {@link VectorColumn}. Every row enters a segment through here, so this is where
+ * vectors are rounded to float16.
  *
  * <p>Arrow's own row copies of nested types go through readers and writers, element by element;
  * here the components of vectors are copied as blocks.
@@ -101,13 +103,19 @@ final class ColumnCopy {
   private static void copyComponents(
       FieldVector source, int from, int count, FieldVector target, int at) {
     FieldVector copies = VectorColumn.components(target);
-    copies
-        .getDataBuffer()
-        .setBytes(
-            (long) at * Float.BYTES,
-            VectorColumn.components(source).getDataBuffer(),
-            (long) from * Float.BYTES,
-            (long) count * Float.BYTES);
+    long width = VectorColumn.width(source);
+    if (width == VectorColumn.width(target)) {
+      ArrowBuf values = VectorColumn.components(source).getDataBuffer();
+      copies.getDataBuffer().setBytes(at * width, values, from * width, count * width);
+    } else if (width == Float.BYTES) {
+      HalfFloats.narrow(
+          VectorColumn.bytes(source, from, count).asFloatBuffer(),
+          VectorColumn.bytes(target, at, count).asShortBuffer());
+    } else {
+      HalfFloats.widen(
+          VectorColumn.bytes(source, from, count).asShortBuffer(),
+          VectorColumn.bytes(target, at, count).asFloatBuffer());
+    }
     setBits(copies.getValidityBuffer(), at, count);
   }
 

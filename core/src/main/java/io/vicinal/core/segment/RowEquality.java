@@ -40,13 +40,14 @@ public final class RowEquality {
     }
     BaseListVector lists = (BaseListVector) vectors;
     BaseListVector otherLists = (BaseListVector) others;
+    long width = VectorColumn.width(vectors);
     return ByteFunctionHelpers.equal(
             VectorColumn.components(vectors).getDataBuffer(),
-            (long) lists.getElementStartIndex(row) * Float.BYTES,
-            (long) lists.getElementEndIndex(row) * Float.BYTES,
+            lists.getElementStartIndex(row) * width,
+            lists.getElementEndIndex(row) * width,
             VectorColumn.components(others).getDataBuffer(),
-            (long) otherLists.getElementStartIndex(other) * Float.BYTES,
-            (long) otherLists.getElementEndIndex(other) * Float.BYTES)
+            otherLists.getElementStartIndex(other) * width,
+            otherLists.getElementEndIndex(other) * width)
         == 1;
   }
 }

@@ -21,7 +21,8 @@ record RowMapping(SchemaRef target, List<ColumnMapping> columns) {
             SegmentSchema.of(mapping.target().schema()).getFields().get(0));
     return new RowMapping(
         mapping.target().ref(),
-        Stream.concat(Stream.of(sequence), ColumnMapping.ofRecords(mapping).stream()).toList());
+        Stream.concat(Stream.of(sequence), ColumnMapping.ofStoredRecords(mapping).stream())
+            .toList());
   }
 
   /** Whether a column has the name, type and values that the segment stores. */

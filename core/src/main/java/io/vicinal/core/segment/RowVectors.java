@@ -123,8 +123,7 @@ public final class RowVectors implements VectorSource {
   private VectorSource open(RowChunk chunk) {
     int dimension = field.dimension();
     if (!chunk.isInMemory()) {
-      CachedColumn cached = chunk.locate(field.name());
-      return (row, into, offset) -> cached.readVector(row, dimension, into, offset);
+      return chunk.locate(field.name()).vectors(dimension);
     }
     FieldVector lists = chunk.withVerifiedLayout(field.name());
     VectorColumn vectors = VectorColumn.of(lists, field);
@@ -133,9 +132,10 @@ public final class RowVectors implements VectorSource {
       return vectors::read;
     }
     ArrowBuf components = VectorColumn.components(lists).getDataBuffer();
+    long width = VectorColumn.width(lists);
     return (row, into, offset) -> {
-      long start = (long) vectors.start(row) * Float.BYTES;
-      batch.verifyOnce(components, start, start + (long) dimension * Float.BYTES);
+      long start = vectors.start(row) * width;
+      batch.verifyOnce(components, start, start + dimension * width);
       vectors.read(row, into, offset);
     };
   }

@@ -150,8 +150,13 @@ final class RowsFile {
 
   /** The names of the columns in the file. */
   static List<String> columns(StorageDirectory directory) {
+    return fields(directory).stream().map(Field::getName).toList();
+  }
+
+  /** The columns in the file. */
+  static List<Field> fields(StorageDirectory directory) {
     try (ReadableFile file = directory.open(FILE)) {
-      return footer(file).getSchema().getFields().stream().map(Field::getName).toList();
+      return footer(file).getSchema().getFields();
     }
   }
 

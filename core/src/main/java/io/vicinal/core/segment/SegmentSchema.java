@@ -1,6 +1,7 @@
 package io.vicinal.core.segment;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.Precision;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.internal.schema.SchemaHistory;
@@ -11,6 +12,7 @@ import io.vicinal.core.io.StorageDirectory;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.arrow.vector.BigIntVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -23,7 +25,8 @@ import org.apache.arrow.vector.types.pojo.Schema;
  * The columns of a segment: those of a record, after the sequence number of its write.
  *
  * <p>A nullable vector field is stored as lists of variable size. A null in these takes four bytes,
- * and in the fixed-size lists of batches as much as a vector.
+ * and in the fixed-size lists of batches as much as a vector. Components have the field's
+ * precision, in the growing segment as in files; in batches they are always float32.
  */
 public final class SegmentSchema {
   /** The first column, with the sequence number of the write that a row came with. */
@@ -40,11 +43,25 @@ public final class SegmentSchema {
             FieldType.notNullable(new ArrowType.Int(Long.SIZE, true)),
             null));
     for (Field column : ArrowSchemas.records(schema).getFields()) {
-      boolean compact =
-          schema.findVectorField(column.getName()).filter(VectorField::nullable).isPresent();
-      columns.add(compact ? ArrowSchemas.variableSize(column) : column);
+      columns.add(schema.findVectorField(column.getName()).map(SegmentSchema::of).orElse(column));
     }
     return new Schema(columns);
+  }
+
+  private static Field of(VectorField field) {
+    Field column = ArrowSchemas.storedVector(field);
+    return field.nullable() ? ArrowSchemas.variableSize(column) : column;
+  }
+
+  /** The first field of precision float16 whose column in a segment's directory is of float32. */
+  public static Optional<VectorField> unrounded(StorageDirectory segment, CollectionSchema schema) {
+    List<Field> stored = RowsFile.fields(segment);
+    return schema.vectorFields().stream()
+        .filter(
+            field ->
+                field.precision() == Precision.FLOAT16
+                    && stored.contains(of(field.with(Precision.FLOAT32))))
+        .findFirst();
   }
 
   /**

@@ -3,27 +3,29 @@ package io.vicinal.core.segment;
 import io.vicinal.api.VectorField;
 import io.vicinal.arrow.AbsentVectors;
 import io.vicinal.arrow.ArrowSchemas;
+import io.vicinal.arrow.HalfFloats;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.FloatBuffer;
+import java.nio.ShortBuffer;
+import org.apache.arrow.vector.BaseFixedWidthVector;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.complex.FixedSizeListVector;
 import org.apache.arrow.vector.complex.ListVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The vectors of a column of float32 lists: of fixed size or, where a {@linkplain SegmentSchema
- * segment} stores a nullable field, of variable size. Safe for use by several threads, while the
- * column is.
+ * Reads the vectors of a column of float32 or float16 lists as float32. The lists are of fixed size
+ * or, where a {@linkplain SegmentSchema segment} stores a nullable field, of variable size. Safe
+ * for use by several threads, while the column is.
  */
-public final class VectorColumn {
-  private final FloatBuffer components;
-  private final int dimension;
+public abstract class VectorColumn {
+  final int dimension;
 
   /** Says where rows start; null for lists of fixed size. */
   private final @Nullable ListVector lists;
 
-  private VectorColumn(FloatBuffer components, int dimension, @Nullable ListVector lists) {
-    this.components = components;
+  private VectorColumn(int dimension, @Nullable ListVector lists) {
     this.dimension = dimension;
     this.lists = lists;
   }
@@ -31,16 +33,28 @@ public final class VectorColumn {
   /** The vectors of a column of a field. */
   public static VectorColumn of(FieldVector column, VectorField field) {
     ListVector lists = column instanceof ListVector variable ? variable : null;
-    FieldVector data = components(column);
     int count =
         lists == null && !(column instanceof AbsentVectors)
             ? Math.multiplyExact(column.getValueCount(), field.dimension())
-            : data.getValueCount();
-    int bytes = Math.multiplyExact(count, Float.BYTES);
-    return new VectorColumn(
-        data.getDataBuffer().nioBuffer(0, bytes).order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer(),
-        field.dimension(),
-        lists);
+            : components(column).getValueCount();
+    ByteBuffer bytes = bytes(column, 0, count);
+    return width(column) == Float.BYTES
+        ? new Floats(bytes.asFloatBuffer(), field.dimension(), lists)
+        : new Halves(bytes.asShortBuffer(), field.dimension(), lists);
+  }
+
+  /** The bytes that a component takes in a column. */
+  static int width(FieldVector column) {
+    return ((BaseFixedWidthVector) components(column)).getTypeWidth();
+  }
+
+  /** The memory of some components of a column. */
+  static ByteBuffer bytes(FieldVector column, int from, int count) {
+    int width = width(column);
+    return components(column)
+        .getDataBuffer()
+        .nioBuffer((long) from * width, Math.multiplyExact(count, width))
+        .order(ByteOrder.LITTLE_ENDIAN);
   }
 
   /** Whether a column holds dense vectors, in either layout. */
@@ -58,12 +72,38 @@ public final class VectorColumn {
   }
 
   /** Copies the components of a row that has a vector to {@code into}, from {@code offset} on. */
-  public void read(int row, float[] into, int offset) {
-    components.get(start(row), into, offset, dimension);
-  }
+  public abstract void read(int row, float[] into, int offset);
 
   /** Where a row that has a vector begins among the components. */
-  int start(int row) {
+  final int start(int row) {
     return lists == null ? row * dimension : lists.getElementStartIndex(row);
+  }
+
+  private static final class Floats extends VectorColumn {
+    private final FloatBuffer components;
+
+    Floats(FloatBuffer components, int dimension, @Nullable ListVector lists) {
+      super(dimension, lists);
+      this.components = components;
+    }
+
+    @Override
+    public void read(int row, float[] into, int offset) {
+      components.get(start(row), into, offset, dimension);
+    }
+  }
+
+  private static final class Halves extends VectorColumn {
+    private final ShortBuffer components;
+
+    Halves(ShortBuffer components, int dimension, @Nullable ListVector lists) {
+      super(dimension, lists);
+      this.components = components;
+    }
+
+    @Override
+    public void read(int row, float[] into, int offset) {
+      HalfFloats.widen(components, start(row), into, offset, dimension);
+    }
   }
 }

@@ -13,6 +13,7 @@ import io.vicinal.api.IdType;
 import io.vicinal.api.ListType;
 import io.vicinal.api.LogicalType;
 import io.vicinal.api.Metric;
+import io.vicinal.api.Precision;
 import io.vicinal.api.Quantization;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.SchemaChange;
@@ -150,6 +151,23 @@ class CatalogFormatTest {
     assertThat(directory.bytes("catalog.json"))
         .isEqualTo(GoldenFile.read("catalog/v14/catalog.json"));
     assertThat(Catalog.open(directory).entries()).containsExactly(altered);
+  }
+
+  /** A reader of version 13, or of definitions of version 4, would pass over the key. */
+  @Test
+  void aPrecisionNeedsVersion14() {
+    VectorField field = VectorField.of("v", 2, Metric.DOT).with(Precision.FLOAT16);
+    CollectionSpec half =
+        CollectionSpec.of("half", new CollectionSchema(IdType.INT64, List.of(field), List.of()));
+
+    writtenCatalog(half);
+
+    assertThat(new String(directory.bytes("catalog.json"), StandardCharsets.UTF_8))
+        .contains("\"formatVersion\" : 14", "\"precision\" : \"FLOAT16\"");
+    assertThat(Catalog.open(directory).entries())
+        .extracting(CatalogEntry::spec)
+        .containsExactly(half);
+    assertThat(SpecJson.version(half)).isEqualTo(5);
   }
 
   @Test

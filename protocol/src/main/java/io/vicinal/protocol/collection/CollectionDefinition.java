@@ -39,6 +39,12 @@ public record CollectionDefinition(
         null);
   }
 
+  /** See {@link CollectionDocument#withoutPrecisions}. */
+  public CollectionDefinition withoutPrecisions() {
+    return new CollectionDefinition(
+        collection.withoutPrecisions(), members, uuid, schemaId, columnIds);
+  }
+
   /** This definition with the number of its schema. */
   public CollectionDefinition withSchemaId(int id) {
     return new CollectionDefinition(collection, members, uuid, id, columnIds);

@@ -67,4 +67,10 @@ public record CollectionDescription(
   public CollectionDefinition definition() {
     return new CollectionDefinition(collection, members, uuid, schemaId, columnIds);
   }
+
+  /** See {@link CollectionDocument#withoutPrecisions}. */
+  public CollectionDescription withoutPrecisions() {
+    return new CollectionDescription(
+        collection.withoutPrecisions(), statistics, members, uuid, schemaId, columnIds);
+  }
 }

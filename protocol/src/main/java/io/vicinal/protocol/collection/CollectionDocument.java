@@ -10,6 +10,7 @@ import io.vicinal.api.HnswParameters;
 import io.vicinal.api.IdType;
 import io.vicinal.api.IndexType;
 import io.vicinal.api.Metric;
+import io.vicinal.api.Precision;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.Quantization;
 import io.vicinal.api.Quantization.Scheme;
@@ -28,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -165,6 +167,45 @@ public record CollectionDocument(
         layout.partitionKey().orElse(null));
   }
 
+  /**
+   * This document for the clients of releases 0.1 and 0.2, which refuse the key {@code precision}.
+   * They write and read float32, as all clients do.
+   */
+  public CollectionDocument withoutPrecisions() {
+    return withVectors((field, document) -> document.with(null));
+  }
+
+  /** The inverse of that: a field without a precision gets the one that it has in a schema. */
+  public CollectionDocument withPrecisionsOf(CollectionSchema present) {
+    return withVectors(
+        (field, document) ->
+            present
+                .findVectorField(field)
+                .filter(known -> document.precision() == null)
+                .map(known -> document.with(known.precision()))
+                .orElse(document));
+  }
+
+  private CollectionDocument withVectors(
+      BiFunction<String, VectorDocument, VectorDocument> change) {
+    Map<String, VectorDocument> changed = new LinkedHashMap<>(vectors);
+    changed.replaceAll(change);
+    return new CollectionDocument(
+        name,
+        shards,
+        id,
+        changed,
+        sparse,
+        attributes,
+        versionField,
+        primaryKey,
+        columns,
+        notNull,
+        comments,
+        properties,
+        partitionKey);
+  }
+
   /** What the document describes; ranges are checked here. */
   public CollectionSpec toSpec() {
     SchemaCost.chargeShards(
@@ -227,6 +268,7 @@ public record CollectionDocument(
    * @param elementType the declared type of the components; float32 if absent
    * @param nullable whether a record may lack the vector; false if absent
    * @param index the kind of index; auto if absent
+   * @param precision in which components are stored; float32 if absent
    */
   public record VectorDocument(
       Integer dimension,
@@ -238,7 +280,8 @@ public record CollectionDocument(
       @Nullable Double recallTarget,
       @Nullable ElementType elementType,
       @Nullable Boolean nullable,
-      @Nullable IndexType index) {
+      @Nullable IndexType index,
+      @Nullable Precision precision) {
 
     /** Refuses a document without dimension or metric. */
     public VectorDocument {
@@ -248,7 +291,8 @@ public record CollectionDocument(
 
     /** A field with the defaults. */
     public static VectorDocument of(int dimension, Metric metric) {
-      return new VectorDocument(dimension, metric, null, null, null, null, null, null, null, null);
+      return new VectorDocument(
+          dimension, metric, null, null, null, null, null, null, null, null, null);
     }
 
     /** The document of a field. */
@@ -265,7 +309,8 @@ public record CollectionDocument(
           field.recallTarget().map(RecallTarget::recall).orElse(null),
           field.elementType() == ElementType.FLOAT32 ? null : field.elementType(),
           field.nullable() ? Boolean.TRUE : null,
-          field.index() == IndexType.AUTO ? null : field.index());
+          field.index() == IndexType.AUTO ? null : field.index(),
+          field.precision() == Precision.FLOAT32 ? null : field.precision());
     }
 
     /** The field of that name; ranges are checked here. */
@@ -281,7 +326,23 @@ public record CollectionDocument(
           Optional.ofNullable(recallTarget).map(RecallTarget::new),
           elementType == null ? ElementType.FLOAT32 : elementType,
           Boolean.TRUE.equals(nullable),
-          index == null ? IndexType.AUTO : index);
+          index == null ? IndexType.AUTO : index,
+          precision == null ? Precision.FLOAT32 : precision);
+    }
+
+    private VectorDocument with(@Nullable Precision other) {
+      return new VectorDocument(
+          dimension,
+          metric,
+          hnsw,
+          quantization,
+          oversampling,
+          storage,
+          recallTarget,
+          elementType,
+          nullable,
+          index,
+          other);
     }
 
     private Quantization toQuantization() {

@@ -23,6 +23,7 @@ import io.vicinal.api.IdType;
 import io.vicinal.api.IndexType;
 import io.vicinal.api.ListType;
 import io.vicinal.api.Metric;
+import io.vicinal.api.Precision;
 import io.vicinal.api.Projection;
 import io.vicinal.api.Quantization.Scheme;
 import io.vicinal.api.ReadLevel;
@@ -55,6 +56,7 @@ final class ValueTypesModule extends SimpleModule {
     constants(Scheme.class);
     constants(Storage.class);
     constants(IndexType.class);
+    constants(Precision.class);
     constants(IdType.class);
     constants(SearchMode.class);
     constants(ReadLevel.class);

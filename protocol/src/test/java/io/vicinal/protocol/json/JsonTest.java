@@ -137,7 +137,7 @@ class JsonTest {
         .hasMessage(
             "body, at vectors.v: unknown key 'dimensions'; did you mean 'dimension'?"
                 + " The keys are [dimension, metric, hnsw, quantization, oversampling,"
-                + " storage, recallTarget, elementType, nullable, index]");
+                + " storage, recallTarget, elementType, nullable, index, precision]");
   }
 
   @Test

@@ -253,7 +253,8 @@ final class CollectionInference {
         field.recallTarget(),
         field.elementType(),
         field.nullable() || options.creation().nullableVectors(),
-        field.index());
+        field.index(),
+        field.precision());
   }
 
   private CollectionSchema table(List<TableColumn> columns, List<String> key) {

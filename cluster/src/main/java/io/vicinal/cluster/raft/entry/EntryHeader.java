@@ -41,7 +41,7 @@ public record EntryHeader(int version, EntryType type) {
   /** Of entries that alter or rename a collection, or name a later schema than its first. */
   public static final int WITH_SCHEMA_IDS = 16;
 
-  /** Of entries with a vector field that names its kind of index. */
+  /** Of entries with a vector field that names its kind of index, or its precision. */
   public static final int WITH_INDEX_TYPES = 16;
 
   /**

@@ -19,7 +19,7 @@ public final class FederationEntries {
   }
 
   private static int version(CollectionSpec spec) {
-    if (SpecJson.namesIndex(spec.schema())) {
+    if (SpecJson.namesIndexOrPrecision(spec.schema())) {
       return EntryHeader.WITH_INDEX_TYPES;
     }
     return SpecJson.version(spec) >= SpecJson.WITH_TABLES

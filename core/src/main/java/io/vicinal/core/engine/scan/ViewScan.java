@@ -8,7 +8,9 @@ import io.vicinal.core.segment.RowChunk;
 import java.util.BitSet;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.FieldVector;
+import org.apache.arrow.vector.Float2Vector;
 import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.arrow.vector.complex.FixedSizeListVector;
 
 /**
  * Scans a view, and retains it until the scan is closed.
@@ -72,11 +74,19 @@ public final class ViewScan implements BatchScan {
     }
   }
 
-  /** Not so a nullable vector field: see {@link io.vicinal.core.segment.SegmentSchema}. */
+  /**
+   * Not so a vector field that is nullable or of float16: see {@link
+   * io.vicinal.core.segment.SegmentSchema}.
+   */
   private boolean isStoredAsReturned(RowChunk chunk) {
     return root.getFieldVectors().stream()
-        .allMatch(
-            target -> chunk.unverified(target.getName()).getMinorType() == target.getMinorType());
+        .allMatch(target -> isAlike(chunk.unverified(target.getName()), target));
+  }
+
+  private static boolean isAlike(FieldVector stored, FieldVector target) {
+    return stored.getMinorType() == target.getMinorType()
+        && !(stored instanceof FixedSizeListVector lists
+            && lists.getDataVector() instanceof Float2Vector);
   }
 
   /** How many of a chunk's rows make a batch for the present request, by their average size. */
