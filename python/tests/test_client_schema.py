@@ -60,6 +60,16 @@ def test_each_change_gives_what_pyarrow_gives(books):
     assert_holds(books.at("before"), BOOKS)
 
 
+def test_a_float16_column_is_read_rounded(books):
+    books.add_columns({"cover": vicinal.Vector(2, "dot", precision="float16")})
+    books.upsert([{"id": 3, "embedding": [1, 1], "cover": [2049, 0.1]}])
+
+    assert list(books.get(3)[0]["cover"]) == [2048, 0.0999755859375]
+    assert books.describe()["collection"]["vectors"]["cover"]["precision"] == "float16"
+    with pytest.raises(vicinal.VicinalError, match=r"record 4.*'cover'.*70000.0.*float16"):
+        books.upsert([{"id": 4, "embedding": [1, 1], "cover": [70_000, 0]}])
+
+
 def test_vector_columns_change_too(books):
     books.add_columns({"cover": vicinal.Vector(3, "dot"), "words": "sparse"})
     books.make_nullable("embedding")

@@ -359,7 +359,11 @@ class Collection:
 
     def describe(self) -> dict[str, Any]:
         """The definition (``collection``) and the ``statistics``, as in the REST API."""
-        return dict(self._action("describe-collection"))
+        # Only a call that names a schema is shown precisions, and with them ids that REST lacks.
+        found = self._connection.action(
+            "describe-collection", Effect.NONE, "current", collection=self.name
+        )
+        return {key: found[key] for key in found if key not in ("uuid", "schemaId", "columnIds")}
 
     def add_columns(self, types: Mapping[Any, str | pa.DataType | Vector]) -> None:
         """Adds columns, such as ``{"pages": "int32"}``. They are null in existing records.

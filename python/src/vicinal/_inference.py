@@ -56,6 +56,7 @@ class Vector:
     quantization: str | None = None
     storage: str | None = None
     index: str | None = None
+    precision: str | None = None
 
 
 Vectors: TypeAlias = str | Sequence[str] | Mapping[str, int | Vector]
@@ -179,6 +180,7 @@ def vector_document(declared: Vector) -> dict[str, Any]:
             "quantization": declared.quantization,
             "storage": declared.storage,
             "index": declared.index,
+            "precision": declared.precision,
         }
     )
 

@@ -5,6 +5,7 @@ import random
 import re
 import urllib.request
 
+import numpy
 import pyarrow
 
 DIMENSION = 5
@@ -47,6 +48,27 @@ def test_rows_of_a_sealed_segment_open_as_an_arrow_file(node, docs):
     for name in attributes:
         values = [each["attributes"][name] for each in written]
         assert rows.column(name).to_pylist() == values, name
+
+
+def test_float16_is_stored_as_numpy_rounds_it(node, docs):
+    before = set(node.data.glob("collection-*"))
+    vectors = {"v": {"dimension": 1024, "metric": "dot", "precision": "float16"}}
+    post(node, "/v1/collections", {"name": "halves", "vectors": vectors})
+    exact = numpy.arange(0x7C00, dtype=numpy.uint16).view(numpy.float16).astype(numpy.float32)
+    ties = numpy.append((exact[:-1] + exact[1:]) / 2, numpy.float32(1e-30))
+    near = [numpy.nextafter(ties, numpy.float32(side)) for side in (0, numpy.inf)]
+    positive = numpy.concatenate([exact, ties, *near])
+    written = numpy.concatenate([positive, -positive[1:], [0]]).reshape(-1, 1024)
+    records = [{"id": i, "vectors": {"v": row}} for i, row in enumerate(written.tolist())]
+    post(node, "/v1/collections/halves/records", {"records": records})
+    post(node, "/v1/collections/halves/flush", {})
+
+    (home,) = set(node.data.glob("collection-*")) - before
+    (file,) = home.glob("shard-0/segment-*/rows.arrow")
+    stored = read_as_documented(docs, file).column("v").combine_chunks().flatten()
+
+    assert stored.type == pyarrow.float16()
+    assert stored.to_numpy().tobytes() == written.astype(numpy.float16).tobytes()
 
 
 def read_as_documented(docs, file):

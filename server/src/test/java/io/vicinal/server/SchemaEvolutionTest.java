@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.ChangeCounts;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.FacetRequest;
+import io.vicinal.api.IdType;
+import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.Precision;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
@@ -19,6 +24,7 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.StagedPart;
+import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.arrow.ColumnValues;
@@ -30,6 +36,7 @@ import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.client.SharedWriters;
 import io.vicinal.protocol.SearchOptions;
+import io.vicinal.protocol.collection.AlterationDocument;
 import io.vicinal.protocol.json.Json;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -41,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.arrow.flight.Action;
 import org.apache.arrow.flight.FlightClient;
@@ -252,6 +260,36 @@ class SchemaEvolutionTest {
   }
 
   @Test
+  @SuppressWarnings("try") // FlightClient.close() can be interrupted.
+  void callersWithoutTheHeaderNeitherSeeNorChangeAPrecision() throws Exception {
+    VectorField field = VectorField.of("v", 2, Metric.DOT);
+    CollectionSchema seen = new CollectionSchema(IdType.INT64, List.of(field), List.of());
+    CollectionSchema half =
+        new CollectionSchema(IdType.INT64, List.of(field.with(Precision.FLOAT16)), List.of());
+    database.createCollection(CollectionSpec.of("half", half));
+    List<Attribute> added = List.of(new Attribute("n", ScalarType.INT32));
+    byte[] name = Json.write(Map.of("collection", "half"));
+    byte[] alteration = Json.write(AlterationDocument.of("half", seen, seen.withAttributes(added)));
+    try (BufferAllocator memory = new RootAllocator();
+        FlightClient plain =
+            FlightClient.builder(memory, new Location(URI.create(node.node().flightUri())))
+                .build()) {
+      for (Action action :
+          List.of(
+              new Action("describe-collection", name),
+              new Action("collection-definition", name),
+              new Action("alter-collection", alteration))) {
+        Iterator<Result> results = plain.doAction(action);
+        assertThat(new String(results.next().getBody(), StandardCharsets.UTF_8))
+            .contains("dimension")
+            .doesNotContain("precision");
+        assertThat(results.hasNext()).isFalse();
+      }
+    }
+    assertThat(database.collection("half").schema()).isEqualTo(half.withAttributes(added));
+  }
+
+  @Test
   void restMakesChangesOnceUnderACompareAndSet() {
     create("rest");
     String path = "/v1/collections/rest/schema";
@@ -329,6 +367,25 @@ class SchemaEvolutionTest {
     old.write(upsert(2));
 
     assertThat(follower.next(position).orElseThrow().counts()).isEqualTo(new ChangeCounts(1, 0, 0));
+  }
+
+  @Test
+  void aVectorThatRoundsToTheStoredOneIsNoChange() {
+    VectorField field = VectorField.of("v", 2, Metric.DOT).with(Precision.FLOAT16);
+    RemoteCollection halves =
+        database.createCollection(
+            CollectionSpec.of(
+                "rounded", new CollectionSchema(IdType.INT64, List.of(field), List.of())));
+    BiFunction<Integer, Float, VectorRecord> record =
+        (id, y) -> VectorRecord.of(RecordId.of(id), "v", DenseVector.of(0.1f, y));
+    halves.upsert(List.of(record.apply(1, 2049f), record.apply(2, 2049f), record.apply(3, 2049f)));
+    halves.flush();
+    ChangeFollower follower = halves.changes().follower("f", Duration.ofHours(1));
+    String position = follower.mark();
+
+    halves.upsert(List.of(record.apply(3, 2049f), record.apply(2, 2050f), record.apply(1, 2048f)));
+
+    assertThat(follower.next(position).orElseThrow().counts()).isEqualTo(new ChangeCounts(0, 1, 0));
   }
 
   private RemoteCollection create(String name) {

@@ -5,6 +5,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ElementType;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SchemaChange;
+import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.collection.CollectionDefinition;
 import io.vicinal.protocol.collection.CollectionDescription;
@@ -66,6 +67,12 @@ final class AlterCommand implements Runnable {
       description = "Add a nullable vector field.")
   private List<String> vectors = List.of();
 
+  @Option(
+      names = ColumnFlags.PRECISION,
+      paramLabel = "FIELD:float16",
+      description = "Store an added vector field rounded, in half the bytes. Default: float32.")
+  private List<String> precisions = List.of();
+
   @Option(names = "--yes", description = "Confirm --drop, which only a snapshot can undo.")
   private boolean confirmed;
 
@@ -86,6 +93,11 @@ final class AlterCommand implements Runnable {
   }
 
   private List<SchemaChange> dropsAndRenames() {
+    if (!precisions.isEmpty() && vectors.isEmpty()) {
+      throw invalid(
+          "flag --precision without --add-vector; a field keeps its precision,"
+              + " so add one of the other");
+    }
     if (Stream.of(drops, renames, widenings, nullable, attributes, vectors)
         .allMatch(List::isEmpty)) {
       throw invalid(
@@ -116,8 +128,8 @@ final class AlterCommand implements Runnable {
       Assignment parts = ColumnFlags.assignment("--add", text, "PATH:TYPE, as in pages:int32");
       changes.add(ColumnFlags.of("--add", text, () -> addition(parts)));
     }
-    for (String text : vectors) {
-      changes.add(new SchemaChange.Add(ColumnFlags.vector("--add-vector", text).asNullable()));
+    for (VectorField field : ColumnFlags.vectors("--add-vector", vectors, precisions)) {
+      changes.add(new SchemaChange.Add(field.asNullable()));
     }
     return changes;
   }

@@ -121,9 +121,15 @@ final class CollectionsCommand extends CommandGroup {
         paramLabel = "FIELD:DIMENSION:METRIC",
         description =
             "A vector field; metrics are cosine, euclidean, dot and manhattan. A last part"
-                + " :float16 or :float64 declares the type of the components.")
+                + " :float16 or :float64 declares the type in which tables show the components.")
     @SuppressWarnings("NullAway.Init") // Set by picocli before the command runs.
     private List<String> vectors;
+
+    @Option(
+        names = ColumnFlags.PRECISION,
+        paramLabel = "FIELD:float16",
+        description = "Store a vector field rounded, in half the bytes. Default: float32.")
+    private List<String> precisions = List.of();
 
     @Option(
         names = "--attribute",
@@ -207,9 +213,8 @@ final class CollectionsCommand extends CommandGroup {
         throw invalid(
             "flags --id and --key; expected one of them: an attribute gives a key its type");
       }
-      for (String text : vectors) {
-        VectorField field = ColumnFlags.vector("--vector", text);
-        field = nullable.contains(field.name()) ? field.asNullable() : field;
+      for (VectorField given : ColumnFlags.vectors("--vector", vectors, precisions)) {
+        VectorField field = nullable.contains(given.name()) ? given.asNullable() : given;
         requireNew("--vector", field.name(), columns.put(field.name(), field));
       }
       for (String text : attributes) {

@@ -4,9 +4,11 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.ElementType;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Metric;
+import io.vicinal.api.Precision;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.json.TypeNames;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -15,6 +17,8 @@ import java.util.regex.Pattern;
 
 /** Reads the flags that declare columns. A name with a colon in it is written in double quotes. */
 public final class ColumnFlags {
+  static final String PRECISION = "--precision";
+
   private static final Pattern NAMED =
       Pattern.compile("(?:\"((?:[^\"]|\"\")++)\"|([^:]+)):(.*)", Pattern.DOTALL);
   private static final Pattern VECTOR = Pattern.compile("(\\d{1,9}):([^:]*)(?::([^:]*))?");
@@ -69,7 +73,7 @@ public final class ColumnFlags {
   }
 
   /** The vector field of {@code FIELD:DIMENSION:METRIC}, and maybe the type of its components. */
-  static VectorField vector(String flag, String text) {
+  private static VectorField vector(String flag, String text) {
     Matcher named = NAMED.matcher(text);
     Matcher parts = VECTOR.matcher(named.matches() ? named.group(3) : "");
     if (!parts.matches()) {
@@ -79,6 +83,25 @@ public final class ColumnFlags {
     String elements = Objects.requireNonNullElse(parts.group(3), "float32");
     return VectorField.of(name(named), Integer.parseInt(parts.group(1)), metric)
         .with(of(flag, text, () -> TypeNames.parse(ElementType.class, elements)));
+  }
+
+  /** The fields of a flag's texts, each in the precision that a {@code --precision} gives it. */
+  static List<VectorField> vectors(String flag, List<String> texts, List<String> precisions) {
+    List<VectorField> fields =
+        new ArrayList<>(texts.stream().map(text -> vector(flag, text)).toList());
+    List<String> names = fields.stream().map(VectorField::name).toList();
+    for (String text : precisions) {
+      Matcher named = NAMED.matcher(text);
+      int place = named.matches() ? names.indexOf(name(named)) : -1;
+      if (place < 0) {
+        throw invalid(
+            PRECISION, text, "FIELD:float16 or FIELD:float32, for a " + flag + " of " + names);
+      }
+      Precision precision =
+          of(PRECISION, text, () -> TypeNames.parse(Precision.class, named.group(3)));
+      fields.set(place, fields.get(place).with(precision));
+    }
+    return fields;
   }
 
   /** What a flag's text says; an error names the flag. */

@@ -2,6 +2,7 @@ package io.vicinal.server.cli;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.Precision;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.Printable;
 import io.vicinal.api.TableColumn;
@@ -41,11 +42,12 @@ public final class TableDescription {
 
   private static String declaration(TableColumn column, PrimaryKey key) {
     if (column instanceof VectorField field) {
-      return "vector of %s %s, %s%s"
+      return "vector of %s %s, %s%s%s"
           .formatted(
               field.dimension(),
               TypeNames.ofConstant(field.elementType()),
               TypeNames.ofConstant(field.metric()),
+              field.precision() == Precision.FLOAT16 ? ", stored as float16" : "",
               field.nullable() ? ", nullable" : "");
     }
     if (!(column instanceof Attribute attribute)) {

@@ -3,6 +3,7 @@ package io.vicinal.server.flight;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.ChangeCounts;
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.PartOwner;
@@ -150,7 +151,7 @@ final class FlightActions {
     return switch (type) {
       case Actions.CREATE_COLLECTION -> create(body);
       case Actions.CREATE_FEDERATION ->
-          Json.readRequest(body, FederationDocument.class, "federation").createIn(database);
+          shown(Json.readRequest(body, FederationDocument.class, "federation").createIn(database));
       case Actions.DROP_COLLECTION -> {
         CollectionReference reference = reference(body);
         database.dropCollection(reference.collection());
@@ -234,12 +235,12 @@ final class FlightActions {
     CollectionDescription description = CollectionDescription.of(made);
     return tellsSchemaIds
         ? identify(description, batches.collection(made.name()).atSchema(made.schemaId()))
-        : description;
+        : description.withoutPrecisions();
   }
 
   private CollectionDescription describe(BatchCollection found) {
     CollectionDescription description = CollectionDescription.of(found.collection());
-    return tellsSchemaIds ? identify(description, found) : description;
+    return tellsSchemaIds ? identify(description, found) : description.withoutPrecisions();
   }
 
   private static CollectionDescription identify(
@@ -251,12 +252,16 @@ final class FlightActions {
   }
 
   private CollectionDefinition define(BatchCollection found) {
-    CollectionDefinition definition = CollectionDefinition.of(found.collection());
+    CollectionDefinition definition = shown(CollectionDefinition.of(found.collection()));
     return found
         .schemaKey()
         .filter(key -> tellsSchemaIds)
         .map(key -> definition.with(key).withColumnIds(found.columnIds()))
         .orElse(definition);
+  }
+
+  private CollectionDefinition shown(CollectionDefinition definition) {
+    return tellsSchemaIds ? definition : definition.withoutPrecisions();
   }
 
   private SnapshotList snapshots(CollectionReference asked) {
@@ -268,8 +273,17 @@ final class FlightActions {
     return describe(made.revertIn(database));
   }
 
-  private static AlterationDocument alteration(byte[] body) {
-    return AlterationDocument.read(Json.readRequest(body, JsonNode.class, "body"));
+  /** A caller that is shown no precisions does not change them by leaving them out. */
+  private AlterationDocument alteration(byte[] body) {
+    AlterationDocument sent =
+        AlterationDocument.read(Json.readRequest(body, JsonNode.class, "body"));
+    if (tellsSchemaIds) {
+      return sent;
+    }
+    CollectionSchema present = database.collection(sent.to().name()).schema();
+    CollectionDocument from = sent.from();
+    return new AlterationDocument(
+        from == null ? null : from.withPrecisionsOf(present), sent.to().withPrecisionsOf(present));
   }
 
   private CollectionDescription stage(byte[] body) {

@@ -169,7 +169,7 @@ class CommandLineTest {
       String flags =
           "--vector=v:3:dot:float16 --nullable=v --attribute=n:int16 --attribute=doc:uuid"
               + " --attribute=\"a:b\":decimal(9,2) --not-null=a:b --key=doc --key=n"
-              + " --order=a:b,doc,v,n";
+              + " --order=a:b,doc,v,n --precision=v:float16";
 
       assertThat(run(("collections create chunks " + flags + " " + at).split(" ", -1)).err())
           .isEmpty();
@@ -178,8 +178,24 @@ class CommandLineTest {
           .containsExactly(
               "  a:b  decimal(9,2), not null",
               "  doc  uuid, primary key 1",
-              "  v    vector of 3 float16, dot, nullable",
+              "  v    vector of 3 float16, dot, stored as float16, nullable",
               "  n    int16, primary key 2");
+      assertThat(
+              run(
+                      "collections",
+                      "alter",
+                      "chunks",
+                      "--add-vector=w:2:dot",
+                      "--precision=w:float16",
+                      at)
+                  .out())
+          .contains("vector of 2 float32, dot, stored as float16");
+      assertThat(run("collections", "alter", "chunks", "--precision=v:float32", at).err())
+          .contains("a field keeps its precision");
+      assertThat(
+              run("collections", "create", "other", "--vector=v:2:dot", "--precision=w:float16", at)
+                  .err())
+          .contains("--precision w:float16", "[v]");
     }
   }
 
