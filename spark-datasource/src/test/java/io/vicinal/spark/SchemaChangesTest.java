@@ -302,6 +302,41 @@ final class SchemaChangesTest {
   }
 
   @Test
+  void storesFloat16InATableAndADirectoryAndKeepsThatPrecision(@TempDir Path folder) {
+    spark.sql(
+        "CREATE TABLE vec.halves (id BIGINT NOT NULL, v ARRAY<FLOAT>) USING vicinal TBLPROPERTIES"
+            + " ('vector.v.dimension' = '2', 'vector.v.metric' = 'l2',"
+            + " 'vector.v.precision' = 'float16')");
+    var rows =
+        spark.sql("SELECT id, array(float(id + 2049), float(0.1)) AS v FROM range(3)").coalesce(1);
+    String half = folder.resolve("half").toString();
+    String single = folder.resolve("single").toString();
+    rows.write()
+        .format("vicinal")
+        .option("vector.v.metric", "l2")
+        .option("vector.v.precision", "float16")
+        .save(half);
+    rows.write().format("vicinal").option("vector.v.metric", "l2").save(single);
+
+    spark.sql("CALL vec.system.load('halves', '%s')".formatted(half));
+    spark.sql("CREATE TEMPORARY VIEW half_files USING vicinal OPTIONS (path '%s')".formatted(half));
+
+    for (String table : List.of("vec.halves", "half_files")) {
+      assertThat(spark.sql("SELECT v[0], v[1] FROM " + table + " ORDER BY id").collectAsList())
+          .hasToString("[[2048.0,0.099975586], [2050.0,0.099975586], [2052.0,0.099975586]]");
+    }
+    assertThatThrownBy(() -> spark.sql("CALL vec.system.load('halves', '%s')".formatted(single)))
+        .hasMessageContaining("'vector.v.precision' = 'float16'");
+    assertThatThrownBy(() -> spark.sql("INSERT INTO vec.halves VALUES (9, array(7e4F, 0F))"))
+        .hasMessageContainingAll("record 9", "70000.0", "float16");
+    assertThatThrownBy(
+            () ->
+                spark.sql(
+                    "ALTER TABLE vec.halves SET TBLPROPERTIES ('vector.v.precision' = 'float32')"))
+        .hasMessageContaining("stay as they were created");
+  }
+
+  @Test
   void aMisspeltPropertyMakesNoAttributeOfAVectorColumn() {
     String alter = "ALTER TABLE " + NumberedRows.create(spark, "misspelt_vector");
     spark.sql(alter + " SET TBLPROPERTIES ('vector.sumary.dimension' = '3')");

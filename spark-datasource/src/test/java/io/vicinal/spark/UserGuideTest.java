@@ -60,6 +60,7 @@ final class UserGuideTest {
     properties.add("partition-key");
     properties.add("vector.COLUMN.index");
     properties.add("vector.COLUMN.nullable");
+    properties.add("vector.COLUMN.precision");
     properties.add("vector.COLUMN.recall-target");
     Map<String, String> documented = table(GUIDE, "property");
     assertThat(documented.keySet()).containsExactlyInAnyOrderElementsOf(properties);

@@ -8,9 +8,11 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ListType;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
+import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.core.directory.ShippedSegment;
+import io.vicinal.protocol.json.TypeNames;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.table.TableProperties;
@@ -91,6 +93,14 @@ public final class DirectoryLoad {
         .getFields()
         .equals(ArrowSchemas.records(target.schema()).getFields())) {
       throw misfit(directory, describe(source.schema()), target, describe(target.schema()));
+    }
+    for (VectorField field : target.schema().vectorFields()) {
+      if (source.schema().vectorField(field.name()).precision() != field.precision()) {
+        String option =
+            "'vector.%s.precision' = '%s'"
+                .formatted(field.name(), TypeNames.ofConstant(field.precision()));
+        throw misfit(directory, "vectors of another precision", target, "the option " + option);
+      }
     }
     if (!source.schema().key().names().equals(target.schema().key().names())) {
       throw misfit(

@@ -360,7 +360,9 @@ public final class Alteration {
         .ifPresent(key -> settings.fault(fixed("the partition key '" + key + "'")));
     Map<String, String> present = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     for (VectorField field : schema().vectorFields()) {
-      present.put(new VectorProperties(field.name()).key(VectorProperties.NULLABLE), "false");
+      VectorProperties own = new VectorProperties(field.name());
+      present.put(own.key(VectorProperties.NULLABLE), "false");
+      present.put(own.key(VectorProperties.PRECISION), "float32");
     }
     present.putAll(TableProperties.defining(result()));
     for (String key : List.copyOf(settings.unread().keySet())) {

@@ -4,6 +4,7 @@ import io.vicinal.api.ElementType;
 import io.vicinal.api.HnswParameters;
 import io.vicinal.api.IndexType;
 import io.vicinal.api.Metric;
+import io.vicinal.api.Precision;
 import io.vicinal.api.Quantization.Scheme;
 import io.vicinal.api.SearchEffort.RecallTarget;
 import io.vicinal.api.Storage;
@@ -27,6 +28,7 @@ record VectorProperties(String column) {
   static final String DIMENSION = "dimension";
   static final String METRIC = "metric";
   static final String NULLABLE = "nullable";
+  static final String PRECISION = "precision";
 
   private static final String INDEX = "index";
   private static final String QUANTIZATION = "quantization";
@@ -46,6 +48,7 @@ record VectorProperties(String column) {
           METRIC,
           NULLABLE,
           INDEX,
+          PRECISION,
           QUANTIZATION,
           OVERSAMPLING,
           STORAGE,
@@ -78,6 +81,9 @@ record VectorProperties(String column) {
     }
     if (field.index() != IndexType.AUTO) {
       values.put(INDEX, field.index());
+    }
+    if (field.precision() != Precision.FLOAT32) {
+      values.put(PRECISION, field.precision());
     }
     values.put(QUANTIZATION, field.quantization().scheme());
     values.put(OVERSAMPLING, field.quantization().oversampling());
@@ -192,7 +198,8 @@ record VectorProperties(String column) {
             settings.decimal(key(RECALL_TARGET)),
             elements,
             settings.isTrue(key(NULLABLE)),
-            settings.choice(key(INDEX), IndexType.values()));
+            settings.choice(key(INDEX), IndexType.values()),
+            settings.choice(key(PRECISION), Precision.values()));
     return dimension == null ? Optional.empty() : settings.attempt(() -> document.toField(column));
   }
 
