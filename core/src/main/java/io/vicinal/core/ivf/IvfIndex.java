@@ -39,6 +39,12 @@ final class IvfIndex implements VectorIndex {
 
   private static final int STATISTICS_K = 10;
 
+  /** An ef of 64 finds about 95 % of ten neighbors, and twice the ef misses half as many. */
+  private static final double MISSED_AT_EF_K = 0.32;
+
+  /** Trials cannot vouch for fewer misses. */
+  private static final double LEAST_MISSED = 0.01;
+
   /** So many codes are scanned in the time of a distance. */
   private static final int CODES_PER_DISTANCE = 8;
 
@@ -128,8 +134,18 @@ final class IvfIndex implements VectorIndex {
     int ef =
         effort instanceof SearchEffort.RecallTarget target
             ? width(curves, 1 - MISSED * (1 - target.recall()), k)
-            : ((SearchEffort.Width) effort).ef();
+            : width(curves, (SearchEffort.Width) effort, k);
     return OptionalInt.of(Math.max(k, Math.min(ef, SearchRequest.MAX_K)));
+  }
+
+  /**
+   * An ef is widened on data whose neighbors lie in many lists, as those of texts do. The same ef
+   * then finds about as much as in a graph, and a field that changes its index keeps its recall.
+   */
+  private static int width(RecallCurves curves, SearchEffort.Width asked, int k) {
+    int tried = Math.max(k, STATISTICS_K);
+    double missed = MISSED_AT_EF_K * tried / Math.max(tried, asked.ef());
+    return Math.max(asked.ef(), curves.width(tried, 1 - Math.max(LEAST_MISSED, missed)).orElse(0));
   }
 
   /**

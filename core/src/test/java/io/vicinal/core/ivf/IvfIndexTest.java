@@ -214,6 +214,16 @@ class IvfIndexTest {
   }
 
   @Test
+  void theDefaultEfKeepsItsRecallOnDataWithoutClusters() {
+    float[][] rows = gaussian(ROWS);
+    VectorIndex index = index(Metric.EUCLIDEAN, rows);
+
+    assertThat(recall(Metric.EUCLIDEAN, rows, gaussian(QUERIES), index, DEFAULT, null))
+        .isGreaterThan(0.92);
+    assertThat(index.width(DEFAULT, K).orElseThrow()).isGreaterThan(64);
+  }
+
+  @Test
   void readsNoVectorThatOtherSegmentsHaveBeaten() {
     float[][] rows = clustered(ROWS, 0.7f, 0);
     VectorIndex index = index(Metric.EUCLIDEAN, rows);
