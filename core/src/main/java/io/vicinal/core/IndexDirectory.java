@@ -6,29 +6,11 @@ import io.vicinal.api.QueryVector;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.schema.SchemaHistory;
-import io.vicinal.core.bulk.SegmentBuilder;
-import io.vicinal.core.directory.DeletionVector;
-import io.vicinal.core.directory.DirectoryManifest;
-import io.vicinal.core.directory.Edition;
-import io.vicinal.core.directory.ShippedSegment;
-import io.vicinal.core.engine.collection.SegmentReader;
-import io.vicinal.core.engine.memory.DatabaseMemory;
+import io.vicinal.core.engine.collection.DirectoryVersion;
 import io.vicinal.core.io.FileSystemDirectory;
-import io.vicinal.core.io.ReadableFile;
-import io.vicinal.core.io.StorageDirectory;
-import io.vicinal.core.segment.SealedSegment;
-import io.vicinal.core.segment.SegmentFiles;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.function.BiFunction;
-import org.apache.arrow.memory.BufferAllocator;
-import org.jspecify.annotations.Nullable;
-import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Searches a local index directory that Spark has written, without Spark and without a node.
@@ -38,19 +20,15 @@ import org.roaringbitmap.RoaringBitmap;
  * sparse indexes. It keeps the version that it opened. Thread safe.
  */
 public final class IndexDirectory implements AutoCloseable {
-  private final long version;
-  private final DirectoryManifest manifest;
-  private final BufferAllocator allocator = DatabaseMemory.newAllocator();
-  private final List<SegmentReader> segments = new ArrayList<>();
+  private final DirectoryVersion version;
 
   /** Keeps files mapped under a search. */
   private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
   private boolean closed;
 
-  private IndexDirectory(long version, DirectoryManifest manifest) {
+  private IndexDirectory(DirectoryVersion version) {
     this.version = version;
-    this.manifest = manifest;
   }
 
   /**
@@ -61,71 +39,22 @@ public final class IndexDirectory implements AutoCloseable {
    *     a file that is damaged or missing
    */
   public static IndexDirectory open(Path path) {
-    StorageDirectory root = FileSystemDirectory.openReadOnly(path);
-    Edition latest = latest(root);
-    IndexDirectory index =
-        new IndexDirectory(
-            latest.number(), read(root, latest.manifest(), DirectoryManifest::decode));
-    try {
-      index.manifest.segments().forEach(segment -> index.add(root, segment));
-      return index;
-    } catch (RuntimeException | Error e) {
-      index.close();
-      throw e;
-    }
-  }
-
-  private static Edition latest(StorageDirectory root) {
-    return root.list().stream()
-        .flatMap(file -> Edition.ofManifest(file).stream())
-        .max(Edition::compareTo)
-        .orElseThrow(() -> Edition.noneIn(root.location()));
-  }
-
-  private void add(StorageDirectory root, ShippedSegment segment) {
-    RoaringBitmap deleted = deleted(root, segment.deletes());
-    String[] path = segment.folder().split("/", 2);
-    SegmentFiles files =
-        SegmentFiles.in(
-            root.subdirectory(path[0]).subdirectory(path[1]),
-            SegmentBuilder.ID,
-            segment.descriptor(),
-            SchemaHistory.of(schema()));
-    segments.add(
-        SegmentReader.of(
-            SealedSegment.openMapped(files, segment.descriptor(), allocator), deleted));
-  }
-
-  private static RoaringBitmap deleted(StorageDirectory root, @Nullable DeletionVector deletes) {
-    if (deletes == null) {
-      return new RoaringBitmap();
-    }
-    String[] path = deletes.file().split("/", 2);
-    return read(root.subdirectory(path[0]), path[1], deletes::decode);
-  }
-
-  private static <T> T read(
-      StorageDirectory folder, String name, BiFunction<ByteBuffer, String, T> decoder) {
-    try (ReadableFile file = folder.open(name)) {
-      ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.length()));
-      file.read(0, bytes);
-      return decoder.apply(bytes.rewind(), file.location());
-    }
+    return new IndexDirectory(DirectoryVersion.openMapped(FileSystemDirectory.openReadOnly(path)));
   }
 
   /** The number that Spark's {@code versionAsOf} takes. */
   public long version() {
-    return version;
+    return version.edition().number();
   }
 
   /** The key and fields of the records. */
   public CollectionSchema schema() {
-    return manifest.spec().schema();
+    return version.schema();
   }
 
   /** How many records there are. */
   public long count() {
-    return manifest.rows();
+    return version.count();
   }
 
   /**
@@ -135,7 +64,7 @@ public final class IndexDirectory implements AutoCloseable {
    *     directory is closed
    */
   public SearchResult search(SearchRequest request) {
-    if (!(request.query() instanceof QueryVector vector)) {
+    if (!(request.query() instanceof QueryVector)) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           "an index directory takes no text or examples as a query; expected a vector");
@@ -145,7 +74,7 @@ public final class IndexDirectory implements AutoCloseable {
       if (closed) {
         throw new VicinalException(ErrorCode.UNAVAILABLE, "the index directory was closed");
       }
-      return SegmentReader.searchEach(segments, schema(), request, List.of(vector)).get(0);
+      return version.reader().search(request);
     } finally {
       lock.readLock().unlock();
     }
@@ -158,8 +87,7 @@ public final class IndexDirectory implements AutoCloseable {
     try {
       if (!closed) {
         closed = true;
-        segments.forEach(SegmentReader::close);
-        allocator.close();
+        version.close();
       }
     } finally {
       lock.writeLock().unlock();

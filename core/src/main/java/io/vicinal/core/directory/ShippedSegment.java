@@ -32,6 +32,11 @@ public record ShippedSegment(
     return new ShippedSegment(folder, rows, bytes, descriptorLength, descriptorCrc32c, other);
   }
 
+  /** The same files without the deletion vector. */
+  public ShippedSegment whole() {
+    return of(folder, rows, bytes, descriptor());
+  }
+
   public long liveRows() {
     return deletes == null ? rows : rows - deletes.rows();
   }

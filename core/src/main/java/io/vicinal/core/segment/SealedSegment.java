@@ -119,14 +119,32 @@ public final class SealedSegment implements Segment {
       MemoryBudget budget) {
     SegmentFiles files = SegmentFiles.open(parent, id, expected, schemas);
     SchemaMapping now = new SchemaMapping(schemas.current(), files.version());
+    return openWithin(budget, files, expected, allocator, index -> follow(index, now));
+  }
+
+  /**
+   * Opens a segment and its indexes, so that no search has to. As much goes to the heap as a budget
+   * has room for, which counts it until it is freed.
+   */
+  public static SealedSegment openLoaded(
+      SegmentFiles files, FileChecksum checksum, BufferAllocator allocator, MemoryBudget budget) {
+    return openWithin(budget, files, checksum, allocator, FieldIndex::want);
+  }
+
+  private static SealedSegment openWithin(
+      MemoryBudget budget,
+      SegmentFiles files,
+      FileChecksum checksum,
+      BufferAllocator allocator,
+      Consumer<FieldIndex> preparation) {
     SealedSegment segment =
         open(
             files,
-            expected,
+            checksum,
             allocator,
             budget.blockCache(),
             index -> {
-              follow(index, now);
+              preparation.accept(index);
               index.leaveWithRows(budget.residents());
               budget.residents().open(index);
             });

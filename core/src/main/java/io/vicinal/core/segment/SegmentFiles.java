@@ -104,6 +104,11 @@ public final class SegmentFiles {
     }
   }
 
+  /** The same files as the segment of another number, which must be unique in a view. */
+  public SegmentFiles numbered(long id) {
+    return new SegmentFiles(directory, descriptor.withId(id), version);
+  }
+
   /** Where they are. */
   public StorageDirectory directory() {
     return directory;

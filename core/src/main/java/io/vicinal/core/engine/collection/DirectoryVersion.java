@@ -1,0 +1,147 @@
+package io.vicinal.core.engine.collection;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Snapshot;
+import io.vicinal.core.directory.DirectoryManifest;
+import io.vicinal.core.directory.Edition;
+import io.vicinal.core.directory.ShippedSegment;
+import io.vicinal.core.engine.memory.DatabaseMemory;
+import io.vicinal.core.engine.search.FilterCache;
+import io.vicinal.core.engine.search.RecallMonitor;
+import io.vicinal.core.engine.search.SearchObserver;
+import io.vicinal.core.engine.view.EngineView;
+import io.vicinal.core.engine.view.SegmentView;
+import io.vicinal.core.io.StorageDirectory;
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.segment.SealedSegment;
+import io.vicinal.core.vector.SharedWork;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.arrow.memory.BufferAllocator;
+
+/**
+ * Holds one version of an index directory open, with all its segments in one view. Its users are
+ * counted, and the last one closes what no other version shares. Thread safe.
+ */
+public final class DirectoryVersion implements AutoCloseable {
+  /** Room for the rows that passed about sixty filters. */
+  private static final long FILTER_BYTES_PER_ROW = 8;
+
+  private final Edition edition;
+  private final DirectoryManifest manifest;
+  private final EngineView view;
+  private final CollectionReader reader;
+
+  /** Takes over the caller's use of the view of a manifest. */
+  DirectoryVersion(
+      Edition edition,
+      DirectoryManifest manifest,
+      EngineView view,
+      RecallMonitor recall,
+      FilterCache.RowSets filters,
+      MemoryBudget budget) {
+    this.edition = edition;
+    this.manifest = manifest;
+    this.view = view;
+    this.reader =
+        new CollectionReader(
+            view.schema(),
+            view::shared,
+            DirectoryVersion::noSnapshot,
+            SearchObserver.of(recall),
+            filters,
+            budget,
+            each -> 0);
+  }
+
+  private static EngineView noSnapshot(Snapshot wanted) {
+    throw new IllegalStateException("a directory has no snapshot " + wanted.name());
+  }
+
+  /**
+   * Opens the latest version on the calling thread, with as little on the heap as can be.
+   *
+   * @throws VicinalException {@link ErrorCode#UNKNOWN_COLLECTION} if there is no manifest, {@link
+   *     ErrorCode#DAMAGED_FILE} naming a file that is damaged or missing
+   */
+  public static DirectoryVersion openMapped(StorageDirectory root) {
+    Edition edition = latest(root).orElseThrow(() -> Edition.noneIn(root.location()));
+    DirectoryManifest manifest = manifest(root, edition);
+    BufferAllocator allocator = DatabaseMemory.newAllocator();
+    DirectorySegments segments =
+        new DirectorySegments(
+            (files, checksum) -> SealedSegment.openMapped(files, checksum, allocator),
+            new SharedWork("opening " + root.location(), Runnable::run, 1));
+    EngineView view;
+    try {
+      view = segments.open(root, edition, manifest, Map.of(), allocator::close);
+    } catch (RuntimeException | Error e) {
+      allocator.close();
+      throw e;
+    }
+    FilterCache filters = new FilterCache(view.liveRows() * FILTER_BYTES_PER_ROW);
+    return new DirectoryVersion(
+        edition, manifest, view, RecallMonitor.idle(), filters.open(), MemoryBudget.shared());
+  }
+
+  static Optional<Edition> latest(StorageDirectory root) {
+    return Edition.greatest(
+        root.list().stream().flatMap(file -> Edition.ofManifest(file).stream()).toList());
+  }
+
+  static DirectoryManifest manifest(StorageDirectory root, Edition edition) {
+    return DirectorySegments.read(root, edition.manifest(), DirectoryManifest::decode);
+  }
+
+  /** Which version it is. */
+  public Edition edition() {
+    return edition;
+  }
+
+  /** The key and fields of the records. */
+  public CollectionSchema schema() {
+    return manifest.spec().schema();
+  }
+
+  /** Whether it has the key and the columns of a schema, whatever the comments and properties. */
+  public boolean hasColumnsOf(CollectionSchema other) {
+    return schema().key().equals(other.key()) && schema().columns().equals(other.columns());
+  }
+
+  /** How many records there are. */
+  public long count() {
+    return manifest.rows();
+  }
+
+  /** Reads it; for its users only. A scan is a user of its own until it is closed. */
+  public CollectionReader reader() {
+    return reader;
+  }
+
+  /** Its segments, by how the manifest names them. */
+  Map<ShippedSegment, SegmentView> segments() {
+    Map<ShippedSegment, SegmentView> all = new HashMap<>();
+    for (int i = 0; i < manifest.segments().size(); i++) {
+      all.put(manifest.segments().get(i), view.segments().get(i));
+    }
+    return all;
+  }
+
+  /** Reads indexes to the heap for which there was no room before. */
+  void load(MemoryBudget budget) {
+    view.segments().forEach(each -> ((SealedSegment) each.segment()).load(budget));
+  }
+
+  /** Adds a user unless the last one has gone; says whether it did. */
+  boolean tryRetain() {
+    return view.tryRetain();
+  }
+
+  /** Removes a user. */
+  @Override
+  public void close() {
+    view.close();
+  }
+}
