@@ -277,7 +277,7 @@
         <artifactId>spark-sql_2.13</artifactId>
         <version>${spark.version}</version>
       </dependency>
-      <!-- With the JDK's HTTP client in place of the SDK's own. -->
+      <!-- Without HTTP clients: a module names those that it uses. -->
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>s3</artifactId>
@@ -311,6 +311,11 @@
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>url-connection-client</artifactId>
+        <version>${aws.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>apache5-client</artifactId>
         <version>${aws.version}</version>
       </dependency>
       <dependency>

@@ -66,6 +66,12 @@
       <artifactId>url-connection-client</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- For attached directories: it keeps hundreds of connections alive. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>apache5-client</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- Found at start-up. -->
     <dependency>
       <groupId>io.vicinal</groupId>

@@ -134,6 +134,12 @@ class Database:
                 raise
         return Collection(self._connection, name)
 
+    def attach_collection(self, name: str, location: str) -> Collection:
+        """Serves an index directory that Spark has written, read-only. Dropping detaches it."""
+        body = {"name": name, "location": location}
+        self._connection.action("attach-collection", Effect.UNREPEATABLE, **body)
+        return Collection(self._connection, name)
+
     def drop_collection(self, name: str, *, missing_ok: bool = False) -> None:
         """Deletes a collection with its snapshots."""
         try:

@@ -173,6 +173,7 @@ class AsyncDatabase(_Facade[Database]):
     list_collections = _awaited(read, Database.list_collections)
     collection = _wrapped(read, Database.collection, _collection)
     create_collection = _wrapped(write, Database.create_collection, _collection)
+    attach_collection = _wrapped(write, Database.attach_collection, _collection)
     drop_collection = _awaited(write, Database.drop_collection)
     rename_collection = _wrapped(write, Database.rename_collection, _collection)
     restore = _wrapped(write, Database.restore, _collection)

@@ -30,13 +30,14 @@ export class Collection {
    * @param {string} name
    * @param {Description} description
    */
-  constructor(api, name, { collection, statistics, members }) {
+  constructor(api, name, { collection, statistics, members, attachment }) {
     this.api = api;
     this.name = name;
     this.path = path(name);
     this.definition = collection;
     this.statistics = statistics;
     this.members = members;
+    this.attachment = attachment;
     this.key = collection.primaryKey ?? ["id"];
     // An object lists keys such as "2024" first, whatever their order in JSON.
     const place = (/** @type {string} */ column) => collection.columns?.indexOf(column) ?? 0;

@@ -48,6 +48,7 @@ export interface Statistics {
 }
 
 export interface Description {
+  attachment?: { location: string; version: number; failure?: string };
   collection: Definition;
   statistics: Statistics;
   members?: { cluster: string; collection: string }[];

@@ -33,7 +33,12 @@ def wait(condition: Callable[[], object]) -> None:
 
 
 class Store(ThreadingHTTPServer):
-    """`fault` maps a request line to a status, or to None to pass the request on."""
+    """`fault` maps a request line to a status, or to None to pass the request on.
+
+    `spoil` says what becomes of a range: "cut" ends its body early, "other" answers another range.
+    """
+
+    request_queue_size = 256
 
     def __init__(self, folder: Path) -> None:
         super().__init__(("127.0.0.1", 0), Proxy)
@@ -41,6 +46,7 @@ class Store(ThreadingHTTPServer):
         self.endpoint = f"https://127.0.0.1:{self.server_port}"
         self.address = f"127.0.0.1:{free_ports(1)[0]}"
         self.fault: Callable[[str], int | None] = lambda request: None
+        self.spoil: Callable[[], str | None] = lambda: None
         self.requests: list[tuple[str, int]] = []
         subprocess.run(
             ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=store",
@@ -111,18 +117,33 @@ class Proxy(Handler):
     def do_GET(self) -> None:
         body = self.body()
         if status := self.server.fault(self.requestline):
-            self.answer(status, b"<Error><Code>SlowDown</Code></Error>")
+            code = "AccessDenied" if status == 403 else "SlowDown"
+            self.answer(status, f"<Error><Code>{code}</Code></Error>".encode())
             return
         minio = http.client.HTTPConnection(self.server.address)
         try:
             minio.request(self.command, self.path, body, dict(self.headers))
             response = minio.getresponse()
             self.server.requests.append((self.requestline, len(body)))
-            self.answer(response.status, response.read())
+            if content_range := response.getheader("Content-Range"):
+                self.answer_range(response.status, content_range, response.read())
+            else:
+                self.answer(response.status, response.read())
         except (OSError, http.client.HTTPException):
             self.close_connection = True
         finally:
             minio.close()
+
+    def answer_range(self, status: int, content_range: str, body: bytes) -> None:
+        how = self.server.spoil()
+        if how == "other":
+            content_range, body = content_range.replace(" ", " 1"), bytes(len(body))
+        self.send_response_only(status)
+        self.send_header("Content-Range", content_range)
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body[: len(body) // 2] if how == "cut" else body)
+        self.close_connection = how == "cut"
 
     def do_PUT(self) -> None:
         self.do_GET()

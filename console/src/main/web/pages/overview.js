@@ -8,7 +8,7 @@ import { badge, figures, foldedCode, section, table } from "../ui/widgets.js";
 
 /** @param {Collection} collection */
 export function overviewPage(collection) {
-  const { statistics, definition, members } = collection;
+  const { statistics, definition, members, attachment } = collection;
   return [
     figures({
       Records: count(statistics.records),
@@ -27,6 +27,19 @@ export function overviewPage(collection) {
           ["Cluster", (member) => member.cluster],
           ["Collection", (member) => member.collection],
         ]),
+      ),
+    attachment &&
+      section(
+        "Attached directory",
+        table(
+          "Attached directory",
+          [attachment],
+          [
+            ["Location", ({ location }) => h("code", {}, location)],
+            ["Version", ({ version }) => String(version), "number"],
+            ["Last check", ({ failure }) => failure ?? "succeeded"],
+          ],
+        ),
       ),
     section("Vector fields", fieldTable(collection)),
     section("Key and attributes", attributeTable(collection)),

@@ -71,6 +71,11 @@ public interface VectorCollection {
     return List.of();
   }
 
+  /** The directory of an {@linkplain VectorDatabase#attachCollection attached} collection. */
+  default Optional<Attachment> attachment() {
+    return Optional.empty();
+  }
+
   /**
    * Applies the changes in their order. An empty list changes nothing.
    *

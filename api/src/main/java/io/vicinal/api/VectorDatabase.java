@@ -30,6 +30,21 @@ public interface VectorDatabase extends AutoCloseable {
   }
 
   /**
+   * Serves an index directory that Spark has written as a read-only collection, which follows its
+   * new versions. It is listed and read like any collection. Dropping it leaves the directory.
+   *
+   * @param location as in {@code s3://bucket/path}, below one of the nodes' {@code lake.locations}
+   * @throws VicinalException {@link ErrorCode#COLLECTION_EXISTS}; {@link
+   *     ErrorCode#INVALID_ARGUMENT} if the location is not allowed or has no manifest, or this
+   *     database is not served by a node; another code if the latest version cannot be opened
+   */
+  default VectorCollection attachCollection(String name, String location) {
+    throw new VicinalException(
+        ErrorCode.INVALID_ARGUMENT,
+        "Cannot attach '" + name + "' in this database; expected a node, or use IndexDirectory");
+  }
+
+  /**
    * The collection of that name, or the snapshot of that {@link SnapshotAddress}, which can be read
    * like a collection and takes no writes.
    *

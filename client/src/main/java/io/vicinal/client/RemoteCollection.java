@@ -1,5 +1,6 @@
 package io.vicinal.client;
 
+import io.vicinal.api.Attachment;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
@@ -61,6 +62,7 @@ import io.vicinal.protocol.SortKey;
 import io.vicinal.protocol.TicketDocument;
 import io.vicinal.protocol.TicketDocument.RecordsDocument;
 import io.vicinal.protocol.WriterName;
+import io.vicinal.protocol.collection.AttachmentDocument;
 import io.vicinal.protocol.collection.AttributeAddition;
 import io.vicinal.protocol.collection.CollectionDefinition;
 import io.vicinal.protocol.collection.CollectionDescription;
@@ -482,8 +484,17 @@ public final class RemoteCollection implements VectorCollection {
 
   @Override
   public CollectionStatistics statistics() {
+    return describeNow().statistics();
+  }
+
+  @Override
+  public Optional<Attachment> attachment() {
+    return Optional.ofNullable(describeNow().attachment()).map(AttachmentDocument::toAttachment);
+  }
+
+  private CollectionDescription describeNow() {
     byte[] answer = action(Effect.NONE, Actions.DESCRIBE_COLLECTION);
-    return Json.read(answer, CollectionDescription.class, "answer").statistics();
+    return Json.read(answer, CollectionDescription.class, "answer");
   }
 
   @Override

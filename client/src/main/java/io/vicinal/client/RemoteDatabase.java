@@ -17,6 +17,7 @@ import io.vicinal.client.RemoteErrors.Effect;
 import io.vicinal.protocol.Actions;
 import io.vicinal.protocol.CollectionCall;
 import io.vicinal.protocol.collection.AlterationDocument;
+import io.vicinal.protocol.collection.AttachDocument;
 import io.vicinal.protocol.collection.CollectionDefinition;
 import io.vicinal.protocol.collection.CollectionDescription;
 import io.vicinal.protocol.collection.CollectionDocument;
@@ -113,6 +114,13 @@ public final class RemoteDatabase implements VectorDatabase {
     byte[] answer = action(Effect.WRITE, Actions.CREATE_FEDERATION, wanted);
     return RemoteCollection.of(
         connection, name, Json.read(answer, CollectionDefinition.class, "answer"));
+  }
+
+  @Override
+  public RemoteCollection attachCollection(String name, String location) {
+    byte[] answer =
+        action(Effect.WRITE, Actions.ATTACH_COLLECTION, new AttachDocument(name, location));
+    return RemoteCollection.of(connection, name, description(answer));
   }
 
   @Override

@@ -18,19 +18,23 @@ import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.membership.ClusterKey;
 import io.vicinal.cluster.membership.Membership;
 import io.vicinal.cluster.metadata.ApiKeys;
-import io.vicinal.cluster.metadata.Federations;
+import io.vicinal.cluster.metadata.ExternalCollections;
 import io.vicinal.cluster.node.DatabaseThreads;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.rebalance.Rebalancer;
+import io.vicinal.cluster.replica.ShardContext;
 import io.vicinal.core.backup.Backup;
 import io.vicinal.core.backup.BackupStore;
+import io.vicinal.core.engine.collection.DirectoryFollower;
 import io.vicinal.core.engine.memory.DatabaseMemory;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.io.StorageDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.arrow.memory.BufferAllocator;
 
@@ -226,9 +230,20 @@ public final class ShardedDatabase implements VectorDatabase {
     return admin;
   }
 
-  /** The views over collections of other clusters, which the server reads. */
-  public Federations federations() {
-    return new Federations(lifecycle.metadata());
+  /** The definitions of federations and attached directories, which the server reads. */
+  public ExternalCollections externals() {
+    return new ExternalCollections(lifecycle.metadata());
+  }
+
+  /**
+   * A follower of an index directory, in the memory of this database. The caller closes it. See
+   * {@link DirectoryFollower} for the arguments.
+   */
+  public DirectoryFollower follower(
+      String location, Supplier<StorageDirectory> listing, Executor pool) {
+    ShardContext context = parts.context();
+    return new DirectoryFollower(
+        location, listing, context.engineOptions(), context.memory(), pool);
   }
 
   /** The keys of those who may use it over a network. */

@@ -173,6 +173,7 @@ public final class TestNode implements AutoCloseable {
             new NodeConfiguration.Flight("127.0.0.1", port),
             NodeConfiguration.Cluster.NONE,
             NodeConfiguration.Federation.NONE,
+            NodeConfiguration.Lake.NONE,
             new NodeConfiguration.Log(LogFormat.TEXT, LogLevel.INFO),
             new NodeConfiguration.Shutdown(Duration.ZERO, Duration.ofSeconds(10))));
   }

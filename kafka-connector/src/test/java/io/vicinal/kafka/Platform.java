@@ -259,6 +259,7 @@ public final class Platform implements AutoCloseable {
             new NodeConfiguration.Flight("127.0.0.1", port),
             NodeConfiguration.Cluster.NONE,
             NodeConfiguration.Federation.NONE,
+            NodeConfiguration.Lake.NONE,
             new NodeConfiguration.Log(LogFormat.TEXT, LogLevel.INFO),
             new NodeConfiguration.Shutdown(Duration.ZERO, Duration.ofSeconds(10))));
   }

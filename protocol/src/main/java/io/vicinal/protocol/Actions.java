@@ -2,6 +2,7 @@ package io.vicinal.protocol;
 
 import io.vicinal.api.WriterClaim;
 import io.vicinal.protocol.collection.AlterationDocument;
+import io.vicinal.protocol.collection.AttachDocument;
 import io.vicinal.protocol.collection.AttributeAddition;
 import io.vicinal.protocol.collection.CollectionDefinition;
 import io.vicinal.protocol.collection.CollectionDescription;
@@ -42,6 +43,9 @@ public final class Actions {
 
   /** {@link FederationDocument} to {@link CollectionDefinition}. */
   public static final String CREATE_FEDERATION = "create-federation";
+
+  /** {@link AttachDocument} to {@link CollectionDescription}. */
+  public static final String ATTACH_COLLECTION = "attach-collection";
 
   /** {@link CollectionReference} to {@link CollectionReference}. */
   public static final String DROP_COLLECTION = "drop-collection";

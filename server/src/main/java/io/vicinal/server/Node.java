@@ -27,12 +27,13 @@ import io.vicinal.server.access.Gate;
 import io.vicinal.server.access.GuardedDatabase;
 import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.NodeVersion;
-import io.vicinal.server.federation.FederatedDatabase;
+import io.vicinal.server.federation.Federations;
 import io.vicinal.server.federation.RemoteClusters;
 import io.vicinal.server.flight.FlightOptions;
 import io.vicinal.server.flight.FlightService;
 import io.vicinal.server.flight.collection.BatchDatabase;
 import io.vicinal.server.health.Readiness;
+import io.vicinal.server.lake.Attachments;
 import io.vicinal.server.logging.AccessLog;
 import io.vicinal.server.logging.SlowSearchLog;
 import io.vicinal.server.metrics.AccessMetrics;
@@ -84,6 +85,7 @@ public final class Node implements AutoCloseable {
   private volatile @Nullable ShardedDatabase database;
   private volatile @Nullable NodeMembership cluster;
   private volatile @Nullable NodeBackups backups;
+  private volatile @Nullable Attachments attachments;
   private volatile @Nullable KeyWatch keyWatch;
   private volatile @Nullable AccessControl access;
   private volatile @Nullable BatchDatabase served;
@@ -228,10 +230,8 @@ public final class Node implements AutoCloseable {
     database = opened;
     configuration.keys().key().ifPresent(place -> watch(place, encryption));
     requireNotStopping();
-    BatchDatabase federated =
-        new FederatedDatabase(
-            new ShardedBatches(opened, models), opened.federations(), remotes, models);
-    BatchDatabase batches = new MeasuredDatabase(federated, metrics);
+    BatchDatabase all = withExternals(opened);
+    BatchDatabase batches = new MeasuredDatabase(all, metrics);
     served = batches;
     readiness.requireOpened(() -> names(opened.status().unopened()));
     readiness.recovered(opened.status()::isCaughtUp);
@@ -243,9 +243,20 @@ public final class Node implements AutoCloseable {
     LOG.info("Arrow Flight listens on {}:{}", options.host(), flightPort());
     readiness.warmingUp();
     new WarmUp(configuration.engine().warmUp(), stopping::get)
-        .run(opened, key -> listenPrivately(federated, key));
+        .run(opened, key -> listenPrivately(all, key));
     requireNotStopping();
     readiness.serving();
+  }
+
+  private BatchDatabase withExternals(ShardedDatabase opened) {
+    Attachments attached = Attachments.start(opened, configuration, budget, models);
+    attachments = attached;
+    metrics.observeLake(attached::status, attached::cacheStatistics);
+    return new ExternalDatabase(
+        new ShardedBatches(opened, models),
+        opened.externals(),
+        new Federations(opened.externals(), remotes, models),
+        attached);
   }
 
   private Gate openAccess() {
@@ -286,9 +297,9 @@ public final class Node implements AutoCloseable {
   }
 
   /** The same code as clients meet, with metrics of its own and without an access log. */
-  private WarmUp.Listeners listenPrivately(BatchDatabase federated, String key) {
+  private WarmUp.Listeners listenPrivately(BatchDatabase all, String key) {
     NodeMetrics unseen = NodeMetrics.create(NodeVersion.current(), Optional::empty, List::of);
-    BatchDatabase batches = new MeasuredDatabase(federated, unseen);
+    BatchDatabase batches = new MeasuredDatabase(all, unseen);
     Gate own = Gate.ofReader(key, unseen.observeAccess(List::of));
     FlightOptions loopback = FlightOptions.loopback(0);
     FlightService ownFlight =
@@ -408,6 +419,8 @@ public final class Node implements AutoCloseable {
     }
     Optional.ofNullable(access).ifPresent(AccessControl::close);
     remotes.close();
+    Optional.ofNullable(attachments)
+        .ifPresent(open -> attempt("closing the attached directories", open::close));
     attempt("closing the embedding models", models::close);
     KeyWatch watching = keyWatch;
     if (watching != null) {

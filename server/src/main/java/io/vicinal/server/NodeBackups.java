@@ -43,9 +43,10 @@ record NodeBackups(List<ConfiguredStore> stores, Supplier<ShardedDatabase> datab
           .directory()
           .ifPresent(
               path -> stores.add(DirectoryStore.open(path, options.compression(), encryption)));
-      if (options.s3().uri().isPresent()) {
+      if (options.s3Uri().isPresent()) {
         stores.add(
             S3Store.open(
+                options.s3Uri().get(),
                 options.s3(),
                 () -> database.get().admin().dataDirectories(),
                 options.compression(),

@@ -87,6 +87,7 @@ final class SparkFixture implements AutoCloseable {
         new NodeConfiguration.Flight("127.0.0.1", flightPort),
         NodeConfiguration.Cluster.NONE,
         NodeConfiguration.Federation.NONE,
+        NodeConfiguration.Lake.NONE,
         new NodeConfiguration.Log(LogFormat.TEXT, LogLevel.INFO),
         new NodeConfiguration.Shutdown(Duration.ZERO, Duration.ofSeconds(10)));
   }

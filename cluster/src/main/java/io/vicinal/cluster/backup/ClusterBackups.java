@@ -9,13 +9,13 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.collection.CollectionLayout;
 import io.vicinal.cluster.collection.CollectionLifecycle;
 import io.vicinal.cluster.metadata.ApiKeys;
-import io.vicinal.cluster.metadata.Federations;
+import io.vicinal.cluster.metadata.ExternalCollections;
 import io.vicinal.cluster.metadata.MetadataLog;
 import io.vicinal.cluster.snapshot.ShardedSnapshots;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.backup.ClusterBackup;
-import io.vicinal.core.catalog.FederationEntry;
+import io.vicinal.core.catalog.ExternalEntry;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -50,7 +50,7 @@ public final class ClusterBackups {
       SortedMap<String, UUID> collections,
       List<ApiKey> keys,
       Map<String, String> aliases,
-      List<FederationEntry> federations) {}
+      List<ExternalEntry> externals) {}
 
   public ClusterBackups(
       CollectionLifecycle lifecycle,
@@ -98,7 +98,7 @@ public final class ClusterBackups {
             moments,
             contents.keys(),
             contents.aliases(),
-            contents.federations());
+            contents.externals());
     try {
       if (!contents().equals(contents)) {
         throw new VicinalException(
@@ -157,7 +157,7 @@ public final class ClusterBackups {
         collections,
         lifecycle.metadata().apiKeys(),
         lifecycle.aliases().list(),
-        lifecycle.metadata().federations());
+        lifecycle.metadata().externals());
   }
 
   private static void deleteSnapshot(CollectionLayout collection, String name) {
@@ -181,8 +181,8 @@ public final class ClusterBackups {
   public List<String> restore(ClusterBackup backup, Existing existing, Optional<ApiKeys> keys) {
     backupRestore.requireClusterBackups(backup.name());
     lifecycle.catchUp();
-    Federations federations = new Federations(lifecycle.metadata());
-    requireFreeNames(backup, federations);
+    ExternalCollections externals = new ExternalCollections(lifecycle.metadata());
+    requireFreeNames(backup, externals);
     List<String> skipped = new ArrayList<>();
     backupRestore.restoreBackups(
         store,
@@ -191,13 +191,14 @@ public final class ClusterBackups {
         () -> keys.ifPresent(present -> skipped.addAll(present.restore(backup.keys()))));
     try {
       backup.aliases().forEach(lifecycle.aliases()::set);
-      backup.federations().stream()
-          .filter(each -> federations.find(each.spec().name()).isEmpty())
-          .forEach(federations::create);
+      backup.externals().stream()
+          .filter(each -> externals.find(each.name()).isEmpty())
+          .forEach(externals::create);
     } catch (VicinalException e) {
       throw new VicinalException(
           ErrorCode.UNKNOWN_OUTCOME,
-          "the collections are restored, but not all aliases and federations: " + e.getMessage(),
+          "the collections are restored, but not all aliases, federations and attachments: "
+              + e.getMessage(),
           e);
     }
     afterRestore.run();
@@ -205,19 +206,19 @@ public final class ClusterBackups {
   }
 
   /**
-   * Collections, aliases and federations share their names, and none replaces one of another kind.
+   * Collections of all kinds and aliases share their names, and none replaces one of another kind.
    */
-  private void requireFreeNames(ClusterBackup backup, Federations federations) {
-    List<String> views = backup.federations().stream().map(each -> each.spec().name()).toList();
+  private void requireFreeNames(ClusterBackup backup, ExternalCollections externals) {
+    List<String> views = backup.externals().stream().map(ExternalEntry::name).toList();
     views.forEach(lifecycle.aliases()::requireNone);
     Set<String> aliases = backup.aliases().keySet();
     Stream<String> byCollections =
         Stream.concat(aliases.stream(), views.stream())
             .filter(name -> lifecycle.entry(name).isPresent());
-    Stream<String> byFederations =
+    Stream<String> byExternals =
         Stream.concat(aliases.stream(), backup.collections().keySet().stream())
-            .filter(name -> federations.find(name).isPresent());
-    Optional<String> taken = Stream.concat(byCollections, byFederations).findFirst();
+            .filter(name -> externals.find(name).isPresent());
+    Optional<String> taken = Stream.concat(byCollections, byExternals).findFirst();
     if (taken.isPresent()) {
       throw MetadataLog.nameTaken(taken.get());
     }

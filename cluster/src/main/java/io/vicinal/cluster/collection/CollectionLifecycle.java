@@ -231,7 +231,8 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
   public CatalogEntry latest(String name) {
     catchUp();
     aliases().requireNone(name);
-    if (metadata.federations().stream().anyMatch(each -> each.spec().name().equals(name))) {
+    metadata.requireNotAttached(name);
+    if (metadata.externals().stream().anyMatch(each -> each.name().equals(name))) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           "'" + name + "' is a federation, which has no shards; expected a collection");
@@ -435,6 +436,7 @@ public final class CollectionLifecycle implements JoinHandshake.RunningNode {
   }
 
   private VicinalException unknown(String name) {
+    metadata.requireNotAttached(name);
     return new VicinalException(
         ErrorCode.UNKNOWN_COLLECTION,
         "no collection '" + name + "'; the collections are " + collections.names());

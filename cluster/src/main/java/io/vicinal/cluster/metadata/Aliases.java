@@ -51,6 +51,7 @@ public final class Aliases {
    */
   public void set(String alias, String collection) {
     metadata.awaitLatest();
+    metadata.requireNotAttached(collection);
     CollectionSpec named =
         metadata
             .find(collection)

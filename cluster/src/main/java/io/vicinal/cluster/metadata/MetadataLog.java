@@ -10,7 +10,7 @@ import io.vicinal.cluster.raft.LogStorage;
 import io.vicinal.cluster.raft.ReplicatedLog;
 import io.vicinal.cluster.raft.entry.AliasChange;
 import io.vicinal.cluster.raft.entry.Alteration;
-import io.vicinal.cluster.raft.entry.FederationEntries;
+import io.vicinal.cluster.raft.entry.ExternalEntries;
 import io.vicinal.cluster.raft.entry.KeyReplacement;
 import io.vicinal.cluster.raft.entry.LogEntry;
 import io.vicinal.cluster.raft.entry.MetadataEntries;
@@ -21,10 +21,11 @@ import io.vicinal.cluster.raft.entry.Renaming;
 import io.vicinal.cluster.raft.entry.ShardMove;
 import io.vicinal.cluster.raft.entry.SplitStep;
 import io.vicinal.core.access.ApiKey;
+import io.vicinal.core.catalog.AttachmentEntry;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.CatalogSnapshot;
 import io.vicinal.core.catalog.ClusterNode;
-import io.vicinal.core.catalog.FederationEntry;
+import io.vicinal.core.catalog.ExternalEntry;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -35,8 +36,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The Raft log of the catalog: collections, nodes, aliases, API keys and federations. Reads are of
- * this node's copy; changes return when they are applied here. Thread safe.
+ * The Raft log of the catalog: collections, nodes, aliases, API keys and external collections.
+ * Reads are of this node's copy; changes return when they are applied here. Thread safe.
  */
 public abstract sealed class MetadataLog permits StandaloneMetadataLog, ReplicatedMetadataLog {
   static final String GROUP_NAME = "the cluster's metadata";
@@ -126,17 +127,26 @@ public abstract sealed class MetadataLog permits StandaloneMetadataLog, Replicat
     return submit(move.entry());
   }
 
-  /** The federations, the oldest first. */
-  public List<FederationEntry> federations() {
-    return machine.federations();
+  /** The federations and attached directories. */
+  public List<ExternalEntry> externals() {
+    return machine.externals();
   }
 
-  MetadataResult createFederation(FederationEntry federation) {
-    return submit(FederationEntries.create(federation));
+  /** Refuses the name of an attached directory where a collection with shards is needed. */
+  public void requireNotAttached(String name) {
+    for (ExternalEntry entry : externals()) {
+      if (entry instanceof AttachmentEntry attached && attached.name().equals(name)) {
+        throw attached.readOnly();
+      }
+    }
   }
 
-  MetadataResult dropFederation(UUID federation) {
-    return submit(FederationEntries.drop(federation));
+  MetadataResult createExternal(ExternalEntry external) {
+    return submit(ExternalEntries.create(external));
+  }
+
+  MetadataResult dropExternal(UUID external) {
+    return submit(ExternalEntries.drop(external));
   }
 
   public MetadataResult split(SplitStep step) {
@@ -208,7 +218,7 @@ public abstract sealed class MetadataLog permits StandaloneMetadataLog, Replicat
     return log().storage();
   }
 
-  /** The error for a name that a collection, an alias or a federation has already. */
+  /** The error for a name that a collection of any kind or an alias has already. */
   public static VicinalException nameTaken(String name) {
     return new VicinalException(
         ErrorCode.COLLECTION_EXISTS, "collection '" + name + "' exists already");

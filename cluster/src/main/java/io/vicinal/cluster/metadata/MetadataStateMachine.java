@@ -3,7 +3,7 @@ package io.vicinal.cluster.metadata;
 import io.vicinal.cluster.raft.ReplicatedStateMachine;
 import io.vicinal.cluster.raft.entry.AliasChange;
 import io.vicinal.cluster.raft.entry.Alteration;
-import io.vicinal.cluster.raft.entry.FederationEntries;
+import io.vicinal.cluster.raft.entry.ExternalEntries;
 import io.vicinal.cluster.raft.entry.KeyReplacement;
 import io.vicinal.cluster.raft.entry.LogEntry;
 import io.vicinal.cluster.raft.entry.MetadataEntries;
@@ -18,7 +18,7 @@ import io.vicinal.core.catalog.Catalog;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.CatalogSnapshot;
 import io.vicinal.core.catalog.ClusterNode;
-import io.vicinal.core.catalog.FederationEntry;
+import io.vicinal.core.catalog.ExternalEntry;
 import io.vicinal.core.catalog.ShardNodes;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.log.LogPosition;
@@ -47,7 +47,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
   private LogPosition applied;
   private volatile List<CatalogEntry> entries;
   private volatile List<ApiKey> keys;
-  private volatile List<FederationEntry> federations;
+  private volatile List<ExternalEntry> externals;
   private volatile List<ClusterNode> nodes;
   private volatile Map<String, String> aliases;
   private volatile LogPosition durable;
@@ -61,7 +61,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     this.durable = catalog.position();
     this.entries = catalog.entries();
     this.keys = catalog.apiKeys();
-    this.federations = catalog.federations();
+    this.externals = catalog.externals();
     this.aliases = catalog.aliases();
     this.nodes = catalog.nodes();
   }
@@ -104,9 +104,9 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     return entries;
   }
 
-  /** The federations, the oldest first. */
-  List<FederationEntry> federations() {
-    return federations;
+  /** The federations and attached directories. */
+  List<ExternalEntry> externals() {
+    return externals;
   }
 
   /** The API keys, the oldest first. */
@@ -141,9 +141,9 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
                   position,
                   MetadataEntries.droppedId(entry, location),
                   MetadataEntries.droppedName(entry, location));
-          case CREATE_FEDERATION -> federate(position, FederationEntries.created(entry, location));
-          case DROP_FEDERATION ->
-              dropFederation(position, FederationEntries.dropped(entry, location));
+          case CREATE_EXTERNAL ->
+              createExternal(position, ExternalEntries.created(entry, location));
+          case DROP_EXTERNAL -> dropExternal(position, ExternalEntries.dropped(entry, location));
           case CREATE_KEY -> createKey(position, MetadataEntries.createdKey(entry, location));
           case REVOKE_KEY ->
               revokeKey(
@@ -194,7 +194,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
   }
 
   private MetadataResult create(LogPosition position, Creation creation) {
-    if (isFederation(creation.spec().name()) || aliases.containsKey(creation.spec().name())) {
+    if (isExternal(creation.spec().name()) || aliases.containsKey(creation.spec().name())) {
       return MetadataResult.NAME_TAKEN;
     }
     Optional<CatalogEntry> present = find(creation.spec().name());
@@ -263,33 +263,32 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     return MetadataResult.DONE;
   }
 
-  private boolean isFederation(String name) {
-    return federations.stream().anyMatch(each -> each.spec().name().equals(name));
+  private boolean isExternal(String name) {
+    return externals.stream().anyMatch(each -> each.name().equals(name));
   }
 
-  private MetadataResult federate(LogPosition position, FederationEntry created) {
-    if (catalog.hasName(created.spec().name())) {
+  private MetadataResult createExternal(LogPosition position, ExternalEntry created) {
+    if (catalog.hasName(created.name())) {
       return MetadataResult.NAME_TAKEN;
     }
-    catalog.setFederations(
-        Stream.concat(federations.stream(), Stream.of(created)).toList(), position);
+    catalog.setExternals(Stream.concat(externals.stream(), Stream.of(created)).toList(), position);
     publish();
     return MetadataResult.DONE;
   }
 
-  private MetadataResult dropFederation(LogPosition position, UUID uuid) {
-    List<FederationEntry> left =
-        federations.stream().filter(each -> !each.uuid().equals(uuid)).toList();
-    if (left.size() == federations.size()) {
+  private MetadataResult dropExternal(LogPosition position, UUID uuid) {
+    List<ExternalEntry> left =
+        externals.stream().filter(each -> !each.uuid().equals(uuid)).toList();
+    if (left.size() == externals.size()) {
       return MetadataResult.NO_COLLECTION;
     }
-    catalog.setFederations(left, position);
+    catalog.setExternals(left, position);
     publish();
     return MetadataResult.DONE;
   }
 
   private MetadataResult setAlias(LogPosition position, AliasChange change) {
-    if (find(change.alias()).isPresent() || isFederation(change.alias())) {
+    if (find(change.alias()).isPresent() || isExternal(change.alias())) {
       return MetadataResult.NAME_TAKEN;
     }
     Map<String, String> next = new HashMap<>(aliases);
@@ -344,7 +343,7 @@ final class MetadataStateMachine implements ReplicatedStateMachine {
     nodes = catalog.nodes();
     entries = catalog.entries();
     keys = catalog.apiKeys();
-    federations = catalog.federations();
+    externals = catalog.externals();
     aliases = catalog.aliases();
     durable = catalog.position();
     changed.run();

@@ -13,10 +13,13 @@ import io.vicinal.cluster.ShardedCollection;
 import io.vicinal.cluster.ShardedDatabase;
 import io.vicinal.cluster.SimulatedDatabase;
 import io.vicinal.cluster.raft.SimulatedReplicatedLogs;
+import io.vicinal.cluster.raft.entry.EntryHeader;
+import io.vicinal.cluster.raft.entry.ExternalEntries;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.Role;
 import io.vicinal.core.backup.BackupStore;
 import io.vicinal.core.backup.Compression;
+import io.vicinal.core.catalog.AttachmentEntry;
 import io.vicinal.core.catalog.FederationEntry;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.io.FaultyDirectory;
@@ -57,7 +60,10 @@ class ClusterBackupsTest {
             new UUID(0, 1),
             odd.spec().named("world"),
             List.of(new FederationMember("east", "odd", Duration.ofSeconds(1))));
-    source.federations().create(world);
+    source.externals().create(world);
+    AttachmentEntry lake = new AttachmentEntry(new UUID(0, 2), "lake", "s3://bucket/lake");
+    source.externals().create(lake);
+    assertThat(EntryHeader.of(ExternalEntries.create(lake).encode()).version()).isEqualTo(16);
     long before;
     try (CountingWriter writer = CountingWriter.start(even, odd)) {
       before = writer.awaitMore();
@@ -69,7 +75,9 @@ class ClusterBackupsTest {
     CountingWriter.assertWithoutGap(before, target.collection("even"), target.collection("odd"));
     assertThat(target.apiKeys().list()).extracting(ApiKey::sha256).contains(ApiKey.hashOf(app));
     assertThat(target.admin().aliases().resolve("current")).isEqualTo("odd");
-    assertThat(target.federations().all()).containsExactly(world);
+    assertThat(target.externals().all()).containsExactly(world, lake);
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT, () -> target.admin().split("lake", 2), "is attached from");
     assertRefused(
         ErrorCode.INVALID_ARGUMENT,
         () -> target.admin().split("world", 2),

@@ -5,7 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.access.ApiKeyJson;
-import io.vicinal.core.catalog.FederationEntry;
+import io.vicinal.core.catalog.AttachmentEntry;
+import io.vicinal.core.catalog.ExternalEntry;
 import io.vicinal.core.io.FormatVersions;
 import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.manifest.ChecksummedJson;
@@ -25,7 +26,7 @@ import java.util.TreeMap;
  *     of that name
  * @param keys what was known of the API keys
  * @param aliases each with the name of its collection
- * @param federations their definitions
+ * @param externals the definitions of federations and attached directories
  */
 public record ClusterBackup(
     String name,
@@ -33,15 +34,18 @@ public record ClusterBackup(
     Map<String, Instant> collections,
     List<ApiKey> keys,
     Map<String, String> aliases,
-    List<FederationEntry> federations) {
-  /** Version 2 has API keys that are not {@linkplain ApiKey#isPlain plain}. */
-  private static final FormatVersions VERSIONS = new FormatVersions(1, 2);
+    List<ExternalEntry> externals) {
+  /** The first version with API keys that are not {@linkplain ApiKey#isPlain plain}. */
+  private static final int WITH_KEY_LIMITS = 2;
+
+  private static final int WITH_ATTACHMENTS = 3;
+  private static final FormatVersions VERSIONS = new FormatVersions(1, WITH_ATTACHMENTS);
 
   /** Copies, and sorts by name. */
   public ClusterBackup {
     collections = Collections.unmodifiableMap(new TreeMap<>(collections));
     keys = List.copyOf(keys);
-    federations = List.copyOf(federations);
+    externals = List.copyOf(externals);
     aliases = Collections.unmodifiableMap(new TreeMap<>(aliases));
   }
 
@@ -52,9 +56,7 @@ public record ClusterBackup(
 
   ObjectNode toJson() {
     ObjectNode json = ChecksummedJson.create();
-    json.put(
-        "formatVersion",
-        keys.stream().allMatch(ApiKey::isPlain) ? VERSIONS.oldest() : VERSIONS.newest());
+    json.put("formatVersion", version());
     json.put("createdAt", createdAt.toEpochMilli());
     ObjectNode moments = json.putObject("collections");
     collections.forEach(
@@ -62,9 +64,17 @@ public record ClusterBackup(
     ArrayNode list = json.putArray("apiKeys");
     keys.forEach(key -> ApiKeyJson.write(key, list.addObject()));
     aliases.forEach(json.putObject("aliases")::put);
-    ArrayNode views = json.putArray("federations");
-    federations.forEach(each -> each.write(views.addObject()));
+    // Earlier releases need the key, even if it is empty.
+    json.putArray("federations");
+    ExternalEntry.writeAll(externals, json);
     return json;
+  }
+
+  private int version() {
+    if (externals.stream().anyMatch(AttachmentEntry.class::isInstance)) {
+      return WITH_ATTACHMENTS;
+    }
+    return keys.stream().allMatch(ApiKey::isPlain) ? VERSIONS.oldest() : WITH_KEY_LIMITS;
   }
 
   static ClusterBackup ofJson(String name, StoredJson json) {
@@ -79,6 +89,6 @@ public record ClusterBackup(
         collections,
         json.list("apiKeys").stream().map(ApiKeyJson::read).toList(),
         json.object("aliases").texts(),
-        json.list("federations").stream().map(FederationEntry::read).toList());
+        ExternalEntry.readAll(json));
   }
 }

@@ -148,11 +148,11 @@ public final class Catalog {
     return entries().stream().filter(entry -> entry.id() == id).findAny();
   }
 
-  /** Whether a collection, a federation or an alias has that name. */
+  /** Whether a collection, an external one or an alias has that name. */
   public boolean hasName(String name) {
     return aliases().containsKey(name)
         || entries().stream().anyMatch(entry -> entry.spec().name().equals(name))
-        || federations().stream().anyMatch(each -> each.spec().name().equals(name));
+        || externals().stream().anyMatch(each -> each.name().equals(name));
   }
 
   /** The API keys of the node's cluster, the oldest first; an embedded database has none. */
@@ -165,14 +165,14 @@ public final class Catalog {
     write(content.withKeys(others, logEntry));
   }
 
-  /** The federations, the oldest first. */
-  public List<FederationEntry> federations() {
-    return content.federations();
+  /** The federations and attached directories. */
+  public List<ExternalEntry> externals() {
+    return content.externals();
   }
 
-  /** Replaces the federations, durably and in one step with the position of the log entry. */
-  public void setFederations(List<FederationEntry> others, LogPosition logEntry) {
-    write(content.withFederations(others, logEntry));
+  /** Replaces those, durably and in one step with the position of the log entry. */
+  public void setExternals(List<ExternalEntry> others, LogPosition logEntry) {
+    write(content.withExternals(others, logEntry));
   }
 
   /** Other names of collections, sorted, each with the name of its collection. */

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * @param entries the collections, the oldest first
  * @param keys of those who may use them
  * @param nodes of the cluster, if they are others than at first
- * @param federations the oldest first
+ * @param externals federations and attached directories
  * @param nextId larger than the number of every collection there ever was
  * @param position of the last log entry whose effect is in here
  * @param aliases other names of collections, each with the name of its collection
@@ -34,7 +34,7 @@ record CatalogContent(
     List<CatalogEntry> entries,
     List<ApiKey> keys,
     List<ClusterNode> nodes,
-    List<FederationEntry> federations,
+    List<ExternalEntry> externals,
     long nextId,
     LogPosition position,
     Map<String, String> aliases) {
@@ -72,13 +72,12 @@ record CatalogContent(
   /** The first version with API keys that have limits or former secrets. */
   private static final int WITH_KEY_LIMITS = 13;
 
-  /** The first version with collections that have had several schemas. */
+  /** The first version with collections that have had several schemas, and attachments. */
   private static final int WITH_HISTORY = 14;
 
   static final FormatVersions VERSIONS = new FormatVersions(1, WITH_HISTORY);
   private static final String ORIGIN = "origin";
   private static final String KEYS = "apiKeys";
-  private static final String FEDERATIONS = "federations";
   private static final String NODES = "nodes";
   private static final String ALIASES = "aliases";
 
@@ -86,7 +85,7 @@ record CatalogContent(
   CatalogContent {
     entries = List.copyOf(entries);
     keys = List.copyOf(keys);
-    federations = List.copyOf(federations);
+    externals = List.copyOf(externals);
     nodes = List.copyOf(nodes);
     SortedMap<String, String> kept = new TreeMap<>(aliases);
     kept.values().retainAll(entries.stream().map(entry -> entry.spec().name()).toList());
@@ -94,29 +93,29 @@ record CatalogContent(
   }
 
   CatalogContent withEntries(List<CatalogEntry> others, LogPosition logEntry) {
-    return new CatalogContent(others, keys, nodes, federations, nextId, logEntry, aliases);
+    return new CatalogContent(others, keys, nodes, externals, nextId, logEntry, aliases);
   }
 
   CatalogContent withKeys(List<ApiKey> others, LogPosition logEntry) {
-    return new CatalogContent(entries, others, nodes, federations, nextId, logEntry, aliases);
+    return new CatalogContent(entries, others, nodes, externals, nextId, logEntry, aliases);
   }
 
   CatalogContent withNodes(List<ClusterNode> others, LogPosition logEntry) {
-    return new CatalogContent(entries, keys, others, federations, nextId, logEntry, aliases);
+    return new CatalogContent(entries, keys, others, externals, nextId, logEntry, aliases);
   }
 
-  CatalogContent withFederations(List<FederationEntry> others, LogPosition logEntry) {
+  CatalogContent withExternals(List<ExternalEntry> others, LogPosition logEntry) {
     return new CatalogContent(entries, keys, nodes, others, nextId, logEntry, aliases);
   }
 
   CatalogContent withAliases(Map<String, String> others, LogPosition logEntry) {
-    return new CatalogContent(entries, keys, nodes, federations, nextId, logEntry, others);
+    return new CatalogContent(entries, keys, nodes, externals, nextId, logEntry, others);
   }
 
   /** The same where numbers up to one are used up. */
   CatalogContent behind(long id) {
     return new CatalogContent(
-        entries, keys, nodes, federations, Math.max(nextId, id + 1), position, aliases);
+        entries, keys, nodes, externals, Math.max(nextId, id + 1), position, aliases);
   }
 
   ObjectNode toJson() {
@@ -143,10 +142,7 @@ record CatalogContent(
     if (!nodes.isEmpty()) {
       ClusterNode.write(nodes, json.putArray(NODES));
     }
-    if (!federations.isEmpty()) {
-      ArrayNode array = json.putArray(FEDERATIONS);
-      federations.forEach(each -> each.write(array.addObject()));
-    }
+    ExternalEntry.writeAll(externals, json);
     if (!aliases.isEmpty()) {
       aliases.forEach(json.putObject(ALIASES)::put);
     }
@@ -155,12 +151,16 @@ record CatalogContent(
 
   private Stream<CollectionSpec> specs() {
     return Stream.concat(
-        entries.stream().map(CatalogEntry::spec), federations.stream().map(FederationEntry::spec));
+        entries.stream().map(CatalogEntry::spec),
+        externals.stream()
+            .filter(FederationEntry.class::isInstance)
+            .map(each -> ((FederationEntry) each).spec()));
   }
 
   /** The oldest that all of it can be written in: what needs no newer release goes without. */
   private int version() {
     if (entries.stream().anyMatch(entry -> entry.schemas().hasEvolved())
+        || externals.stream().anyMatch(AttachmentEntry.class::isInstance)
         || specs().anyMatch(spec -> SpecJson.namesIndexOrPrecision(spec.schema()))) {
       return WITH_HISTORY;
     }
@@ -177,7 +177,7 @@ record CatalogContent(
     if (!aliases.isEmpty()) {
       return WITH_ALIASES;
     }
-    if (!federations.isEmpty()) {
+    if (!externals.isEmpty()) {
       return WITH_FEDERATIONS;
     }
     if (nodes.stream().anyMatch(ClusterNode::hasZone)
@@ -226,9 +226,7 @@ record CatalogContent(
         entries,
         keys,
         ClusterNode.read(json.node().path(NODES)),
-        json.node().has(FEDERATIONS)
-            ? json.list(FEDERATIONS).stream().map(FederationEntry::read).toList()
-            : List.of(),
+        ExternalEntry.readAll(json),
         json.number("nextCollectionId"),
         position,
         json.findObject(ALIASES).map(StoredJson::texts).orElse(Map.of()));

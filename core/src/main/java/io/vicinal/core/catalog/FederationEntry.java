@@ -18,13 +18,19 @@ import java.util.UUID;
  * @param spec its name and the schema that its members had when it was created
  * @param members one for each shard of the specification
  */
-public record FederationEntry(UUID uuid, CollectionSpec spec, List<FederationMember> members) {
+public record FederationEntry(UUID uuid, CollectionSpec spec, List<FederationMember> members)
+    implements ExternalEntry {
   /** Copies the list. */
   public FederationEntry {
     members = List.copyOf(members);
   }
 
-  /** Writes its fields into an object. */
+  @Override
+  public String name() {
+    return spec.name();
+  }
+
+  @Override
   public void write(ObjectNode json) {
     json.put("uuid", uuid.toString());
     SpecJson.write(spec, json);
@@ -42,7 +48,7 @@ public record FederationEntry(UUID uuid, CollectionSpec spec, List<FederationMem
    *
    * @throws DamagedFileException if the object is no federation
    */
-  public static FederationEntry read(StoredJson json) {
+  static FederationEntry read(StoredJson json) {
     try {
       return new FederationEntry(
           json.uuid("uuid"),

@@ -73,6 +73,7 @@ class CatalogFormatTest {
   private static final CollectionSpec NEWEST =
       new CollectionSpec("films", LATER.schema().withVersionField("year"), 1);
 
+  private static final AttachmentEntry ATTACHMENT = new AttachmentEntry(OWNER, "lake", "s3://a/b");
   private static final FederationEntry FEDERATION =
       new FederationEntry(
           OWNER, SPEC, List.of(new FederationMember("east", "films", Duration.ofSeconds(2))));
@@ -118,7 +119,7 @@ class CatalogFormatTest {
     catalog.setAliases(Map.of("movies", "films"), POSITION);
     catalog.setApiKeys(List.of(KEY), POSITION);
     catalog.setNodes(NODES, catalog.entries(), POSITION);
-    catalog.setFederations(List.of(FEDERATION), POSITION);
+    catalog.setExternals(List.of(FEDERATION, ATTACHMENT), POSITION);
     JsonNode json = ChecksummedJson.read(directory, "catalog.json");
     assertThat(PAGE.rowsUnder("field"))
         .extracting(row -> row.get(0).replace("`", ""))
@@ -277,10 +278,19 @@ class CatalogFormatTest {
   /** An older reader would lose the federations with its next write. */
   @Test
   void writesAndReadsVersion9AsItWasReleased() {
-    Catalog.open(directory).setFederations(List.of(FEDERATION), POSITION);
+    Catalog.open(directory).setExternals(List.of(FEDERATION), POSITION);
     assertThat(directory.bytes("catalog.json"))
         .isEqualTo(GoldenFile.read("catalog/v9/catalog.json"));
-    assertThat(Catalog.open(directory).federations()).containsExactly(FEDERATION);
+    assertThat(Catalog.open(directory).externals()).containsExactly(FEDERATION);
+  }
+
+  /** An older reader would lose the attachments with its next write. */
+  @Test
+  void writesAttachmentsInVersion14() {
+    Catalog.open(directory).setExternals(List.of(ATTACHMENT), POSITION);
+    assertThat(ChecksummedJson.read(directory, "catalog.json").path("formatVersion").asInt())
+        .isEqualTo(14);
+    assertThat(Catalog.open(directory).externals()).containsExactly(ATTACHMENT);
   }
 
   /** An older reader would finish the split without the attributes. */

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param collection what it was created from
  * @param statistics its counts
  * @param members of a federation; absent otherwise
+ * @param attachment of an attached collection; absent otherwise
  * @param uuid of the collection; absent for a federation, and unless the client has asked for it
  * @param schemaId the number of the schema within that collection; absent unless asked for
  * @param columnIds those of its columns and their fields, in the catalog's order; as the uuid
@@ -22,6 +23,7 @@ public record CollectionDescription(
     CollectionDocument collection,
     CollectionStatistics statistics,
     @Nullable List<FederationMemberDocument> members,
+    @Nullable AttachmentDocument attachment,
     @Nullable UUID uuid,
     @Nullable Integer schemaId,
     @Nullable List<Integer> columnIds) {
@@ -33,7 +35,7 @@ public record CollectionDescription(
 
   /** Of a collection that is no federation. */
   public CollectionDescription(CollectionDocument collection, CollectionStatistics statistics) {
-    this(collection, statistics, null, null, null, null);
+    this(collection, statistics, null, null, null, null, null);
   }
 
   /** The description of a collection, which is asked for its counts. */
@@ -42,6 +44,7 @@ public record CollectionDescription(
         CollectionDocument.of(collection.spec()),
         collection.statistics(),
         FederationMemberDocument.allOf(collection),
+        collection.attachment().map(AttachmentDocument::of).orElse(null),
         null,
         null,
         null);
@@ -49,18 +52,28 @@ public record CollectionDescription(
 
   /** This description with the number of its schema. */
   public CollectionDescription withSchemaId(int id) {
-    return new CollectionDescription(collection, statistics, members, uuid, id, columnIds);
+    return new CollectionDescription(
+        collection, statistics, members, attachment, uuid, id, columnIds);
   }
 
   /** This description with the ids of its columns. */
   public CollectionDescription withColumnIds(List<Integer> ids) {
-    return new CollectionDescription(collection, statistics, members, uuid, schemaId, ids);
+    return new CollectionDescription(
+        collection, statistics, members, attachment, uuid, schemaId, ids);
   }
 
   /** This description with the identity of its schema. */
   public CollectionDescription with(SchemaKey key) {
     return new CollectionDescription(
-        collection, statistics, members, key.uuid(), key.id(), columnIds);
+        collection, statistics, members, attachment, key.uuid(), key.id(), columnIds);
+  }
+
+  /**
+   * This description for a client of 0.2.0 or earlier, which refuses keys that it does not know.
+   */
+  public CollectionDescription withoutAttachment() {
+    return new CollectionDescription(
+        collection, statistics, members, null, uuid, schemaId, columnIds);
   }
 
   /** All of it but the counts. */
@@ -71,6 +84,6 @@ public record CollectionDescription(
   /** See {@link CollectionDocument#withoutPrecisions}. */
   public CollectionDescription withoutPrecisions() {
     return new CollectionDescription(
-        collection.withoutPrecisions(), statistics, members, uuid, schemaId, columnIds);
+        collection.withoutPrecisions(), statistics, members, attachment, uuid, schemaId, columnIds);
   }
 }

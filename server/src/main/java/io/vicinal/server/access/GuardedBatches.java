@@ -61,6 +61,7 @@ record GuardedBatches(BatchCollection inner, Caller caller) implements BatchColl
   @Override
   public void requireWritable() {
     caller.require(Role.WRITE, inner.collection().name());
+    inner.requireWritable();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.vicinal.server.access;
 
+import io.vicinal.api.Attachment;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.CommitSummary;
@@ -50,6 +51,11 @@ record GuardedCollection(VectorCollection inner, Caller caller) implements Vecto
   @Override
   public List<FederationMember> members() {
     return inner.members();
+  }
+
+  @Override
+  public Optional<Attachment> attachment() {
+    return inner.attachment();
   }
 
   @Override

@@ -83,6 +83,13 @@ public final class GuardedDatabase implements BatchDatabase {
     }
 
     @Override
+    public VectorCollection attachCollection(String name, String location) {
+      // It reads the lake with the node's credentials, not with the caller's.
+      caller.requireEverything();
+      return guarded(inner.database().attachCollection(name, location));
+    }
+
+    @Override
     public VectorCollection collection(String given) {
       String name = inner.resolve(given);
       caller.require(Role.READ, name, given);

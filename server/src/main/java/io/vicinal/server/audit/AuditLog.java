@@ -53,6 +53,7 @@ public final class AuditLog {
           "from",
           "to",
           "address",
+          "location",
           "replace",
           "keys",
           "store",
@@ -181,7 +182,9 @@ public final class AuditLog {
         value.forEach(each -> elements.add(each.asText()));
         kept.put(name, text(Redaction.of(String.join(",", elements), request.authorization())));
       } else if (value.isValueNode() && !value.isNull()) {
-        kept.put(name, text(Redaction.of(value.asText(), request.authorization())));
+        // A location with credentials is refused, but only after it was logged.
+        String given = name.equals("location") ? Redaction.ofUri(value.asText()) : value.asText();
+        kept.put(name, text(Redaction.of(given, request.authorization())));
       }
     }
     return kept;

@@ -1,7 +1,11 @@
 package io.vicinal.server.backup;
 
 import io.vicinal.core.io.ObjectStore;
+import io.vicinal.server.config.Options;
 import io.vicinal.server.config.S3Options;
+import io.vicinal.server.s3.S3Clients;
+import io.vicinal.server.s3.S3Credentials;
+import io.vicinal.server.s3.S3Errors;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -28,27 +32,31 @@ import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
  */
 final class S3ObjectStore implements ObjectStore, AutoCloseable {
   private final S3Client client;
-  private final String credentialsOrigin;
+  private final S3Errors errors;
   private final String location;
   private final String bucket;
   private final String root;
 
-  private S3ObjectStore(S3Client client, String credentialsOrigin, URI uri) {
+  private S3ObjectStore(S3Client client, S3Errors errors, URI uri) {
     this.client = client;
-    this.credentialsOrigin = credentialsOrigin;
+    this.errors = errors;
     this.location = uri.toString().replaceFirst("/$", "");
     this.bucket = uri.getAuthority();
     this.root = URI.create(location + "/").getPath().substring(1);
   }
 
   /** Sends no request yet. */
-  static S3ObjectStore open(S3Options options, Map<String, String> environment) {
+  static S3ObjectStore open(URI uri, S3Options options, Map<String, String> environment) {
     Region region = S3Clients.region(options, environment);
-    S3Credentials credentials = S3Credentials.of(options.credentialsFile(), region, environment);
+    S3Credentials credentials =
+        S3Credentials.of(options.section(), options.credentialsFile(), region, environment);
     return new S3ObjectStore(
-        S3Clients.create(options, region, credentials),
-        credentials.origin(),
-        options.uri().orElseThrow());
+        S3Clients.forBackups(options, region, credentials),
+        new S3Errors(
+            options.section(),
+            credentials.origin(),
+            "create the bucket, or correct " + Options.BACKUPS_S3_URI.key()),
+        uri);
   }
 
   @Override
@@ -157,7 +165,7 @@ final class S3ObjectStore implements ObjectStore, AutoCloseable {
     try {
       return request.get();
     } catch (RuntimeException e) {
-      throw S3Errors.of(verb + " " + location(key), credentialsOrigin, e);
+      throw errors.of(verb + " " + location(key), e);
     }
   }
 

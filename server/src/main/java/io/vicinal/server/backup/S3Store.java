@@ -12,6 +12,7 @@ import io.vicinal.core.backup.StoreOwner;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.encryption.KeyEncryptionKey;
 import io.vicinal.server.config.S3Options;
+import java.net.URI;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
@@ -61,12 +62,14 @@ public final class S3Store implements ConfiguredStore {
    * @param cluster see {@link StoreOwner}
    */
   public static ConfiguredStore open(
+      URI uri,
       S3Options options,
       Supplier<Set<UUID>> cluster,
       Compression compression,
       Encryption encryption) {
     S3Store s3 =
-        new S3Store(S3ObjectStore.open(options, System.getenv()), cluster, compression, encryption);
+        new S3Store(
+            S3ObjectStore.open(uri, options, System.getenv()), cluster, compression, encryption);
     Future<?> unused =
         s3.timer.scheduleWithFixedDelay(
             () -> s3.newest.refresh(s3.store), 0, REFRESH_MINUTES, TimeUnit.MINUTES);

@@ -9,6 +9,7 @@ import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.protocol.collection.AttachmentDocument;
 import io.vicinal.protocol.collection.CollectionDescription;
 import io.vicinal.protocol.collection.CollectionDocument;
 import io.vicinal.protocol.collection.CollectionList;
@@ -44,6 +45,7 @@ import picocli.CommandLine.Parameters;
       CollectionsCommand.Describe.class,
       CollectionsCommand.Create.class,
       FederateCommand.class,
+      AttachCommand.class,
       AlterCommand.class,
       CollectionsCommand.Rename.class,
       CollectionsCommand.Drop.class
@@ -319,6 +321,10 @@ final class CollectionsCommand extends CommandGroup {
       try {
         CollectionDescription described =
             client.get(target.path(name), CollectionDescription.class);
+        AttachmentDocument attached = described.attachment();
+        if (attached != null) {
+          return "detaches it, and leaves " + attached.location() + " as it is; confirm with --yes";
+        }
         String removed =
             described.members() == null
                 ? described.statistics().records() + " records"

@@ -10,6 +10,7 @@ import io.vicinal.core.encryption.KeyEncryptionKey;
 import io.vicinal.core.encryption.KeyReference;
 import io.vicinal.core.memory.MemoryBudget;
 import java.net.InetAddress;
+import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
  * @param flight the Flight listener
  * @param cluster which nodes it works with
  * @param federation which other clusters it may read
+ * @param lake which directories it may attach
  * @param log what it logs
  * @param shutdown how it stops
  */
@@ -46,6 +48,7 @@ public record NodeConfiguration(
     Flight flight,
     Cluster cluster,
     Federation federation,
+    Lake lake,
     Log log,
     Shutdown shutdown) {
 
@@ -205,12 +208,18 @@ public record NodeConfiguration(
    *
    * @param directory that of the store {@code directory}
    * @param compression of the files of new ones
-   * @param s3 the store {@code s3}
+   * @param s3Uri the bucket and prefix of the store {@code s3}
+   * @param s3 how that is reached
    */
-  public record Backups(Optional<Path> directory, Compression compression, S3Options s3) {
+  public record Backups(
+      Optional<Path> directory, Compression compression, Optional<URI> s3Uri, S3Options s3) {
     /** There are none. */
     public static final Backups NONE =
-        new Backups(Optional.empty(), Compression.NONE, S3Options.of(Settings.of()));
+        new Backups(
+            Optional.empty(),
+            Compression.NONE,
+            Optional.empty(),
+            S3Options.ofBackups(Settings.of()));
   }
 
   /**
@@ -360,6 +369,37 @@ public record NodeConfiguration(
   }
 
   /**
+   * Attached directories.
+   *
+   * @param locations below which they may be
+   * @param pollInterval how often each is listed
+   * @param cacheDirectory empty for one in the data directory
+   * @param cacheBytes the size of the cache
+   * @param s3 how buckets are reached
+   * @param timeout how long their store may be silent
+   */
+  public record Lake(
+      List<LakeLocation> locations,
+      Duration pollInterval,
+      Optional<Path> cacheDirectory,
+      long cacheBytes,
+      S3Options s3,
+      Duration timeout) {
+    /** None may be attached. */
+    public static final Lake NONE = of(Settings.of());
+
+    private static Lake of(Settings settings) {
+      return new Lake(
+          settings.value(Options.LAKE_LOCATIONS),
+          settings.value(Options.LAKE_POLL_INTERVAL),
+          settings.value(Options.LAKE_CACHE_DIRECTORY),
+          settings.value(Options.LAKE_CACHE_SIZE),
+          S3Options.ofLake(settings),
+          settings.value(Options.LAKE_S3_TIMEOUT));
+    }
+  }
+
+  /**
    * Log lines.
    *
    * @param format how they look
@@ -405,7 +445,8 @@ public record NodeConfiguration(
             new Backups(
                 settings.value(Options.BACKUPS_DIRECTORY),
                 settings.value(Options.BACKUPS_COMPRESSION),
-                S3Options.of(settings)),
+                settings.value(Options.BACKUPS_S3_URI),
+                S3Options.ofBackups(settings)),
             new Engine(
                 settings.value(Options.MERGE_PACE),
                 settings.value(Options.SNAPSHOT_MEMORY),
@@ -429,6 +470,7 @@ public record NodeConfiguration(
                 settings.value(Options.CLUSTER_HOST),
                 settings.value(Options.CLUSTER_AUTHORITIES)),
             new Federation(settings.value(Options.FEDERATION_CLUSTERS_FILE)),
+            Lake.of(settings),
             new Log(
                 settings.value(Options.LOG_FORMAT),
                 settings.value(Options.LOG_LEVEL),

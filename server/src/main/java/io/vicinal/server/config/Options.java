@@ -300,6 +300,94 @@ public final class Options {
           "",
           "The clusters that federations can read, named alike on all nodes. Read at startup.");
 
+  /** Where directories may be attached from. */
+  public static final Option<List<LakeLocation>> LAKE_LOCATIONS =
+      new Option<>(
+          "lake.locations",
+          ValueType.locations(),
+          "",
+          "Where directories may be attached from, as in s3://bucket/prefix,file:/mnt/lake.");
+
+  /** How soon new versions are served. */
+  public static final Option<Duration> LAKE_POLL_INTERVAL =
+      new Option<>(
+          "lake.poll-interval",
+          ValueType.interval(),
+          "10s",
+          "How often an attached directory is listed for a new version.");
+
+  /** Where the cache of the lake is. */
+  public static final Option<Optional<Path>> LAKE_CACHE_DIRECTORY =
+      new Option<>(
+          "lake.cache-directory",
+          ValueType.optionalPath(),
+          "",
+          "Directory of its cache, used by one node. If empty, lake-cache in the data directory.");
+
+  /** How large that is. */
+  public static final Option<Long> LAKE_CACHE_SIZE =
+      new Option<>(
+          "lake.cache-size",
+          ValueType.sizeFrom(16),
+          "1GiB",
+          "Disk space of the cache for all attached directories, at least 16MiB.");
+
+  /** The region of the buckets of the lake. */
+  public static final Option<String> LAKE_S3_REGION =
+      new Option<>(
+          "lake.s3.region",
+          ValueType.word(),
+          "",
+          "Region of the buckets. If empty, AWS_REGION or else us-east-1.");
+
+  /** Where their store answers. */
+  public static final Option<Optional<URI>> LAKE_S3_ENDPOINT =
+      new Option<>(
+          "lake.s3.endpoint",
+          ValueType.endpoint(),
+          "",
+          "Address of a compatible store. Empty for AWS.");
+
+  /** How requests name the bucket. */
+  public static final Option<S3Options.Addressing> LAKE_S3_ADDRESSING =
+      new Option<>(
+          "lake.s3.addressing",
+          ValueType.oneOf(S3Options.Addressing.class),
+          "auto",
+          "path, virtual (the bucket in the host name), or auto: path if there is an endpoint.");
+
+  /** Who signed the certificate of the store. */
+  public static final Option<Optional<Path>> LAKE_S3_AUTHORITIES =
+      new Option<>(
+          "lake.s3.authorities",
+          ValueType.optionalPath(),
+          "",
+          "Trust store in PEM for the endpoint. If empty, the JVM's.");
+
+  /** The keys of the store. */
+  public static final Option<Optional<Path>> LAKE_S3_CREDENTIALS_FILE =
+      new Option<>(
+          "lake.s3.credentials-file",
+          ValueType.optionalPath(),
+          "",
+          "AWS credentials file with a default profile. If empty, the AWS SDK's sources.");
+
+  /** How long a failing store is tried. */
+  public static final Option<Integer> LAKE_S3_ATTEMPTS =
+      new Option<>(
+          "lake.s3.attempts",
+          ValueType.integer(1, 1000),
+          "5",
+          "Attempts of each request before a read fails, with pauses that grow to a second.");
+
+  /** When the store counts as stalled. */
+  public static final Option<Duration> LAKE_S3_TIMEOUT =
+      new Option<>(
+          "lake.s3.timeout",
+          ValueType.interval(),
+          "3s",
+          "How long the store may be silent before an attempt fails.");
+
   /** Embedding models beside the built-in one. */
   public static final Option<Optional<Path>> EMBEDDING_MODELS =
       new Option<>(
@@ -390,6 +478,17 @@ public final class Options {
           CLUSTER_HOST,
           CLUSTER_AUTHORITIES,
           FEDERATION_CLUSTERS_FILE,
+          LAKE_LOCATIONS,
+          LAKE_POLL_INTERVAL,
+          LAKE_CACHE_DIRECTORY,
+          LAKE_CACHE_SIZE,
+          LAKE_S3_REGION,
+          LAKE_S3_ENDPOINT,
+          LAKE_S3_ADDRESSING,
+          LAKE_S3_AUTHORITIES,
+          LAKE_S3_CREDENTIALS_FILE,
+          LAKE_S3_ATTEMPTS,
+          LAKE_S3_TIMEOUT,
           EMBEDDING_MODELS,
           LOG_FORMAT,
           LOG_LEVEL,

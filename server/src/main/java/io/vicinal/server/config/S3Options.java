@@ -4,9 +4,13 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The options {@code backups.s3}, which {@link Options} explains. None is a secret. */
+/**
+ * Says how a store is reached; {@link Options} explains each value. None is a secret.
+ *
+ * @param section of the options, for messages: {@code backups.s3} or {@code lake.s3}
+ */
 public record S3Options(
-    Optional<URI> uri,
+    String section,
     String region,
     Optional<URI> endpoint,
     Addressing addressing,
@@ -20,9 +24,20 @@ public record S3Options(
     VIRTUAL
   }
 
-  static S3Options of(Settings settings) {
+  static S3Options ofLake(Settings settings) {
     return new S3Options(
-        settings.value(Options.BACKUPS_S3_URI),
+        "lake.s3",
+        settings.value(Options.LAKE_S3_REGION),
+        settings.value(Options.LAKE_S3_ENDPOINT),
+        settings.value(Options.LAKE_S3_ADDRESSING),
+        settings.value(Options.LAKE_S3_AUTHORITIES),
+        settings.value(Options.LAKE_S3_CREDENTIALS_FILE),
+        settings.value(Options.LAKE_S3_ATTEMPTS));
+  }
+
+  static S3Options ofBackups(Settings settings) {
+    return new S3Options(
+        "backups.s3",
         settings.value(Options.BACKUPS_S3_REGION),
         settings.value(Options.BACKUPS_S3_ENDPOINT),
         settings.value(Options.BACKUPS_S3_ADDRESSING),

@@ -53,6 +53,23 @@ public record ValueType<T>(
         "s3://\\w[\\w.-]*(/[\\w=-][\\w.=-]*)*/?");
   }
 
+  /** Locations in buckets and file systems, or none. */
+  static ValueType<List<LakeLocation>> locations() {
+    return new ValueType<>(
+        "a comma-separated list of " + LakeLocation.EXPECTED,
+        text -> {
+          List<Optional<LakeLocation>> all =
+              Arrays.stream(text.split(",", -1))
+                  .map(String::strip)
+                  .map(LakeLocation::parse)
+                  .toList();
+          return text.isBlank() || all.stream().allMatch(Optional::isPresent)
+              ? Optional.of(all.stream().flatMap(Optional::stream).toList())
+              : Optional.empty();
+        },
+        ValueType::shownUri);
+  }
+
   /** The address of a service, or nothing. */
   static ValueType<Optional<URI>> endpoint() {
     return uri(
@@ -73,7 +90,11 @@ public record ValueType<T>(
             return Optional.empty();
           }
         },
-        text -> text.matches("[^@?]*") ? "'" + text + "'" : "something else, which is not shown");
+        ValueType::shownUri);
+  }
+
+  private static String shownUri(String text) {
+    return text.matches("[^@?]*") ? "'" + text + "'" : "something else, which is not shown";
   }
 
   /** Letters, digits, '_', '.' and '-', or nothing. */
@@ -141,6 +162,14 @@ public record ValueType<T>(
                 .filter(bytes -> bytes > 0));
   }
 
+  /** A number of bytes that is at least so many MiB. */
+  static ValueType<Long> sizeFrom(long mebibytes) {
+    ValueType<Long> size = size();
+    return new ValueType<>(
+        size.expected() + ", of " + mebibytes + "MiB or more",
+        text -> size.parse().apply(text).filter(bytes -> bytes >= mebibytes << 20));
+  }
+
   /** A number of bytes; 0 for what is switched off. */
   static ValueType<Long> sizeOrNone() {
     ValueType<Long> size = size();
@@ -182,6 +211,18 @@ public record ValueType<T>(
                           default -> 0L;
                         })
                 .map(Duration::ofMillis));
+  }
+
+  /** A duration of more than zero, and up to a day. */
+  static ValueType<Duration> interval() {
+    ValueType<Duration> duration = duration();
+    return new ValueType<>(
+        duration.expected() + ", from 1ms to 24h",
+        text ->
+            duration
+                .parse()
+                .apply(text)
+                .filter(time -> !time.isZero() && time.compareTo(Duration.ofDays(1)) <= 0));
   }
 
   /** A duration; empty for what is switched off. */

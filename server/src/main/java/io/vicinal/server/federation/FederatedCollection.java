@@ -32,7 +32,7 @@ import io.vicinal.api.internal.MergedPage;
 import io.vicinal.api.internal.OrderedScan;
 import io.vicinal.api.internal.QueryEmbedder;
 import io.vicinal.api.internal.RequestMeter;
-import io.vicinal.cluster.metadata.Federations;
+import io.vicinal.cluster.metadata.ExternalCollections;
 import io.vicinal.core.catalog.FederationEntry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ import java.util.stream.IntStream;
 /** A federation as a collection: see {@link VectorDatabase#createFederation}. Thread safe. */
 record FederatedCollection(
     FederationEntry entry,
-    Federations federations,
+    ExternalCollections catalog,
     RemoteClusters clusters,
     QueryEmbedder embedder,
     ReadOptions options)
@@ -68,11 +68,11 @@ record FederatedCollection(
     if (others.after() != 0) {
       throw refused("has no sequence numbers for 'after'; expected consistency 'linearizable'");
     }
-    return new FederatedCollection(entry, federations, clusters, embedder, others);
+    return new FederatedCollection(entry, catalog, clusters, embedder, others);
   }
 
   private MemberCalls calls() {
-    if (!federations.all().contains(entry)) {
+    if (!catalog.all().contains(entry)) {
       throw new VicinalException(
           ErrorCode.UNKNOWN_COLLECTION, "federation '" + name() + "' was dropped");
     }

@@ -19,6 +19,7 @@ import io.vicinal.protocol.CountDocument;
 import io.vicinal.protocol.EmbedDocument;
 import io.vicinal.protocol.FacetsDocument;
 import io.vicinal.protocol.collection.AlterationDocument;
+import io.vicinal.protocol.collection.AttachDocument;
 import io.vicinal.protocol.collection.AttributeAddition;
 import io.vicinal.protocol.collection.CollectionDefinition;
 import io.vicinal.protocol.collection.CollectionDescription;
@@ -64,6 +65,7 @@ final class FlightActions {
       List.of(
           new ActionType(Actions.CREATE_COLLECTION, "Creates an empty collection."),
           new ActionType(Actions.CREATE_FEDERATION, "Creates a view over other clusters."),
+          new ActionType(Actions.ATTACH_COLLECTION, "Serves an index directory, read-only."),
           new ActionType(Actions.DROP_COLLECTION, "Removes a collection and its records."),
           new ActionType(Actions.ADD_ATTRIBUTES, "Adds attributes to a collection."),
           new ActionType(Actions.ALTER_COLLECTION, "Gives a collection a new schema."),
@@ -152,11 +154,9 @@ final class FlightActions {
       case Actions.CREATE_COLLECTION -> create(body);
       case Actions.CREATE_FEDERATION ->
           shown(Json.readRequest(body, FederationDocument.class, "federation").createIn(database));
-      case Actions.DROP_COLLECTION -> {
-        CollectionReference reference = reference(body);
-        database.dropCollection(reference.collection());
-        yield reference;
-      }
+      case Actions.ATTACH_COLLECTION ->
+          attach(Json.readRequest(body, AttachDocument.class, "body"));
+      case Actions.DROP_COLLECTION -> drop(reference(body));
       case Actions.ADD_ATTRIBUTES -> add(Json.readRequest(body, AttributeAddition.class, "body"));
       case Actions.ALTER_COLLECTION -> describe(alteration(body).applyTo(database));
       case Actions.UPDATE_SCHEMA -> update(CollectionCall.parse(body, SchemaUpdate.class));
@@ -217,6 +217,15 @@ final class FlightActions {
     };
   }
 
+  private CollectionDescription attach(AttachDocument wanted) {
+    return CollectionDescription.of(wanted.attachIn(database));
+  }
+
+  private CollectionReference drop(CollectionReference reference) {
+    database.dropCollection(reference.collection());
+    return reference;
+  }
+
   private CollectionDescription add(AttributeAddition wanted) {
     List<Attribute> attributes = new NewAttributes(wanted.attributes()).toAttributes();
     return describe(database.addAttributes(wanted.collection(), attributes));
@@ -240,7 +249,9 @@ final class FlightActions {
 
   private CollectionDescription describe(BatchCollection found) {
     CollectionDescription description = CollectionDescription.of(found.collection());
-    return tellsSchemaIds ? identify(description, found) : description.withoutPrecisions();
+    return tellsSchemaIds
+        ? identify(description, found)
+        : description.withoutPrecisions().withoutAttachment();
   }
 
   private static CollectionDescription identify(

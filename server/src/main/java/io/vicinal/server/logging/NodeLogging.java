@@ -52,6 +52,7 @@ public final class NodeLogging {
     root.addAppender(appender);
     // Even its warnings quote lines of a credentials file. Its failures reach us as exceptions.
     context.getLogger("software.amazon.awssdk").setLevel(Level.OFF);
+    context.getLogger("org.apache.hc").setLevel(Level.OFF);
     boolean verbose = Level.DEBUG.isGreaterOrEqual(level);
     if (!verbose) {
       appender.addFilter(new PeerFailures(System::nanoTime));

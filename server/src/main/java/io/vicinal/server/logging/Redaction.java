@@ -21,7 +21,19 @@ public final class Redaction {
         : text;
   }
 
-  /** The same, and without the request's own key, which has any form if it is from a file. */
+  /** A URI without its user and its query, where credentials may be. */
+  public static String ofUri(String uri) {
+    int query = uri.indexOf('?');
+    if (uri.contains("@")) {
+      return "***" + (query < 0 ? uri.substring(uri.lastIndexOf('@')) : "");
+    }
+    return query < 0 ? uri : uri.substring(0, query) + "?***";
+  }
+
+  /**
+   * As {@link #of(String)}, and without the request's own key, which has any form if it is from a
+   * file.
+   */
   public static String of(String text, @Nullable String authorization) {
     if (authorization == null || text.length() < LEAST_LENGTH) {
       return of(text);

@@ -11,9 +11,12 @@ import io.vicinal.api.FieldStatistics;
 import io.vicinal.api.IndexMemory;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.server.lake.Attachments;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -26,10 +29,14 @@ final class CollectionMetrics implements MultiCollector {
   private static final Logger LOG = LoggerFactory.getLogger(CollectionMetrics.class);
 
   private final Supplier<Optional<VectorDatabase>> database;
+  private final Supplier<Map<String, Attachments.Status>> attached;
   private final StableLabels labels = new StableLabels();
 
-  CollectionMetrics(Supplier<Optional<VectorDatabase>> database) {
+  CollectionMetrics(
+      Supplier<Optional<VectorDatabase>> database,
+      Supplier<Map<String, Attachments.Status>> attached) {
     this.database = database;
+    this.attached = attached;
   }
 
   /** One scrape at a time: a collection keeps its label for as long as it is there. */
@@ -67,12 +74,22 @@ final class CollectionMetrics implements MultiCollector {
 
   /** Reads the counts of all collections and returns of how many that failed. */
   private long read(VectorDatabase open, Map<String, CollectionStatistics> statistics) {
-    List<String> names = open.collectionNames();
+    Map<String, Attachments.Status> directories = attached.get();
+    Set<String> names = new LinkedHashSet<>(open.collectionNames());
+    names.addAll(directories.keySet());
     labels.update(names);
     long unreadable = 0;
     for (String name : names) {
+      Attachments.Status directory = directories.get(name);
+      if (directory != null && directory.statistics().isEmpty()) {
+        unreadable += directory.isFailing() ? 1 : 0;
+        continue;
+      }
       try {
-        CollectionStatistics counts = open.collection(name).statistics();
+        CollectionStatistics counts =
+            directory == null
+                ? open.collection(name).statistics()
+                : directory.statistics().orElseThrow();
         String label = labels.of(name);
         statistics.merge(
             label,

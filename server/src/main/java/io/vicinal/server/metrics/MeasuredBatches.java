@@ -66,6 +66,11 @@ final class MeasuredBatches implements BatchCollection {
   }
 
   @Override
+  public void requireWritable() {
+    inner.requireWritable();
+  }
+
+  @Override
   public WriteResult write(VectorSchemaRoot batch) {
     return written(() -> inner.write(batch));
   }

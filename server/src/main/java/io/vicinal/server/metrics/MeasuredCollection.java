@@ -1,5 +1,6 @@
 package io.vicinal.server.metrics;
 
+import io.vicinal.api.Attachment;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CollectionStatistics;
 import io.vicinal.api.CommitSummary;
@@ -60,6 +61,11 @@ final class MeasuredCollection implements VectorCollection {
   @Override
   public List<FederationMember> members() {
     return inner.members();
+  }
+
+  @Override
+  public Optional<Attachment> attachment() {
+    return inner.attachment();
   }
 
   @Override

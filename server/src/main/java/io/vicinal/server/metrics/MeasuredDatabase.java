@@ -58,6 +58,13 @@ public final class MeasuredDatabase implements BatchDatabase {
     }
 
     @Override
+    public VectorCollection attachCollection(String name, String location) {
+      return metrics.measure(
+          Operation.CREATE_COLLECTION,
+          () -> new MeasuredCollection(inner.database().attachCollection(name, location), metrics));
+    }
+
+    @Override
     public VectorCollection collection(String name) {
       return new MeasuredCollection(inner.database().collection(name), metrics);
     }

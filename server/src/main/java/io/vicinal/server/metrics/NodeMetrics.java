@@ -25,8 +25,10 @@ import io.vicinal.cluster.transaction.StagedUse;
 import io.vicinal.core.access.ApiKey;
 import io.vicinal.core.engine.StorageOptions;
 import io.vicinal.core.engine.memory.MemoryUse;
+import io.vicinal.core.remote.RangeCache;
 import io.vicinal.server.backup.ConfiguredStore;
 import io.vicinal.server.health.Readiness;
+import io.vicinal.server.lake.Attachments;
 import io.vicinal.server.logging.SlowSearchLog;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -69,6 +71,7 @@ public final class NodeMetrics {
   private final Counter scanned;
   private final Counter distances;
   private final Counter partial;
+  private volatile Supplier<Map<String, Attachments.Status>> attached = Map::of;
   private volatile SlowSearchLog slowSearches = new SlowSearchLog(Optional.empty());
 
   private NodeMetrics() {
@@ -131,7 +134,7 @@ public final class NodeMetrics {
         .labelNames("version", "java_version")
         .register(metrics.registry)
         .addLabelValues(version, System.getProperty("java.version"));
-    metrics.registry.register(new CollectionMetrics(database));
+    metrics.registry.register(new CollectionMetrics(database, () -> metrics.attached.get()));
     metrics.registry.register(new LogMetrics(logs));
     JvmMetrics.builder().register(metrics.registry);
     // A rate needs a series from the start, not from the first event.
@@ -152,6 +155,13 @@ public final class NodeMetrics {
   public void observeCopies(
       Supplier<Optional<VectorDatabase>> database, Supplier<Map<String, Instant>> newestBackups) {
     registry.register(new CopyMetrics(database, newestBackups));
+  }
+
+  /** Adds the attached collections, by their names, and their cache. */
+  public void observeLake(
+      Supplier<Map<String, Attachments.Status>> status, Supplier<RangeCache.Statistics> cache) {
+    attached = status;
+    registry.register(new LakeMetrics(status, cache));
   }
 
   /** Adds the metrics of access, with the expiry of these keys. */

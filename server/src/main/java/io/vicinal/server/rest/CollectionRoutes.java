@@ -9,6 +9,7 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.cluster.admission.Remedy;
 import io.vicinal.protocol.collection.AlterationDocument;
+import io.vicinal.protocol.collection.AttachDocument;
 import io.vicinal.protocol.collection.CollectionDefinition;
 import io.vicinal.protocol.collection.CollectionDescription;
 import io.vicinal.protocol.collection.CollectionDocument;
@@ -39,6 +40,7 @@ final class CollectionRoutes {
         Route.get(COLLECTIONS, this::list),
         Route.post(COLLECTIONS, this::create),
         Route.post("/v1/federations", this::federate),
+        Route.post("/v1/attachments", this::attach),
         Route.get(COLLECTION, this::describe),
         Route.delete(COLLECTION, this::drop),
         Route.post(COLLECTION + "/attributes", this::addAttributes),
@@ -64,6 +66,12 @@ final class CollectionRoutes {
     exchange.allowParameters();
     exchange.answer(
         201, exchange.body(FederationDocument.class).createIn(database.apply(exchange.caller())));
+  }
+
+  private void attach(Exchange exchange) {
+    exchange.allowParameters();
+    AttachDocument wanted = exchange.body(AttachDocument.class);
+    exchange.answer(201, describe(wanted.attachIn(database.apply(exchange.caller()))));
   }
 
   private void describe(Exchange exchange) {

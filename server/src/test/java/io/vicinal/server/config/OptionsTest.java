@@ -27,7 +27,10 @@ class OptionsTest {
 
   @Test
   void everyOptionIsMappedToOneComponentOfTheConfiguration() {
-    assertThat(leaves(NodeConfiguration.class)).hasSize(Options.ALL.size());
+    // The section of a store names its options, and is none itself.
+    assertThat(leaves(NodeConfiguration.class))
+        .filteredOn(leaf -> !leaf.getName().equals("section"))
+        .hasSize(Options.ALL.size());
     assertThat(NodeConfiguration.of(Settings.of()).toString()).doesNotContain("null");
   }
 

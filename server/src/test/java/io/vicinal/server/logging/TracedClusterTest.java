@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.FusedBranch;
 import io.vicinal.api.FusedRequest;
+import io.vicinal.api.IndexType;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
@@ -13,6 +14,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.client.Tracing;
 import io.vicinal.server.TestNode;
+import io.vicinal.server.lake.TestDirectory;
 import io.vicinal.testkit.TestPorts;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
@@ -36,11 +38,13 @@ class TracedClusterTest {
   private static final DenseVector QUERY = DenseVector.of(1, 1);
 
   private final JsonLog log = JsonLog.of("access", "peer", "slow");
+  private final Path lake;
   private final List<TestNode> nodes;
   private final TestNode coordinator;
   private final RemoteDatabase client;
 
   TracedClusterTest(@TempDir Path folder) {
+    lake = folder.resolve("lake");
     String members =
         NAMES.stream()
             .map(name -> name + "=127.0.0.1:" + TestPorts.reserve())
@@ -54,6 +58,7 @@ class TracedClusterTest {
                     "cluster.node=" + name,
                     "cluster.members=" + members,
                     "cluster.replicas=3",
+                    "lake.locations=file:" + lake,
                     "log.slow-search=0s"));
     TestNode first = nodes.get(0);
     // Any request may meet an election, and is then repeated.
@@ -124,6 +129,35 @@ class TracedClusterTest {
     eventually(
         () ->
             Tracing.run(traceparent(digit, "01"), () -> call.accept(client.collection("points"))));
+  }
+
+  @Test
+  void everyNodeServesADirectoryThatOneHasAttached() {
+    TestDirectory directory = new TestDirectory(lake, TestDirectory.books(IndexType.HNSW));
+    directory.publish(directory.segment(TestDirectory.books(0, 10)));
+    String path = "/v1/collections/books";
+    eventually(
+        () -> {
+          coordinator.post("/v1/attachments", "{'name': 'books', 'location': 'file:" + lake + "'}");
+          nodes.forEach(node -> assertThat(node.get(path).body()).contains("\"records\":10"));
+        });
+
+    directory.publish(directory.segment(TestDirectory.books(0, 3)));
+
+    for (TestNode node : nodes) {
+      assertThat(
+              node.post(path + "/count?consistency=linearizable", "{}")
+                  .json()
+                  .path("count")
+                  .asInt())
+          .isEqualTo(3);
+    }
+    eventually(
+        () -> {
+          nodes.get(0).ask("DELETE", path, "");
+          nodes.forEach(
+              node -> assertThat(node.get("/metrics").body()).doesNotContain("\"books\""));
+        });
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.VectorField;
 import io.vicinal.testkit.ExactDatabase;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,7 +18,8 @@ import org.junit.jupiter.api.Test;
 
 class CollectionMetricsTest {
   private final ExactDatabase database = new ExactDatabase();
-  private final CollectionMetrics metrics = new CollectionMetrics(() -> Optional.of(database));
+  private final CollectionMetrics metrics =
+      new CollectionMetrics(() -> Optional.of(database), Map::of);
 
   /** The label of a collection was given to another that comes before it in the alphabet. */
   @Test

@@ -43,6 +43,8 @@ import io.vicinal.protocol.cluster.SplitDocument;
 import io.vicinal.protocol.cluster.VersionsDocument;
 import io.vicinal.protocol.collection.AliasDocument;
 import io.vicinal.protocol.collection.AlterationDocument;
+import io.vicinal.protocol.collection.AttachDocument;
+import io.vicinal.protocol.collection.AttachmentDocument;
 import io.vicinal.protocol.collection.CollectionDefinition;
 import io.vicinal.protocol.collection.CollectionDescription;
 import io.vicinal.protocol.collection.CollectionDocument;
@@ -98,6 +100,8 @@ class OpenApiTest {
           Map.entry("CollectionDescription", CollectionDescription.class),
           Map.entry("Federation", FederationDocument.class),
           Map.entry("FederationMember", FederationMemberDocument.class),
+          Map.entry("Attach", AttachDocument.class),
+          Map.entry("Attachment", AttachmentDocument.class),
           Map.entry("CollectionDefinition", CollectionDefinition.class),
           Map.entry("Upsert", UpsertDocument.class),
           Map.entry("Ids", IdsDocument.class),

@@ -40,10 +40,10 @@ public enum EntryType {
   APPLY(14),
   /** Forgets decisions that every shard has applied. */
   FINISH(15),
-  /** Creates a federation: one part, a JSON object as the catalog has it. */
-  CREATE_FEDERATION(16),
-  /** Drops a federation: one part, a JSON object with its UUID. */
-  DROP_FEDERATION(17),
+  /** Creates a federation or attachment: one part, a JSON object as the catalog has it. */
+  CREATE_EXTERNAL(16),
+  /** Drops a federation or attachment: one part, a JSON object with its UUID. */
+  DROP_EXTERNAL(17),
   /** Begins, finishes or cancels the split of a collection: one part; see {@link SplitStep}. */
   SPLIT(19),
   /** Stops all changes of a shard for a split: one part; see {@link FreezeEntries}. */

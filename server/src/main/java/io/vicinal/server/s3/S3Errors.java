@@ -1,8 +1,7 @@
-package io.vicinal.server.backup;
+package io.vicinal.server.s3;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.server.config.Options;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.util.Optional;
@@ -12,23 +11,24 @@ import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
 /**
  * Turns failures of the SDK into errors without secrets. Stores quote keys and signed headers in
  * their messages, so neither those nor the causes are passed on.
+ *
+ * @param section of the store's options
+ * @param origin of the credentials
+ * @param noBucket the remedy for a bucket that is not there
  */
-final class S3Errors {
-  private S3Errors() {}
-
+public record S3Errors(String section, String origin, String noBucket) {
   /**
    * The error of a request.
    *
    * @param request as in {@code read s3://bucket/key}
-   * @param origin of the credentials
    */
-  static VicinalException of(String request, String origin, RuntimeException failure) {
+  public VicinalException of(String request, RuntimeException failure) {
     return find(failure, VicinalException.class)
         .orElseGet(
             () ->
                 new VicinalException(
                     isTemporary(failure) ? ErrorCode.UNAVAILABLE : ErrorCode.STORAGE_FAILURE,
-                    "cannot " + request + ": " + reason(failure) + "; " + remedy(failure, origin)));
+                    "cannot " + request + ": " + reason(failure) + "; " + remedy(failure)));
   }
 
   static VicinalException noCredentials(String expected, RuntimeException failure) {
@@ -41,7 +41,7 @@ final class S3Errors {
         "no credentials for store 's3' (" + reason + "); expected " + expected);
   }
 
-  private static boolean isTemporary(RuntimeException failure) {
+  static boolean isTemporary(RuntimeException failure) {
     return failure instanceof AwsServiceException answer
         ? answer.statusCode() >= 500 || answer.isThrottlingException()
         : failure instanceof ApiCallAttemptTimeoutException
@@ -62,9 +62,9 @@ final class S3Errors {
         .orElse("");
   }
 
-  private static String remedy(RuntimeException failure, String origin) {
+  private String remedy(RuntimeException failure) {
     if (find(failure, CertificateException.class).isPresent()) {
-      return "check " + Options.BACKUPS_S3_AUTHORITIES.key();
+      return "check " + section + ".authorities";
     }
     if (isTemporary(failure)) {
       return "repeat this when the store answers";
@@ -72,9 +72,11 @@ final class S3Errors {
     return switch (failure instanceof AwsServiceException answer ? answer.statusCode() : 0) {
       case 401, 403 ->
           "check the credentials from " + origin + ", their permissions, and the node's clock";
-      case 404 -> "create the bucket, or correct " + Options.BACKUPS_S3_URI.key();
+      case 404 -> noBucket;
       default ->
-          "check the region, endpoint and addressing in backups.s3, and the credentials from "
+          "check the region, endpoint and addressing in "
+              + section
+              + ", and the credentials from "
               + origin;
     };
   }

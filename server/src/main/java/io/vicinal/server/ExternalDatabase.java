@@ -1,4 +1,4 @@
-package io.vicinal.server.federation;
+package io.vicinal.server;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
@@ -6,47 +6,43 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.FederationMember;
-import io.vicinal.api.ReadOptions;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.QueryEmbedder;
-import io.vicinal.cluster.metadata.Federations;
+import io.vicinal.cluster.metadata.ExternalCollections;
+import io.vicinal.core.catalog.AttachmentEntry;
+import io.vicinal.core.catalog.ExternalEntry;
 import io.vicinal.core.catalog.FederationEntry;
-import io.vicinal.core.engine.FutureValue;
+import io.vicinal.server.federation.Federations;
 import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.collection.BatchDatabase;
+import io.vicinal.server.lake.Attachments;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** The collections of a database, and its federations among them. Thread safe. */
-public final class FederatedDatabase implements BatchDatabase {
-  private static final int MAX_MEMBERS = 64;
-
+/** Adds federations and attached directories to the collections of a database. Thread safe. */
+final class ExternalDatabase implements BatchDatabase {
   private final BatchDatabase inner;
+  private final ExternalCollections externals;
   private final Federations federations;
-  private final RemoteClusters clusters;
-  private final QueryEmbedder embedder;
+  private final Attachments attachments;
   private final VectorDatabase records = new Records();
 
-  /** Adds the federations to a database; the clusters stay the caller's to close. */
-  public FederatedDatabase(
+  /** The attachments stay the caller's to close. */
+  ExternalDatabase(
       BatchDatabase inner,
+      ExternalCollections externals,
       Federations federations,
-      RemoteClusters clusters,
-      QueryEmbedder embedder) {
+      Attachments attachments) {
     this.inner = inner;
+    this.externals = externals;
     this.federations = federations;
-    this.clusters = clusters;
-    this.embedder = embedder;
+    this.attachments = attachments;
   }
 
   @Override
@@ -56,52 +52,36 @@ public final class FederatedDatabase implements BatchDatabase {
 
   @Override
   public String resolve(String name) {
-    return federations.find(name).isPresent() ? name : inner.resolve(name);
+    return externals.find(name).isPresent() ? name : inner.resolve(name);
   }
 
   @Override
   public BatchCollection collection(String name) {
+    Optional<ExternalEntry> known = externals.find(name);
+    if (known.isPresent()) {
+      return open(known.get());
+    }
     try {
-      return federation(name).orElseGet(() -> inner.collection(name));
+      return inner.collection(name);
     } catch (VicinalException e) {
       // In looking for a collection the node has caught up with what others have created.
-      return federation(name).orElseThrow(() -> e);
+      return open(externals.find(name).orElseThrow(() -> e));
     }
   }
 
-  private Optional<BatchCollection> federation(String name) {
-    return federations.find(name).map(this::open).map(BatchCollection::ofRecords);
-  }
-
-  private VectorCollection open(FederationEntry entry) {
-    return new FederatedCollection(entry, federations, clusters, embedder, ReadOptions.DEFAULT);
+  private BatchCollection open(ExternalEntry entry) {
+    return entry instanceof AttachmentEntry attached
+        ? attachments.collection(attached)
+        : BatchCollection.ofRecords(federations.open((FederationEntry) entry));
   }
 
   private void requireNoFederation(String name, String action) {
-    if (federations.find(name).isPresent()) {
+    if (externals.find(name).filter(FederationEntry.class::isInstance).isPresent()) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           "Cannot %s federation '%s'; drop it and create it again, which loses no record"
               .formatted(action, name));
     }
-  }
-
-  /** That of the first member, if all have its fields. */
-  private CollectionSchema commonSchema(String name, List<FederationMember> members) {
-    Optional<CollectionSchema> first = Optional.empty();
-    for (FederationMember member : members) {
-      MemberCalls calls =
-          new MemberCalls(name, first, clusters, ReadOptions.DEFAULT, ErrorCode.INVALID_ARGUMENT);
-      // The limit is meant for searches, not for making the first connection.
-      FederationMember patient =
-          new FederationMember(
-              member.cluster(),
-              member.collection(),
-              Collections.max(List.of(member.timeout(), FederationMember.DEFAULT_TIMEOUT)));
-      CollectionSchema found = FutureValue.of(calls.ask(patient, VectorCollection::schema));
-      first = Optional.of(first.orElse(found));
-    }
-    return first.orElseThrow();
   }
 
   private final class Records implements VectorDatabase {
@@ -112,38 +92,24 @@ public final class FederatedDatabase implements BatchDatabase {
 
     @Override
     public VectorCollection createFederation(String name, List<FederationMember> members) {
-      List<String> names = members.stream().map(FederationMember::name).toList();
-      if (names.isEmpty()
-          || names.size() > MAX_MEMBERS
-          || Set.copyOf(names).size() < names.size()) {
-        throw new VicinalException(
-            ErrorCode.INVALID_ARGUMENT,
-            "federation '"
-                + name
-                + "' of "
-                + names
-                + "; expected 1.."
-                + MAX_MEMBERS
-                + " different members");
-      }
-      // Named anew, which refuses the name of a staged collection.
-      CollectionSpec spec =
-          new CollectionSpec(name, commonSchema(name, members), members.size()).named(name);
-      FederationEntry entry = new FederationEntry(UUID.randomUUID(), spec, members);
-      federations.create(entry);
-      return open(entry);
+      return federations.create(name, members);
+    }
+
+    @Override
+    public VectorCollection attachCollection(String name, String location) {
+      return attachments.attach(name, location).collection();
     }
 
     @Override
     public VectorCollection collection(String name) {
-      return FederatedDatabase.this.collection(name).collection();
+      return ExternalDatabase.this.collection(name).collection();
     }
 
     @Override
     public List<String> collectionNames() {
       return Stream.concat(
               inner.database().collectionNames().stream(),
-              federations.all().stream().map(each -> each.spec().name()))
+              externals.all().stream().map(ExternalEntry::name))
           .distinct()
           .sorted()
           .toList();
@@ -190,7 +156,9 @@ public final class FederatedDatabase implements BatchDatabase {
 
     @Override
     public void dropCollection(String name) {
-      if (!federations.drop(name)) {
+      if (externals.drop(name)) {
+        attachments.followCatalog();
+      } else {
         inner.database().dropCollection(name);
       }
     }

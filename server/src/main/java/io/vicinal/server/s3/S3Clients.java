@@ -1,15 +1,15 @@
-package io.vicinal.server.backup;
+package io.vicinal.server.s3;
 
 import io.grpc.util.AdvancedTlsX509TrustManager;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
-import io.vicinal.server.config.Options;
 import io.vicinal.server.config.S3Options;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.TrustManager;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -23,7 +23,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
 /** Configures the SDK to use only what all compatible stores understand. */
-final class S3Clients {
+public final class S3Clients {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
@@ -32,7 +32,8 @@ final class S3Clients {
 
   private S3Clients() {}
 
-  static Region region(S3Options options, Map<String, String> environment) {
+  /** The region that the options or the environment name. */
+  public static Region region(S3Options options, Map<String, String> environment) {
     return Stream.of(options.region(), environment.getOrDefault("AWS_REGION", ""))
         .filter(name -> !name.isBlank())
         .findFirst()
@@ -40,38 +41,41 @@ final class S3Clients {
         .orElse(Region.US_EAST_1);
   }
 
-  /** A client that has sent no request yet. */
-  static S3Client create(S3Options options, Region region, S3Credentials credentials) {
+  /** A patient client, which has sent no request yet. */
+  public static S3Client forBackups(S3Options options, Region region, S3Credentials credentials) {
     UrlConnectionHttpClient.Builder http =
         UrlConnectionHttpClient.builder()
             .connectionTimeout(CONNECT_TIMEOUT)
             .socketTimeout(READ_TIMEOUT);
-    options
-        .authorities()
-        .map(S3Clients::trust)
-        .ifPresent(trust -> http.tlsTrustManagersProvider(() -> trust));
+    trust(options).ifPresent(trust -> http.tlsTrustManagersProvider(() -> trust));
+    RetryStrategy retries = retries(options.attempts(), pauses(Duration.ofSeconds(20)));
+    return builder(options, region, credentials)
+        .httpClientBuilder(http)
+        .overrideConfiguration(
+            all -> all.retryStrategy(retries).apiCallAttemptTimeout(ATTEMPT_TIMEOUT))
+        .build();
+  }
+
+  static S3ClientBuilder builder(S3Options options, Region region, S3Credentials credentials) {
     S3ClientBuilder client =
         S3Client.builder()
             .region(region)
             .credentialsProvider(credentials)
-            .httpClientBuilder(http)
             .forcePathStyle(options.usesPathStyle())
             // Many stores reject trailing checksums and aws-chunked bodies, or store their framing.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .serviceConfiguration(
-                s3 -> s3.chunkedEncodingEnabled(false).expectContinueEnabled(false))
-            .overrideConfiguration(
-                all ->
-                    all.retryStrategy(retries(options.attempts()))
-                        .apiCallAttemptTimeout(ATTEMPT_TIMEOUT));
+                s3 -> s3.chunkedEncodingEnabled(false).expectContinueEnabled(false));
     options.endpoint().ifPresent(client::endpointOverride);
-    return client.build();
+    return client;
   }
 
-  private static RetryStrategy retries(int attempts) {
-    BackoffStrategy pauses =
-        BackoffStrategy.exponentialDelayHalfJitter(Duration.ofMillis(50), Duration.ofSeconds(20));
+  static BackoffStrategy pauses(Duration longest) {
+    return BackoffStrategy.exponentialDelayHalfJitter(Duration.ofMillis(50), longest);
+  }
+
+  static RetryStrategy retries(int attempts, BackoffStrategy pauses) {
     return AwsRetryStrategy.standardRetryStrategy().toBuilder()
         .maxAttempts(attempts)
         .backoffStrategy(pauses)
@@ -81,7 +85,12 @@ final class S3Clients {
         .build();
   }
 
-  private static TrustManager[] trust(Path authorities) {
+  /** Empty for the JVM's trust store. */
+  static Optional<TrustManager[]> trust(S3Options options) {
+    return options.authorities().map(file -> trust(options.section(), file));
+  }
+
+  private static TrustManager[] trust(String section, Path authorities) {
     try {
       AdvancedTlsX509TrustManager manager = AdvancedTlsX509TrustManager.newBuilder().build();
       manager.updateTrustCredentials(authorities.toFile());
@@ -89,8 +98,8 @@ final class S3Clients {
     } catch (IOException | GeneralSecurityException e) {
       throw new VicinalException(
           ErrorCode.INVALID_CONFIGURATION,
-          Options.BACKUPS_S3_AUTHORITIES.key()
-              + " is "
+          section
+              + ".authorities is "
               + authorities
               + "; expected a file of certificates in PEM: "
               + e,

@@ -1,7 +1,6 @@
-package io.vicinal.server.backup;
+package io.vicinal.server.s3;
 
 import io.vicinal.api.VicinalException;
-import io.vicinal.server.config.Options;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -27,10 +26,12 @@ import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentia
  * @param source what was expected, if there are none
  * @param origin where those came from that the store refuses
  */
-record S3Credentials(String source, String origin, AwsCredentialsProvider provider)
+public record S3Credentials(String source, String origin, AwsCredentialsProvider provider)
     implements AwsCredentialsProvider {
-  static S3Credentials of(Optional<Path> file, Region region, Map<String, String> environment) {
-    String option = Options.BACKUPS_S3_CREDENTIALS_FILE.key();
+  /** Those of a file if there is one, which is an option of a section such as {@code lake.s3}. */
+  public static S3Credentials of(
+      String section, Optional<Path> file, Region region, Map<String, String> environment) {
+    String option = section + ".credentials-file";
     if (file.isPresent()) {
       String source =
           "aws_access_key_id and aws_secret_access_key under [default] in %s (%s)"

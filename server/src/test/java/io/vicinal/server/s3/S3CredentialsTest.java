@@ -1,4 +1,4 @@
-package io.vicinal.server.backup;
+package io.vicinal.server.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -26,7 +26,8 @@ final class S3CredentialsTest {
     Map<String, String> environment =
         Stream.of(variables.split(" ", -1)).collect(Collectors.toMap(name -> name, name -> "hush"));
 
-    assertThat(S3Credentials.of(Optional.empty(), Region.US_EAST_1, environment).origin())
+    assertThat(
+            S3Credentials.of("lake.s3", Optional.empty(), Region.US_EAST_1, environment).origin())
         .startsWith(origin)
         .doesNotContain("hush");
   }
@@ -44,8 +45,9 @@ final class S3CredentialsTest {
     }
 
     assertThatThrownBy(
-            S3Credentials.of(Optional.of(file), Region.US_EAST_1, Map.of())::resolveCredentials)
-        .hasMessageContainingAll("(" + reason + ")", file.toString())
+            S3Credentials.of("lake.s3", Optional.of(file), Region.US_EAST_1, Map.of())
+                ::resolveCredentials)
+        .hasMessageContainingAll("(" + reason + ")", file + " (lake.s3.credentials-file)")
         .hasMessageNotContaining("hush");
   }
 }

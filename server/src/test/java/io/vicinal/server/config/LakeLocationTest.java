@@ -1,0 +1,64 @@
+package io.vicinal.server.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class LakeLocationTest {
+  @ParameterizedTest
+  @CsvSource({
+    "s3://lake, s3://lake",
+    "s3a://lake/a/day=1.x/, s3://lake/a/day=1.x",
+    "file:///mnt/lake/, file:/mnt/lake",
+    "file:/, file:/"
+  })
+  void hasOneSpelling(String given, String spelled) {
+    assertThat(LakeLocation.parse(given).orElseThrow()).hasToString(spelled);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "/mnt/lake",
+        "file:lake",
+        "file://host/lake",
+        "hdfs://a/b",
+        "s3://",
+        "s3:///a",
+        "s3://a:1/b",
+        "s3://k@a/b",
+        "s3://a/b?c",
+        "s3://a/b/..",
+        "s3://a/./b",
+        "s3://a//b",
+        "s3://a/b//",
+        "s3://a//",
+        "s3://a/%2e%2e/b",
+        "s3://a/b%2fc",
+        "s3://a/b\\..\\c",
+        "s3://a/b\n"
+      })
+  void refusesWhatCouldMeanAnotherPlace(String text) {
+    assertThat(LakeLocation.parse(text)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "s3://a/b, s3://a/b, true",
+    "s3://a, s3://a/b/c, true",
+    "s3://a/b, s3://a/bc, false",
+    "s3://a/b, s3://a, false",
+    "s3://a, s3://ab, false",
+    "file:/, s3://a/b, false"
+  })
+  void comparesWholeParts(String outer, String inner, boolean contains) {
+    assertThat(
+            LakeLocation.parse(outer)
+                .orElseThrow()
+                .contains(LakeLocation.parse(inner).orElseThrow()))
+        .isEqualTo(contains);
+  }
+}
