@@ -1,5 +1,6 @@
 package io.vicinal.core.memory;
 
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import java.util.Comparator;
 import java.util.Map;
@@ -122,8 +123,11 @@ public final class Residents {
       Residency next = resident.residency().higher();
       long bytes = resident.bytes(next) - resident.bytes(next.lower());
       try (Reservation loading = budget.charge(MemoryPart.SEALED, 0)) {
-        if (makeRoom(loading, bytes, Priority.of(resident, next), margin(resident))) {
-          move(resident, next);
+        if (makeRoom(loading, bytes, Priority.of(resident, next), margin(resident))
+            && move(resident, next).equals(Optional.of(ErrorCode.UNAVAILABLE))) {
+          // A remote store is down, and may be back at the next call.
+          stuck.remove(resident);
+          return;
         }
       }
     }
@@ -196,15 +200,19 @@ public final class Residents {
     return resident.bytes(residency) - resident.bytes(residency.lower());
   }
 
-  private void move(Resident resident, Residency residency) {
+  /** Returns the code of the failure, if it cannot move. */
+  private Optional<ErrorCode> move(Resident resident, Residency residency) {
+    Optional<ErrorCode> failure = Optional.empty();
     try {
       resident.moveTo(residency);
     } catch (VicinalException e) {
       // It serves on where it is, and whoever needs the room has nothing to do with its files.
       logger.info("{} stays where it is in memory: {}", resident, e.getMessage());
       stuck.add(resident);
+      failure = Optional.of(e.code());
     }
     recount(resident);
+    return failure;
   }
 
   /** Counts the heap that an index takes now, since it may have been opened without a move. */
