@@ -12,6 +12,7 @@ import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.FacetRequest;
 import io.vicinal.api.IdType;
+import io.vicinal.api.IndexType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Precision;
@@ -261,11 +262,12 @@ class SchemaEvolutionTest {
 
   @Test
   @SuppressWarnings("try") // FlightClient.close() can be interrupted.
-  void callersWithoutTheHeaderNeitherSeeNorChangeAPrecision() throws Exception {
+  void callersWithoutTheHeaderNeitherSeeNorChangeAnIndexOrAPrecision() throws Exception {
     VectorField field = VectorField.of("v", 2, Metric.DOT);
     CollectionSchema seen = new CollectionSchema(IdType.INT64, List.of(field), List.of());
     CollectionSchema half =
-        new CollectionSchema(IdType.INT64, List.of(field.with(Precision.FLOAT16)), List.of());
+        new CollectionSchema(
+            IdType.INT64, List.of(field.with(Precision.FLOAT16).with(IndexType.IVF)), List.of());
     database.createCollection(CollectionSpec.of("half", half));
     List<Attribute> added = List.of(new Attribute("n", ScalarType.INT32));
     byte[] name = Json.write(Map.of("collection", "half"));
@@ -282,7 +284,7 @@ class SchemaEvolutionTest {
         Iterator<Result> results = plain.doAction(action);
         assertThat(new String(results.next().getBody(), StandardCharsets.UTF_8))
             .contains("dimension")
-            .doesNotContain("precision");
+            .doesNotContain("precision", "ivf");
         assertThat(results.hasNext()).isFalse();
       }
     }

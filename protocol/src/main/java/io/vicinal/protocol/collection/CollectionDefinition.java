@@ -39,10 +39,10 @@ public record CollectionDefinition(
         null);
   }
 
-  /** See {@link CollectionDocument#withoutPrecisions}. */
-  public CollectionDefinition withoutPrecisions() {
+  /** See {@link CollectionDocument#withoutNewSettings}. */
+  public CollectionDefinition withoutNewSettings() {
     return new CollectionDefinition(
-        collection.withoutPrecisions(), members, uuid, schemaId, columnIds);
+        collection.withoutNewSettings(), members, uuid, schemaId, columnIds);
   }
 
   /** This definition with the number of its schema. */

@@ -81,9 +81,15 @@ public record CollectionDescription(
     return new CollectionDefinition(collection, members, uuid, schemaId, columnIds);
   }
 
-  /** See {@link CollectionDocument#withoutPrecisions}. */
-  public CollectionDescription withoutPrecisions() {
+  /** See {@link CollectionDocument#withoutNewSettings}. */
+  public CollectionDescription withoutNewSettings() {
     return new CollectionDescription(
-        collection.withoutPrecisions(), statistics, members, attachment, uuid, schemaId, columnIds);
+        collection.withoutNewSettings(),
+        statistics,
+        members,
+        attachment,
+        uuid,
+        schemaId,
+        columnIds);
   }
 }

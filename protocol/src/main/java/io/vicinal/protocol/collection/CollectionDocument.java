@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -168,21 +169,24 @@ public record CollectionDocument(
   }
 
   /**
-   * This document for the clients of releases 0.1 and 0.2, which refuse the key {@code precision}.
-   * They write and read float32, as all clients do.
+   * This document for the clients of releases 0.1 and 0.2, which refuse the keys {@code index} and
+   * {@code precision}. Neither changes what a client sends or gets.
    */
-  public CollectionDocument withoutPrecisions() {
-    return withVectors((field, document) -> document.with(null));
+  public CollectionDocument withoutNewSettings() {
+    return withVectors((field, document) -> document.with(null, null));
   }
 
-  /** The inverse of that: a field without a precision gets the one that it has in a schema. */
-  public CollectionDocument withPrecisionsOf(CollectionSchema present) {
+  /** The inverse of that: a field without these keys gets what it has in a schema. */
+  public CollectionDocument withNewSettingsOf(CollectionSchema present) {
     return withVectors(
         (field, document) ->
             present
                 .findVectorField(field)
-                .filter(known -> document.precision() == null)
-                .map(known -> document.with(known.precision()))
+                .map(
+                    known ->
+                        document.with(
+                            Objects.requireNonNullElse(document.index(), known.index()),
+                            Objects.requireNonNullElse(document.precision(), known.precision())))
                 .orElse(document));
   }
 
@@ -330,7 +334,8 @@ public record CollectionDocument(
           precision == null ? Precision.FLOAT32 : precision);
     }
 
-    private VectorDocument with(@Nullable Precision other) {
+    private VectorDocument with(
+        @Nullable IndexType otherIndex, @Nullable Precision otherPrecision) {
       return new VectorDocument(
           dimension,
           metric,
@@ -341,8 +346,8 @@ public record CollectionDocument(
           recallTarget,
           elementType,
           nullable,
-          index,
-          other);
+          otherIndex,
+          otherPrecision);
     }
 
     private Quantization toQuantization() {

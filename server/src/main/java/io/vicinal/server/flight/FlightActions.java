@@ -244,14 +244,14 @@ final class FlightActions {
     CollectionDescription description = CollectionDescription.of(made);
     return tellsSchemaIds
         ? identify(description, batches.collection(made.name()).atSchema(made.schemaId()))
-        : description.withoutPrecisions();
+        : description.withoutNewSettings();
   }
 
   private CollectionDescription describe(BatchCollection found) {
     CollectionDescription description = CollectionDescription.of(found.collection());
     return tellsSchemaIds
         ? identify(description, found)
-        : description.withoutPrecisions().withoutAttachment();
+        : description.withoutNewSettings().withoutAttachment();
   }
 
   private static CollectionDescription identify(
@@ -272,7 +272,7 @@ final class FlightActions {
   }
 
   private CollectionDefinition shown(CollectionDefinition definition) {
-    return tellsSchemaIds ? definition : definition.withoutPrecisions();
+    return tellsSchemaIds ? definition : definition.withoutNewSettings();
   }
 
   private SnapshotList snapshots(CollectionReference asked) {
@@ -284,7 +284,7 @@ final class FlightActions {
     return describe(made.revertIn(database));
   }
 
-  /** A caller that is shown no precisions does not change them by leaving them out. */
+  /** A caller that is shown no index or precision does not change them by leaving them out. */
   private AlterationDocument alteration(byte[] body) {
     AlterationDocument sent =
         AlterationDocument.read(Json.readRequest(body, JsonNode.class, "body"));
@@ -294,7 +294,8 @@ final class FlightActions {
     CollectionSchema present = database.collection(sent.to().name()).schema();
     CollectionDocument from = sent.from();
     return new AlterationDocument(
-        from == null ? null : from.withPrecisionsOf(present), sent.to().withPrecisionsOf(present));
+        from == null ? null : from.withNewSettingsOf(present),
+        sent.to().withNewSettingsOf(present));
   }
 
   private CollectionDescription stage(byte[] body) {

@@ -82,7 +82,7 @@ record AttachedDirectory(AttachmentEntry entry, DirectoryFollower follower) {
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,
           ("Cannot finish the scan of collection '%s': version %d of %s was replaced, and has lost"
-                  + " %s. Scan again, or keep versions longer with Spark's keepVersionsHours")
+                  + " %s. Scan again, or keep versions longer with Spark's keep-versions-hours")
               .formatted(entry.name(), edition.number(), entry.location(), e.file()),
           e);
     }
