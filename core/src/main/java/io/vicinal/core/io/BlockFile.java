@@ -298,7 +298,7 @@ public final class BlockFile implements ReadableFile {
   }
 
   private VicinalException damaged(long start, int checksum, String found) {
-    handles.forEach(ReadableFile::dropCopies);
+    handles.forEach(handle -> handle.dropCopies(start));
     String expected = "a block with CRC32C " + HexFormat.of().toHexDigits(checksum);
     return report.apply(new DamagedFileException(location, start, expected, found));
   }

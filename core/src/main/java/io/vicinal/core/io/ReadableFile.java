@@ -34,8 +34,8 @@ public interface ReadableFile extends AutoCloseable {
    */
   default void prefetch(long from, long to) {}
 
-  /** Has a remote file fetch its bytes again, since some have proved to be wrong. */
-  default void dropCopies() {}
+  /** Has a remote file fetch the bytes around a position again, which have proved to be wrong. */
+  default void dropCopies(long position) {}
 
   /** Appends the first {@code length} bytes to another file. */
   default void copyTo(AppendableFile target, long length) {

@@ -25,6 +25,9 @@ final class IvfSearch implements StagedSearch {
   /** In the selection, which has room for twice as many, and in its result. */
   private static final long CANDIDATE_BYTES = 3 * Long.BYTES;
 
+  /** A list's rank, and its places in the order and among the chosen. */
+  private static final long LIST_BYTES = 2 * Long.BYTES;
+
   private final RequestMeter meter = RequestMeter.current();
   private final IvfFile file;
   private final IndexVectors vectors;
@@ -98,7 +101,11 @@ final class IvfSearch implements StagedSearch {
     int rows = vectors.size();
     int accepted = accept == null ? rows : estimatedAccepted;
     int candidates = Math.min(rows, mostRescored(width, k));
-    bytes = CANDIDATE_BYTES * candidates + (accept == null ? 0 : rows / Byte.SIZE);
+    bytes =
+        CANDIDATE_BYTES * candidates
+            + LIST_BYTES * file.table().lists()
+            + (long) ListFilter.RUN * file.codeLongs() * Long.BYTES
+            + (accepted <= rows / ListFilter.SELECTIVE ? rows / Byte.SIZE : 0);
     meter.take(bytes);
     ListFilter filter = ListFilter.of(file, rows, accept, accepted);
     ListScan scan = new ListScan(file, prepared, filter, k, width, limit);

@@ -55,7 +55,8 @@ final class ListProbe {
     this.order = new ProbeOrder(scan.listRanks(), file.table().lists());
     this.share = accepted / (double) rows;
     this.usual = IvfSearch.scannedRows(width, rows, accepted);
-    this.chosen = new int[file.isRemote() ? MOST_FETCHED : MOST_LOADED];
+    this.chosen =
+        new int[Math.min(file.table().lists(), file.isRemote() ? MOST_FETCHED : MOST_LOADED)];
     choose(usual);
   }
 

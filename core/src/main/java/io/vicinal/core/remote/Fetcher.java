@@ -2,6 +2,7 @@ package io.vicinal.core.remote;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.RequestMeter;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +33,7 @@ final class Fetcher implements AutoCloseable {
 
   private static final Logger logger = LoggerFactory.getLogger(Fetcher.class);
 
-  private static final int REQUEST_PAGES = (512 << 10) / Pages.BYTES;
+  private static final int REQUEST_PAGES = (512 << 10) / PagedFile.PAGE_BYTES;
 
   /** So many unwanted pages between two wanted ones cost less than another request. */
   private static final int GAP_PAGES = 8;
@@ -41,8 +43,11 @@ final class Fetcher implements AutoCloseable {
 
   private static final int IDLE_SECONDS = 30;
 
+  /** So often a reader that waits asks whether its client has gone. */
+  private static final long PATIENCE_MILLIS = 200;
+
   private static final ThreadLocal<byte[]> PAGE =
-      ThreadLocal.withInitial(() -> new byte[Pages.BYTES]);
+      ThreadLocal.withInitial(() -> new byte[PagedFile.PAGE_BYTES]);
 
   private final PageStore cache;
   private final ThreadPoolExecutor pool;
@@ -54,11 +59,11 @@ final class Fetcher implements AutoCloseable {
   private final LongAdder fetchedBytes = new LongAdder();
 
   // By the keys of their pages, and guarded by this object's monitor.
-  private final SortedMap<Long, Pages> announced = new TreeMap<>();
+  private final SortedMap<Long, PagedFile> announced = new TreeMap<>();
   private final Map<Long, Request> inFlight = new HashMap<>();
 
   /** A read of the pages {@code from} to {@code to − 1}. */
-  private record Request(Pages file, int from, int to, CompletableFuture<byte[]> answer) {}
+  private record Request(PagedFile file, int from, int to, CompletableFuture<byte[]> answer) {}
 
   Fetcher(PageStore cache) {
     this.cache = cache;
@@ -82,7 +87,7 @@ final class Fetcher implements AutoCloseable {
   }
 
   /** Has the next miss fetch the pages {@code from} to {@code to − 1} too. */
-  void announce(Pages file, int from, int to) {
+  void announce(PagedFile file, int from, int to) {
     for (int page = from; page < to; page++) {
       if (!cache.contains(file.key(page)) && !add(file, page)) {
         return;
@@ -90,8 +95,15 @@ final class Fetcher implements AutoCloseable {
     }
   }
 
+  /** Forgets every page that may have come in the same answer as one that is wrong. */
+  void forget(PagedFile file, int wrong) {
+    for (int page = Math.max(0, wrong - REQUEST_PAGES); page < wrong + REQUEST_PAGES; page++) {
+      cache.forget(file.key(page));
+    }
+  }
+
   /** Says whether there was room. */
-  private synchronized boolean add(Pages file, int page) {
+  private synchronized boolean add(PagedFile file, int page) {
     if (announced.size() + inFlight.size() >= mostPages) {
       return false;
     }
@@ -106,7 +118,7 @@ final class Fetcher implements AutoCloseable {
    *
    * @param end the page after the last that the caller is going to read
    */
-  ByteBuffer read(Pages file, int page, int end, ReadAhead readAhead) {
+  ByteBuffer read(PagedFile file, int page, int end, ReadAhead readAhead) {
     int length = file.bytes(page, page + 1);
     byte[] copy = PAGE.get();
     while (!cache.read(file.key(page), copy, length)) {
@@ -122,14 +134,14 @@ final class Fetcher implements AutoCloseable {
 
   /** Sends for a page and all announced ones; empty if the page has been cached meanwhile. */
   private synchronized Optional<Request> request(
-      Pages file, int page, int end, ReadAhead readAhead) {
+      PagedFile file, int page, int end, ReadAhead readAhead) {
     long key = file.key(page);
     if (!inFlight.containsKey(key)) {
       if (cache.contains(key)) {
         return Optional.empty();
       }
       announced.put(key, file);
-      announce(file, page, Math.min(readAhead.end(page, end), Pages.covering(file.length())));
+      announce(file, page, Math.min(readAhead.end(page, end), PagedFile.covering(file.length())));
     }
     sendAnnounced();
     return Optional.of(Objects.requireNonNull(inFlight.get(key)));
@@ -139,7 +151,7 @@ final class Fetcher implements AutoCloseable {
     rounds.add(announced.isEmpty() ? 0 : 1);
     while (!announced.isEmpty()) {
       long first = announced.firstKey();
-      Pages file = Objects.requireNonNull(announced.get(first));
+      PagedFile file = Objects.requireNonNull(announced.get(first));
       long last = first;
       for (long key : announced.subMap(first, first + REQUEST_PAGES).keySet()) {
         if (key - last > GAP_PAGES + 1) {
@@ -148,7 +160,12 @@ final class Fetcher implements AutoCloseable {
         last = key;
       }
       announced.headMap(last + 1).clear();
-      send(new Request(file, Pages.of(first), Pages.of(last) + 1, new CompletableFuture<>()));
+      send(
+          new Request(
+              file,
+              PagedFile.pageOf(first),
+              PagedFile.pageOf(last) + 1,
+              new CompletableFuture<>()));
     }
   }
 
@@ -159,17 +176,23 @@ final class Fetcher implements AutoCloseable {
     for (int page = request.from(); page < request.to(); page++) {
       inFlight.putIfAbsent(request.file().key(page), request);
     }
-    pool.execute(() -> fetch(request));
+    try {
+      pool.execute(() -> fetch(request));
+    } catch (OutOfMemoryError e) {
+      // No thread can be started.
+      fail(request, e);
+      throw e;
+    }
   }
 
   private void fetch(Request request) {
-    Pages file = request.file();
+    PagedFile file = request.file();
     int length = file.bytes(request.from(), request.to());
     memory.acquireUninterruptibly(length);
     try {
       byte[] bytes = new byte[length];
       requests.increment();
-      file.store().read(file.path(), Pages.start(request.from()), bytes);
+      file.store().read(file.path(), PagedFile.start(request.from()), bytes);
       fetchedBytes.add(length);
       request.answer().complete(bytes);
       for (int page = request.from(); page < request.to(); page++) {
@@ -179,12 +202,16 @@ final class Fetcher implements AutoCloseable {
       end(request);
     } catch (RuntimeException | Error e) {
       logger.debug("a read of {} failed", file.store().location(file.path()), e);
-      // First, so that a reader who tries again sends a new request.
-      end(request);
-      request.answer().completeExceptionally(e);
+      fail(request, e);
     } finally {
       memory.release(length);
     }
+  }
+
+  private void fail(Request request, Throwable cause) {
+    // First, so that a reader who tries again sends a new request.
+    end(request);
+    request.answer().completeExceptionally(cause);
   }
 
   private synchronized void end(Request request) {
@@ -195,7 +222,13 @@ final class Fetcher implements AutoCloseable {
 
   private static byte[] await(Request request) {
     try {
-      return request.answer().get();
+      while (true) {
+        try {
+          return request.answer().get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+          RequestMeter.current().requireWanted();
+        }
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new VicinalException(
@@ -221,7 +254,11 @@ final class Fetcher implements AutoCloseable {
 
   RangeCache.Statistics statistics() {
     return new RangeCache.Statistics(
-        hits.sum() * Pages.BYTES, rounds.sum(), requests.sum(), fetchedBytes.sum(), cache.faults());
+        hits.sum() * PagedFile.PAGE_BYTES,
+        rounds.sum(),
+        requests.sum(),
+        fetchedBytes.sum(),
+        cache.faults());
   }
 
   /** Fails the readers that wait. */

@@ -82,6 +82,13 @@ final class PageFile {
     slots.put(slot, key, checksum);
   }
 
+  synchronized void forget(long key) {
+    int slot = slots.find(key);
+    if (slot != PageSlots.NONE) {
+      slots.clear(slot);
+    }
+  }
+
   private static int checksum(byte[] page, int length) {
     CRC32C crc = new CRC32C();
     crc.update(page, 0, length);

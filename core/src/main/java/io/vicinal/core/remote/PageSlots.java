@@ -76,6 +76,6 @@ final class PageSlots {
 
   /** Where a slot is in its file. The first slots of all sets come first, as they fill first. */
   long position(int slot) {
-    return ((long) (slot % WAYS) * hands.length + slot / WAYS) * Pages.BYTES;
+    return ((long) (slot % WAYS) * hands.length + slot / WAYS) * PagedFile.PAGE_BYTES;
   }
 }

@@ -23,7 +23,7 @@ final class PageStore implements AutoCloseable {
   private static final int FILES = 16;
 
   /** The smallest store. */
-  static final long LEAST_BYTES = (long) FILES * PageSlots.WAYS * Pages.BYTES;
+  static final long LEAST_BYTES = (long) FILES * PageSlots.WAYS * PagedFile.PAGE_BYTES;
 
   private final Path directory;
   private final int sets;
@@ -82,6 +82,10 @@ final class PageStore implements AutoCloseable {
     } catch (IOException e) {
       report("write", e);
     }
+  }
+
+  void forget(long key) {
+    file(key).forget(key);
   }
 
   /** Ever more rarely, since a full disk fails every write. */

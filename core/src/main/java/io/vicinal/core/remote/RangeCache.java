@@ -70,7 +70,7 @@ public final class RangeCache implements AutoCloseable {
 
   /** The heap that a cache of so many bytes takes at most, with the answers on their way to it. */
   public static long memoryBytes(long bytes) {
-    return bytes / Pages.BYTES * PageSlots.SLOT_BYTES + Fetcher.MOST_BYTES_IN_FLIGHT;
+    return bytes / PagedFile.PAGE_BYTES * PageSlots.SLOT_BYTES + Fetcher.MOST_BYTES_IN_FLIGHT;
   }
 
   /**

@@ -10,7 +10,7 @@ import java.util.Optional;
  */
 final class ReadAhead {
   private static final int READERS = 8;
-  private static final int MOST_PAGES = (8 << 20) / Pages.BYTES;
+  private static final int MOST_PAGES = (8 << 20) / PagedFile.PAGE_BYTES;
 
   /** A reader may pass so many cached pages between two misses. */
   private static final int MOST_SKIPPED = 16;

@@ -36,11 +36,11 @@ final class RemoteFile implements ReadableFile {
     return length;
   }
 
-  private Pages pages() {
+  private PagedFile pages() {
     if (number.get() == 0) {
       number.compareAndSet(0, NUMBERS.incrementAndGet());
     }
-    return new Pages(store, path, length, number.get());
+    return new PagedFile(store, path, length, number.get());
   }
 
   @Override
@@ -49,12 +49,12 @@ final class RemoteFile implements ReadableFile {
       throw new DamagedFileException(
           location(), position, target.remaining() + " more bytes", (length - position) + " bytes");
     }
-    Pages pages = pages();
-    int end = Pages.covering(position + target.remaining());
+    PagedFile pages = pages();
+    int end = PagedFile.covering(position + target.remaining());
     for (long next = position; target.hasRemaining(); ) {
-      int page = Pages.at(next);
-      int skipped = (int) (next - Pages.start(page));
-      int count = Math.min(target.remaining(), Pages.BYTES - skipped);
+      int page = PagedFile.at(next);
+      int skipped = (int) (next - PagedFile.start(page));
+      int count = Math.min(target.remaining(), PagedFile.PAGE_BYTES - skipped);
       target.put(fetcher.read(pages, page, end, readAhead).slice(skipped, count));
       next += count;
     }
@@ -62,13 +62,12 @@ final class RemoteFile implements ReadableFile {
 
   @Override
   public void prefetch(long from, long to) {
-    fetcher.announce(pages(), Pages.at(from), Pages.covering(Math.min(to, length)));
+    fetcher.announce(pages(), PagedFile.at(from), PagedFile.covering(Math.min(to, length)));
   }
 
-  /** Under a new number it has no pages, and the cache evicts the old ones in time. */
   @Override
-  public void dropCopies() {
-    number.set(NUMBERS.incrementAndGet());
+  public void dropCopies(long position) {
+    fetcher.forget(pages(), PagedFile.at(position));
   }
 
   @Override

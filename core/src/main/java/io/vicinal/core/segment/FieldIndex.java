@@ -217,6 +217,14 @@ final class FieldIndex implements Resident {
 
   @Override
   public synchronized void moveTo(Residency wanted) {
+    if (rows.isRemote() && wanted.compareTo(residency) < 0) {
+      // Whoever needs the room must not wait for the store. The next search opens the index.
+      synchronized (opening) {
+        current = mapped;
+      }
+      residency = Residency.NONE;
+      return;
+    }
     if (!closed && isWanted && (current == null || wanted != residency)) {
       VectorIndex before = current;
       VectorIndex moved = at(wanted, before);

@@ -91,7 +91,7 @@ class RangeCacheTest {
 
       assertThat(cache.statistics().rounds()).isEqualTo(1);
       assertThat(cache.statistics().requests()).isEqualTo(4);
-      assertThat(cache.statistics().fetchedBytes()).isEqualTo(8 * Pages.BYTES);
+      assertThat(cache.statistics().fetchedBytes()).isEqualTo(8 * PagedFile.PAGE_BYTES);
     }
   }
 
@@ -170,6 +170,33 @@ class RangeCacheTest {
         assertThat(Files.readString(each, StandardCharsets.ISO_8859_1)).doesNotContain("xxxxxxxx");
       }
     }
+  }
+
+  @Test
+  void wrongBytesAreFetchedAgainAndTheRestOfTheirFileIsNot() {
+    try (RangeCache cache = RangeCache.open(disk, ROOMY)) {
+      ReadableFile file = open(cache);
+      awaitCached(cache, file, 4 << 20);
+      long before = cache.statistics().requests();
+
+      file.dropCopies(3 << 20);
+
+      assertReads(file, 0, 2 << 20);
+      assertThat(cache.statistics().requests()).isEqualTo(before);
+      assertReads(file, 3 << 20, 10);
+      assertThat(cache.statistics().requests()).isGreaterThan(before);
+    }
+  }
+
+  @Test
+  void followsNoLinkOutOfAMountedFolder() throws IOException {
+    Path other = Files.createDirectory(lake.resolveSibling("other"));
+    Files.createSymbolicLink(lake.resolve("folder"), other);
+    Files.createSymbolicLink(lake.resolve("link"), Files.write(other.resolve("file"), new byte[9]));
+
+    assertThatThrownBy(() -> store.list("folder")).hasMessageContaining("links to a place outside");
+    assertThatThrownBy(() -> store.read("link", 0, new byte[1]))
+        .hasMessageContaining("links to a place outside");
   }
 
   @Test

@@ -25,9 +25,14 @@ import java.util.function.Supplier;
  * the read asks for. Thread safe.
  */
 record AttachedDirectory(AttachmentEntry entry, DirectoryFollower follower) {
+  /** How long a read waits for a version, unless it has a timeout of its own. */
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+
   /** Looks for a new version in the background. The follower logs and keeps a failure. */
   void poll() {
-    Future<?> unused = follower.poll();
+    if (!follower.isResting()) {
+      Future<?> unused = follower.poll();
+    }
   }
 
   /** Opens the first version for whoever attaches it, and so can correct its location. */
@@ -37,7 +42,7 @@ record AttachedDirectory(AttachmentEntry entry, DirectoryFollower follower) {
 
   /** Returns when the latest version is served. */
   void awaitLatest(Optional<Duration> timeout) {
-    await(follower.check(), timeout, ErrorCode.UNAVAILABLE);
+    await(follower.check(), Optional.of(timeout.orElse(PATIENCE)), ErrorCode.UNAVAILABLE);
   }
 
   /** The present version, which the caller closes. If there is none yet, it waits for one. */
@@ -46,7 +51,7 @@ record AttachedDirectory(AttachmentEntry entry, DirectoryFollower follower) {
         .acquire()
         .orElseGet(
             () -> {
-              await(follower.poll(), Optional.empty(), ErrorCode.UNAVAILABLE);
+              await(follower.poll(), Optional.of(PATIENCE), ErrorCode.UNAVAILABLE);
               return follower.acquire().orElseThrow();
             });
   }
@@ -150,10 +155,7 @@ record AttachedDirectory(AttachmentEntry entry, DirectoryFollower follower) {
     } catch (TimeoutException e) {
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,
-          failed
-              + "it takes more than the shardTimeout of "
-              + timeout.orElseThrow()
-              + "; try again",
+          failed + "it takes more than " + timeout.orElseThrow() + "; try again",
           e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

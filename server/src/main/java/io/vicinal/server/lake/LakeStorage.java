@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class LakeStorage implements AutoCloseable {
   private static final String CACHE = "lake-cache";
 
+  /** The cache may take one of so many parts of the heap. */
+  private static final int HEAP_PARTS = 4;
+
   private final NodeConfiguration.Lake options;
   private final Path cacheDirectory;
   private final boolean isEncrypted;
@@ -47,6 +50,17 @@ final class LakeStorage implements AutoCloseable {
     this.cacheDirectory = options.cacheDirectory().orElse(node.dataDirectory().resolve(CACHE));
     this.isEncrypted = node.keys().key().isPresent();
     this.budget = budget;
+    long needed = RangeCache.memoryBytes(options.cacheBytes());
+    if (!options.locations().isEmpty() && needed > budget.limits().heap() / HEAP_PARTS) {
+      throw new VicinalException(
+          ErrorCode.INVALID_CONFIGURATION,
+          "%s is %s, which takes %s of heap; expected a quarter of the heap at most. Lower it, or %s"
+              .formatted(
+                  Options.LAKE_CACHE_SIZE.key(),
+                  MemoryBudget.describe(options.cacheBytes()),
+                  MemoryBudget.describe(needed),
+                  budget.moreMemory()));
+    }
   }
 
   /**

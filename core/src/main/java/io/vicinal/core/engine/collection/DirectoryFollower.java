@@ -46,6 +46,9 @@ public final class DirectoryFollower implements AutoCloseable {
   /** Segments that are opened at once: most of that time is spent in round trips. */
   private static final int OPENERS = 16;
 
+  /** After a failed check, {@link #isResting} holds for so many times as long as that took. */
+  private static final int REST_FACTOR = 10;
+
   private final String location;
   private final Supplier<StorageDirectory> listing;
   private final MemoryBudget budget;
@@ -63,6 +66,8 @@ public final class DirectoryFollower implements AutoCloseable {
 
   /** When the last successful check began, by {@link System#nanoTime}. */
   private volatile long checkedAt;
+
+  private volatile long restsUntil;
 
   // Guarded by this object's monitor.
   private @Nullable CompletableFuture<Void> running;
@@ -104,6 +109,16 @@ public final class DirectoryFollower implements AutoCloseable {
   /** Why the last check has failed, if it has. */
   public Optional<VicinalException> failure() {
     return Optional.ofNullable(failure);
+  }
+
+  /**
+   * Whether polls should wait: a version that cannot be opened costs the same downloads each time.
+   */
+  public boolean isResting() {
+    VicinalException last = failure;
+    return last != null
+        && last.code() == ErrorCode.DAMAGED_FILE
+        && System.nanoTime() - restsUntil < 0;
   }
 
   /** Starts a check unless one is running, and returns that which runs. */
@@ -167,6 +182,8 @@ public final class DirectoryFollower implements AutoCloseable {
       startNext();
       check.complete(null);
     } catch (RuntimeException | Error e) {
+      long now = System.nanoTime();
+      restsUntil = now + REST_FACTOR * (now - began);
       VicinalException error = report(e);
       startNext();
       check.completeExceptionally(error);

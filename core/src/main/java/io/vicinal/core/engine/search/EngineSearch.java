@@ -71,14 +71,18 @@ public final class EngineSearch implements ShardSearcher {
     observer.searching().accept(this, request);
     SearchEffort effort = effort(request, schema);
     if (!(effort instanceof SearchEffort.RecallTarget target) || !isApproximate(batch)) {
-      return nearest(batch, IndexEffort.of(effort), OptionalDouble.empty());
+      return nearest(view.segments(), batch, IndexEffort.of(effort), OptionalDouble.empty());
     }
     FieldRecall field = observer.recall().of(schema(), request.vectorField());
     RecallGoal goal = new RecallGoal(target, batch.share().shardQuota(batch.wanted()));
     ObservedRecall observed = field.observed(goal);
     long start = System.nanoTime();
     List<Hits> found =
-        nearest(batch, new IndexEffort(target, observed.widening()), observed.recall());
+        nearest(
+            view.segments(),
+            batch,
+            new IndexEffort(target, observed.widening()),
+            observed.recall());
     if (view.liveRows() >= RecallMonitor.LEAST_ROWS
         && field.record(batch.queries(), goal, System.nanoTime() - start)) {
       observer.recall().checkLater(schema(), request.vectorField());
@@ -91,12 +95,19 @@ public final class EngineSearch implements ShardSearcher {
         && batch.queries().get(0) instanceof DenseVector;
   }
 
-  /** Searches with an effort, unobserved. The recall is for explanations. */
-  List<Hits> nearest(QueryBatch batch, IndexEffort effort, OptionalDouble recall) {
-    return new SegmentRounds(segments(batch, recall), batch, effort).run();
+  /** Those that it searches. */
+  List<SegmentView> segments() {
+    return view.segments();
   }
 
-  private List<SegmentSearch> segments(QueryBatch batch, OptionalDouble recall) {
+  /** Searches some of them with an effort, unobserved. The recall is for explanations. */
+  List<Hits> nearest(
+      List<SegmentView> segments, QueryBatch batch, IndexEffort effort, OptionalDouble recall) {
+    return new SegmentRounds(searches(segments, batch, recall), batch, effort).run();
+  }
+
+  private List<SegmentSearch> searches(
+      List<SegmentView> segments, QueryBatch batch, OptionalDouble recall) {
     SearchRequest request = batch.request();
     AcceptedRows accepted = accepted(request.filter());
     RecordReader records = readers.apply(request.projection());
@@ -104,7 +115,7 @@ public final class EngineSearch implements ShardSearcher {
         request.selection().grouping().map(by -> ValuePath.of(schema, by.attribute())).orElse(null);
     Source source = request.effort().isPresent() ? Source.REQUEST : Source.FIELD;
     List<SegmentSearch> searches = new ArrayList<>();
-    for (SegmentView segment : view.segments()) {
+    for (SegmentView segment : segments) {
       if (segment.liveRows() > 0) {
         long start = request.explained() ? System.nanoTime() : 0;
         RowSet rows = accepted.of(segment);

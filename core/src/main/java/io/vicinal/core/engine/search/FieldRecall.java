@@ -98,7 +98,10 @@ final class FieldRecall {
     return queries.size() == QUERIES;
   }
 
-  /** Checks the sample, if it is complete. A check that fails counts for the pause too. */
+  /**
+   * Checks the sample, if it is complete. A check that fails pauses the sampling too, but not for
+   * long.
+   */
   void check(Function<Sample, Map<RecallGoal, ObservedRecall>> check) {
     Sample sample = sample();
     if (sample.queries().size() < QUERIES) {
@@ -109,8 +112,10 @@ final class FieldRecall {
     try {
       found.putAll(check.apply(sample));
     } finally {
+      long nanos = clock.getAsLong() - start;
+      int pause = found.size() < sample.goals().size() ? SEARCH_TIME_PER_CHECK : TIME_PER_CHECK;
       sample.goals().forEach(goal -> found.putIfAbsent(goal, observed(goal)));
-      publish(found, clock.getAsLong() - start);
+      publish(found, nanos, pause * nanos);
     }
   }
 
@@ -118,7 +123,8 @@ final class FieldRecall {
     return new Sample(List.copyOf(queries), List.copyOf(goals));
   }
 
-  private synchronized void publish(Map<RecallGoal, ObservedRecall> found, long nanos) {
+  private synchronized void publish(
+      Map<RecallGoal, ObservedRecall> found, long nanos, long pauseNanos) {
     Map<RecallGoal, ObservedRecall> all = new HashMap<>(found);
     observed.forEach(
         (goal, earlier) -> {
@@ -132,6 +138,6 @@ final class FieldRecall {
     queries.clear();
     goals.clear();
     searchNanosOwed += SEARCH_TIME_PER_CHECK * nanos;
-    resumesAt = clock.getAsLong() + TIME_PER_CHECK * nanos;
+    resumesAt = clock.getAsLong() + pauseNanos;
   }
 }

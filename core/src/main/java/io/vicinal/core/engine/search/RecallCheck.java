@@ -5,14 +5,20 @@ import io.vicinal.api.SearchEffort;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SearchRequest;
+import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.SampleMean;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalDouble;
 
 /**
  * Searches a sample of real queries exactly, and then ever wider until each goal is met. The
  * filters of the queries are left out. For one thread.
+ *
+ * <p>An exact search would download remote segments. So only the largest of these are checked,
+ * against their widest search, which reads all codes and few vectors.
  */
 final class RecallCheck {
   private static final double STEP = 1.5;
@@ -23,7 +29,11 @@ final class RecallCheck {
   /** So much may a sample's recall, less its standard error, be below the target. */
   private static final double TOLERANCE = 0.005;
 
+  /** Of remote segments, so many rows are enough. */
+  private static final int REMOTE_ROWS = 1_000_000;
+
   private final EngineSearch search;
+  private final List<SegmentView> segments;
   private final String field;
   private final List<SearchQuery> queries;
   private final Runnable beforeQuery;
@@ -36,9 +46,33 @@ final class RecallCheck {
     this.queries = sample.queries();
     this.beforeQuery = beforeQuery;
     int k = sample.goals().stream().mapToInt(RecallGoal::k).max().orElseThrow();
-    QueryBatch batch = QueryBatch.of(request(k).in(SearchMode.EXACT), queries, k, null);
-    this.exact =
-        search.nearest(batch, IndexEffort.of(new SearchEffort.Width(k)), OptionalDouble.empty());
+    if (search.segments().stream().anyMatch(segment -> segment.rows().isRemote())) {
+      this.segments = largest(search.segments());
+      IndexEffort widest = IndexEffort.of(new SearchEffort.Width(SearchRequest.MAX_K));
+      this.exact = queries.stream().map(query -> nearest(query, k, widest)).toList();
+    } else {
+      this.segments = search.segments();
+      QueryBatch batch = QueryBatch.of(request(k).in(SearchMode.EXACT), queries, k, null);
+      IndexEffort any = IndexEffort.of(new SearchEffort.Width(k));
+      this.exact = search.nearest(segments, batch, any, OptionalDouble.empty());
+    }
+  }
+
+  private static List<SegmentView> largest(List<SegmentView> all) {
+    List<SegmentView> some = new ArrayList<>(all);
+    some.sort(Comparator.comparingLong(SegmentView::liveRows).reversed());
+    int count = 0;
+    for (long rows = 0; count < some.size() && rows < REMOTE_ROWS; count++) {
+      rows += some.get(count).liveRows();
+    }
+    return some.subList(0, count);
+  }
+
+  /** Alone, since a batch might be scanned. */
+  private Hits nearest(SearchQuery query, int k, IndexEffort effort) {
+    beforeQuery.run();
+    QueryBatch batch = QueryBatch.of(request(k), List.of(query), k, null);
+    return search.nearest(segments, batch, effort, OptionalDouble.empty()).get(0);
   }
 
   private SearchRequest request(int k) {
@@ -76,17 +110,15 @@ final class RecallCheck {
         : OptionalDouble.empty();
   }
 
-  /** A hit counts by its distance, since rows may tie. Alone, since a batch might be scanned. */
+  /** A hit counts by its distance, since rows may tie. */
   private double recall(int query, int k, IndexEffort effort) {
-    beforeQuery.run();
     List<Hit> truth = exact.get(query).nearest();
     int wanted = Math.min(k, truth.size());
     if (wanted == 0) {
       return 1;
     }
     float last = truth.get(wanted - 1).distance();
-    QueryBatch batch = QueryBatch.of(request(k), List.of(queries.get(query)), k, null);
-    List<Hit> found = search.nearest(batch, effort, OptionalDouble.empty()).get(0).nearest();
+    List<Hit> found = nearest(queries.get(query), k, effort).nearest();
     return found.stream().filter(hit -> !(hit.distance() > last)).count() / (double) wanted;
   }
 }

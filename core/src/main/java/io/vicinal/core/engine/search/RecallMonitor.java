@@ -127,8 +127,8 @@ public final class RecallMonitor {
       if (e.code() != ErrorCode.UNAVAILABLE) {
         throw e;
       }
-      logger.debug(
-          "the recall of '{}' is not checked, since its schema or shard has gone", field, e);
+      // Its schema or shard has gone, or its remote store is down.
+      logger.info("the recall of '{}' is not checked now: {}", field, e.getMessage());
     }
     return found;
   }

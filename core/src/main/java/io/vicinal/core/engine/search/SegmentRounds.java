@@ -38,6 +38,9 @@ final class SegmentRounds {
   /** Queries that share the round trips of remote segments. */
   private static final int MOST_STAGED = 16;
 
+  /** They are fewer where they would have more searches of segments under way. */
+  private static final int MOST_SEARCHES = 256;
+
   private final RequestMeter meter = RequestMeter.current();
   private final List<SegmentSearch> segments;
   private final QueryBatch batch;
@@ -74,8 +77,8 @@ final class SegmentRounds {
         queries.forEach(query -> query.firstRound(part));
       }
     }
-    for (int from = 0; !remote.isEmpty() && from < queries.size(); from += MOST_STAGED) {
-      stagedRound(remote, queries.subList(from, Math.min(queries.size(), from + MOST_STAGED)));
+    if (!remote.isEmpty()) {
+      stagedRounds(remote);
     }
     List<Hits> found = new ArrayList<>(queries.size());
     List<ShardPlan> plan = List.of();
@@ -95,6 +98,13 @@ final class SegmentRounds {
     boolean shares = batch.isShareable() && segment.count() >= LEAST_SHARING_ROWS;
     QueryShare share = shares ? QueryShare.ofSegment(segment.count(), rows) : QueryShare.WHOLE;
     return new Part(number, segment, share, shares ? depth(share) : new Depth(quota, effort));
+  }
+
+  private void stagedRounds(List<Part> parts) {
+    int step = Math.max(1, Math.min(MOST_STAGED, MOST_SEARCHES / parts.size()));
+    for (int from = 0; from < queries.size(); from += step) {
+      stagedRound(parts, queries.subList(from, Math.min(queries.size(), from + step)));
+    }
   }
 
   private void stagedRound(List<Part> parts, List<Query> some) {

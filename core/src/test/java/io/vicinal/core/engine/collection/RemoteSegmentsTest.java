@@ -29,6 +29,7 @@ import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.DatabaseOptions;
 import io.vicinal.core.EmbeddedCollection;
 import io.vicinal.core.EmbeddedDatabase;
+import io.vicinal.core.engine.search.EngineSearch;
 import io.vicinal.core.engine.search.FilterCache;
 import io.vicinal.core.engine.search.RecallMonitor;
 import io.vicinal.core.engine.search.SearchObserver;
@@ -52,11 +53,13 @@ import io.vicinal.testkit.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -138,6 +141,7 @@ class RemoteSegmentsTest {
     final BufferAllocator allocator = new RootAllocator();
     final EngineView view;
     final CollectionReader reader;
+    final Queue<Runnable> checks = new ArrayDeque<>();
 
     Opened(Path segments, StorageDirectory root, CollectionSchema schema) {
       List<SegmentView> views = new ArrayList<>();
@@ -166,10 +170,14 @@ class RemoteSegmentsTest {
               version,
               view::shared,
               snapshot -> view.shared(),
-              SearchObserver.of(RecallMonitor.idle()),
+              SearchObserver.of(new RecallMonitor(checks::add, this::openSearcher, () -> {})),
               new FilterCache(0).open(),
               MemoryBudget.shared(),
               each -> 0);
+    }
+
+    private EngineSearch openSearcher(SchemaVersion version) {
+      return reader.as(version).openSearcher();
     }
 
     static Opened local(Path segments, CollectionSchema schema) {
@@ -254,6 +262,24 @@ class RemoteSegmentsTest {
           .extracting(SearchResult::neighbors)
           .isEqualTo(requests.stream().map(local::search).toList());
       return cache.statistics().rounds() - before;
+    }
+  }
+
+  @Test
+  void aRecallTargetIsCheckedWithoutFetchingAllVectors() {
+    try (RangeCache cache = cache(64 << 20);
+        Opened remote = remote(cache, RemoteFiles.of(books))) {
+      // All near one centre, so that their candidates are a small part of the vectors.
+      for (int i = 0; remote.checks.isEmpty(); i++) {
+        remote.search(nearest(200 * i).withRecallTarget(0.9).returning(Projection.ID_ONLY));
+      }
+      long before = cache.statistics().fetchedBytes();
+
+      remote.checks.remove().run();
+
+      assertThat(cache.statistics().fetchedBytes() - before)
+          .isPositive()
+          .isLessThan(3L * SEGMENT_ROWS * DIMENSION * Float.BYTES / 2);
     }
   }
 

@@ -7,24 +7,24 @@ import io.vicinal.core.io.BlockChecksums;
  *
  * @param number of no other file in this process, and not 0
  */
-record Pages(RemoteFiles store, String path, long length, int number) {
+record PagedFile(RemoteFiles store, String path, long length, int number) {
   /**
    * A checksummed block: a search wants single vectors, and their neighbors would waste the cache.
    */
-  static final int BYTES = BlockChecksums.BLOCK_BYTES;
+  static final int PAGE_BYTES = BlockChecksums.BLOCK_BYTES;
 
   /** The page that has a byte. */
   static int at(long position) {
-    return Math.toIntExact(position / BYTES);
+    return Math.toIntExact(position / PAGE_BYTES);
   }
 
   /** The number of pages that hold so many bytes. */
   static int covering(long bytes) {
-    return at(bytes + BYTES - 1);
+    return at(bytes + PAGE_BYTES - 1);
   }
 
   static long start(int page) {
-    return (long) page * BYTES;
+    return (long) page * PAGE_BYTES;
   }
 
   /** The length of the pages {@code from} to {@code to − 1}; the file's last may be short. */
@@ -38,7 +38,7 @@ record Pages(RemoteFiles store, String path, long length, int number) {
   }
 
   /** The inverse of {@link #key}. */
-  static int of(long key) {
+  static int pageOf(long key) {
     return (int) key;
   }
 }
