@@ -7,17 +7,11 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.Staging;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.write.RowGatherer;
 import io.vicinal.core.index.BuildOptions;
-import io.vicinal.core.io.FileSystemDirectory;
-import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.segment.KeyShards;
 import io.vicinal.core.segment.RowChunk;
-import io.vicinal.core.segment.SegmentDescriptor;
-import io.vicinal.core.segment.SegmentUpgrade;
-import io.vicinal.core.segment.SegmentWriter;
 import io.vicinal.core.segment.ShardKeys;
 import java.nio.file.Path;
 import java.util.BitSet;
@@ -118,16 +112,17 @@ public final class SegmentBuilder implements AutoCloseable {
     try {
       Path home = parent.resolve("shard-" + records.shard() + "-" + UUID.randomUUID());
       BuildOptions options = BuildOptions.onCaller(() -> {}).with(executor, threads);
-      new SegmentWriter(
-              FileSystemDirectory.open(home),
-              SchemaVersion.first(spec.schema()),
-              allocator,
-              options,
-              SegmentUpgrade.NEVER,
-              MemoryBudget.shared().blockCache())
-          .write(ID, chunks, row -> true, SegmentWriter.VectorIndexWriter.BUILD)
-          .release();
-      return home.resolve(SegmentDescriptor.directory(ID));
+      return SegmentStyle.WHOLE.write(home, spec.schema(), chunks, options, allocator);
+    } finally {
+      chunks.forEach(RowChunk::release);
+    }
+  }
+
+  /** Writes the records, of which there are some, to a scratch file in place of a segment. */
+  SpilledRows spill(Path folder) {
+    List<RowChunk> chunks = rows.finish();
+    try {
+      return SpilledRows.write(folder, records.shard(), chunks);
     } finally {
       chunks.forEach(RowChunk::release);
     }

@@ -67,6 +67,14 @@ public final class ShardRows {
     }
   }
 
+  /** Writes them to a scratch file in a folder, for {@link StreamedSegments}. */
+  public SpilledRows spill(Path folder, BufferAllocator allocator) {
+    try (SegmentBuilder builder = new SegmentBuilder(spec, allocator)) {
+      rows.forEach(builder::add);
+      return builder.spill(folder);
+    }
+  }
+
   private void add(Row row) {
     rows.computeIfAbsent(row.batch(), batch -> new BitSet()).set(row.index());
   }

@@ -1,0 +1,60 @@
+package io.vicinal.core.bulk;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.IndexType;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.internal.schema.SchemaVersion;
+import io.vicinal.core.index.BuildOptions;
+import io.vicinal.core.io.FileSystemDirectory;
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.segment.IndexFormats;
+import io.vicinal.core.segment.RowChunk;
+import io.vicinal.core.segment.SegmentDescriptor;
+import io.vicinal.core.segment.SegmentUpgrade;
+import io.vicinal.core.segment.SegmentWriter;
+import java.nio.file.Path;
+import org.apache.arrow.memory.BufferAllocator;
+
+/** Says how a segment that is built without a database is going to be read. */
+public enum SegmentStyle {
+  /** Fetched whole: version 1, which every release reads and every node takes. */
+  WHOLE,
+
+  /** Read by range: with the checksums of its blocks, and with IVF where the index is auto. */
+  RANGED;
+
+  /** Whether a build holds a graph on the heap, so that memory limits the size of a segment. */
+  public boolean buildsGraph(CollectionSchema schema) {
+    return schema.vectorFields().stream().anyMatch(field -> index(field) != IndexType.IVF);
+  }
+
+  private IndexType index(VectorField field) {
+    return this == RANGED && field.index() == IndexType.AUTO && field.allowsIvf()
+        ? IndexType.IVF
+        : field.index();
+  }
+
+  /** Writes a segment below a directory of its own, and returns the folder of its files. */
+  Path write(
+      Path home,
+      CollectionSchema schema,
+      Iterable<RowChunk> chunks,
+      BuildOptions options,
+      BufferAllocator allocator) {
+    new SegmentWriter(
+            FileSystemDirectory.open(home),
+            SchemaVersion.first(schema),
+            allocator,
+            options,
+            this == RANGED ? SegmentUpgrade.ALWAYS : SegmentUpgrade.NEVER,
+            MemoryBudget.shared().blockCache())
+        .write(
+            SegmentBuilder.ID,
+            chunks,
+            row -> true,
+            (column, build, output) ->
+                IndexFormats.of(index(column.field())).write(column, build, output))
+        .release();
+    return home.resolve(SegmentDescriptor.directory(SegmentBuilder.ID));
+  }
+}
