@@ -33,10 +33,12 @@ import org.apache.spark.sql.Encoders;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.plans.logical.Statistics;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2ScanRelation;
+import org.apache.spark.sql.functions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Directories of segments, which no node has a part in. */
@@ -142,11 +144,15 @@ final class DirectoryTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"id", "concat('k', id)"})
-  void appendsReplaceByKeyInScansSearchesAndLoads(String key) {
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {"id | 256", "concat('k', id) | 256", "id | 0"})
+  void appendsReplaceByKeyInScansSearchesAndLoads(String key, int large) {
     String id = key + " AS id";
     writer(range(10, id, "array(float(id), 1f) AS v", "0L AS n"))
         .option("shards", 2)
+        .option("large-directory-megabytes", large)
         .save(directory.toString());
     Dataset<Row> first = read();
     assertThat(nearest(first)).isEqualTo(0f);
@@ -460,6 +466,44 @@ final class DirectoryTest {
       assertThat(none.search(request, queries).stream().map(DirectoryTest::ids))
           .containsExactly(ids(), ids());
     }
+  }
+
+  @Test
+  void aLargeDirectoryHasListsAndIsReadByRange() throws IOException {
+    String vector = "transform(sequence(1, 64), i -> float(hash(id DIV 8, i) + id % 8 * 1e7))";
+    Dataset<Row> rows =
+        range(12_000, "concat('k', id) AS id", vector + " AS v", "repeat('x', 300) AS text");
+    rows.write()
+        .format("vicinal")
+        .options(Map.of("write-tasks", "1", "write-buffer-megabytes", "1"))
+        .option("large-directory-megabytes", 2)
+        .save(directory.toString());
+    ShippedSegment segment = scan(read()).segments().get(0);
+    assertThat(segment.rows()).isEqualTo(12_000);
+    assertThat(names(directory.resolve(segment.folder())))
+        .contains("v.ivf", "rows.arrow.crc")
+        .doesNotContain("v.hnsw");
+    Dataset<Row> counted =
+        spark.session().read().format("vicinal").options(UNSTEADY).load("unsteady://" + directory);
+    Dataset<Row> queries = range(2, "id * 4000 AS id").selectExpr(vector + " AS q");
+
+    UnsteadyFiles.BYTES_READ.reset();
+    assertThat(counted.selectExpr("max(id)").head().getString(0)).isEqualTo("k9999");
+    assertThat(UnsteadyFiles.BYTES_READ.sumThenReset()).isBetween(60_000L, segment.bytes() / 10);
+    assertThat(KnnJoin.of(queries, "q").with(counted, "v").k(1).join().select("id").collectAsList())
+        .map(row -> row.getString(0))
+        .containsExactlyInAnyOrder("k0", "k4000");
+    assertThat(UnsteadyFiles.BYTES_READ.sumThenReset()).isBetween(1L, segment.bytes() / 4);
+
+    append(rows.where("id IN ('k5', 'k9000')").withColumn("text", functions.lit("new")));
+    assertThat(read().selectExpr("count(*)", "count_if(text = 'new')").collectAsList())
+        .hasToString("[[12000,2]]");
+    Path file = directory.resolve(segment.folder()).resolve("rows.arrow");
+    flipBit(file);
+    assertThatThrownBy(() -> read().collectAsList())
+        .hasStackTraceContaining("damaged file file:" + file);
+    Files.delete(file);
+    assertThatThrownBy(() -> read().count()).hasStackTraceContaining("load it again");
   }
 
   private static List<RecordId> ids(SearchResult result) {

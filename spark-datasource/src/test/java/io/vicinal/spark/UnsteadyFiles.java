@@ -5,7 +5,10 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
+import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FSDataOutputStream;
+import org.apache.hadoop.fs.FSInputStream;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.RawLocalFileSystem;
 
@@ -25,6 +28,14 @@ final class UnsteadyFiles extends RawLocalFileSystem {
 
   /** Runs once, just before a draft is written. */
   static final AtomicReference<Runnable> BEFORE_DRAFT = new AtomicReference<>();
+
+  /** Of all files under this scheme, by any thread. */
+  static final LongAdder BYTES_READ = new LongAdder();
+
+  @Override
+  public FSDataInputStream open(Path file, int bufferSize) throws IOException {
+    return new FSDataInputStream(new Counted(super.open(file, bufferSize)));
+  }
 
   @Override
   public URI getUri() {
@@ -53,5 +64,46 @@ final class UnsteadyFiles extends RawLocalFileSystem {
       return delete(from, false);
     }
     return super.rename(from, to) && !getConf().getBoolean(LOSES_ANSWERS, false);
+  }
+
+  private static final class Counted extends FSInputStream {
+    private final FSDataInputStream input;
+
+    Counted(FSDataInputStream input) {
+      this.input = input;
+    }
+
+    @Override
+    public int read() throws IOException {
+      BYTES_READ.increment();
+      return input.read();
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+      int count = input.read(into, offset, length);
+      BYTES_READ.add(Math.max(0, count));
+      return count;
+    }
+
+    @Override
+    public void seek(long position) throws IOException {
+      input.seek(position);
+    }
+
+    @Override
+    public long getPos() throws IOException {
+      return input.getPos();
+    }
+
+    @Override
+    public boolean seekToNewSource(long position) {
+      return false;
+    }
+
+    @Override
+    public void close() throws IOException {
+      input.close();
+    }
   }
 }

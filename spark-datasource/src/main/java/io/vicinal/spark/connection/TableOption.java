@@ -62,7 +62,13 @@ public enum TableOption {
   WRITE_TASKS("write-tasks", null),
   /** How many threads of a task build a segment; the processors of the task unless set. */
   WRITE_THREADS("write-threads", null),
-  /** The segments of directories, in MiB of their files, that an executor keeps open. */
+  /** From so many MiB of rows on, a directory gets segments that are read by range. */
+  LARGE_DIRECTORY("large-directory-megabytes", "256"),
+
+  /** The size in MiB of a directory's segments, unless memory limits it. */
+  SEGMENT_SIZE("segment-megabytes", "2048"),
+
+  /** The heap, in MiB, of the segments of directories that an executor keeps open. */
   SEGMENT_CACHE("segment-cache-megabytes", null),
   /** How many hours a directory keeps a version after the next was written; it remembers that. */
   KEEP_VERSIONS("keep-versions-hours", null),

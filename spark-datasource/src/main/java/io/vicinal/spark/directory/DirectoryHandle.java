@@ -7,10 +7,16 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.Edition;
 import io.vicinal.spark.connection.SerialSpec;
+import io.vicinal.spark.table.ForeignOptions;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.SparkSession;
 
 /** A directory, as the driver has found it. */
-record DirectoryHandle(HadoopDirectory files, DirectoryManifest manifest) {
+record DirectoryHandle(HadoopDirectory files, long version, DirectoryManifest manifest) {
   /**
    * Reads the manifest of the greatest edition.
    *
@@ -43,7 +49,7 @@ record DirectoryHandle(HadoopDirectory files, DirectoryManifest manifest) {
   static DirectoryHandle of(HadoopDirectory files, Edition edition) {
     String name = edition.manifest();
     return new DirectoryHandle(
-        files, DirectoryManifest.decode(files.read(name), files.location(name)));
+        files, edition.number(), DirectoryManifest.decode(files.read(name), files.location(name)));
   }
 
   CollectionSchema schema() {
@@ -53,6 +59,18 @@ record DirectoryHandle(HadoopDirectory files, DirectoryManifest manifest) {
   /** What tasks need to get at its segments. */
   SegmentSource source() {
     return new SegmentSource(files, SerialSpec.of(manifest.spec()));
+  }
+
+  /** The records of this version, given the options of Hadoop that it was found with. */
+  Dataset<Row> rows(Map<String, String> options) {
+    Map<String, String> ofHadoop = new HashMap<>(options);
+    ofHadoop.keySet().removeIf(name -> !ForeignOptions.isOfHadoop(name));
+    return SparkSession.active()
+        .read()
+        .format("vicinal")
+        .options(ofHadoop)
+        .option(DirectoryTable.VERSION_AS_OF, version)
+        .load(files.toString());
   }
 
   /** How plans name it. */

@@ -19,7 +19,10 @@ import io.vicinal.spark.table.TableProperties;
 import io.vicinal.spark.write.Commit;
 import io.vicinal.spark.write.JobParts;
 import io.vicinal.spark.write.Rehearsal;
+import io.vicinal.spark.write.SegmentJob;
+import io.vicinal.spark.write.SegmentSizes;
 import io.vicinal.spark.write.WriteSettings;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +36,8 @@ import org.apache.spark.sql.SparkSession;
  * Upserts the records of a directory into a collection without indexing them again: a task for each
  * segment uploads it, and one commit makes all of them visible. Deletion vectors are not needed:
  * segments are committed oldest first, and a later one has the id of each deleted row.
+ *
+ * <p>A node takes no segments that are read by range, so their rows are indexed again.
  */
 public final class DirectoryLoad {
   private DirectoryLoad() {}
@@ -48,21 +53,23 @@ public final class DirectoryLoad {
     DirectoryHandle directory = DirectoryHandle.find(HadoopDirectory.at(path, Map.of()));
     requireFit(directory, collection.spec());
     if (isStricter(collection.schema(), directory.schema())) {
-      Rehearsal.run(SparkSession.active().read().format("vicinal").load(path), collection.spec());
+      Rehearsal.run(directory.rows(Map.of()), collection.spec());
     }
-    JavaSparkContext context =
-        JavaSparkContext.fromSparkContext(SparkSession.active().sparkContext());
     JobParts parts = JobParts.of(collection);
     List<ShippedSegment> segments = directory.manifest().segments();
     try {
-      List<UUID> staged =
-          context
-              .parallelize(segments, Math.max(1, segments.size()))
-              .map(new Upload(directory.source(), parts, settings.keepFor()))
-              .collect();
-      new Commit(
-              collection.open(), staged.stream().map(StagedPart::new).toList(), CommitMode.APPEND)
-          .ofJob();
+      Stage stage = new Stage(parts, settings.keepFor());
+      if (directory.source().ranged(segments).isEmpty()) {
+        commit(
+            collection,
+            JavaSparkContext.fromSparkContext(SparkSession.active().sparkContext())
+                .parallelize(segments, Math.max(1, segments.size()))
+                .map(new Upload(directory.source(), stage))
+                .collect());
+      } else {
+        SegmentJob.run(
+            directory.rows(Map.of()), collection.spec(), settings, new Rebuild(collection, stage));
+      }
     } catch (Exception e) {
       // Also Spark's own, which are checked and not declared.
       parts.abort();
@@ -70,6 +77,11 @@ public final class DirectoryLoad {
     }
     parts.discard();
     return directory.manifest().rows();
+  }
+
+  private static void commit(CollectionHandle collection, List<UUID> staged) {
+    new Commit(collection.open(), staged.stream().map(StagedPart::new).toList(), CommitMode.APPEND)
+        .ofJob();
   }
 
   /** Whether a collection may refuse nulls that a directory of the same columns holds. */
@@ -153,25 +165,57 @@ public final class DirectoryLoad {
                 + "' (INSERT takes any rows, and indexes them)"));
   }
 
-  private record Upload(SegmentSource source, JobParts parts, Duration keepFor)
+  private record Upload(SegmentSource source, Stage stage)
       implements Function<ShippedSegment, UUID> {
     private static final long serialVersionUID = 1L;
 
     @Override
     public UUID call(ShippedSegment segment) {
-      Staging staging = parts.staging(parts.collection().openToWrite());
-      return source.fetch(segment, file -> true, copy -> stage(copy, staging)).id();
+      return source.fetch(
+          segment,
+          file -> true,
+          copy -> {
+            // The node would find damage, too, but could not say where the file is.
+            copy.files().names().forEach(copy.files()::verify);
+            return stage.keep(copy.folder(), copy.schema());
+          });
     }
+  }
 
-    private StagedPart stage(SegmentSource.Copy copy, Staging staging) {
-      // The node would find damage, too, but could not say where the file is.
-      copy.files().names().forEach(copy.files()::verify);
-      StagedPart part = staging.stageSegment(copy.folder(), keepFor);
+  private record Stage(JobParts parts, Duration keepFor) implements SegmentJob.Keeper<UUID> {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public UUID keep(Path segment, CollectionSchema schema) {
+      Staging staging = parts.staging(parts.collection().openToWrite());
+      StagedPart part = staging.stageSegment(segment, keepFor);
       if (TaskContext.get().isInterrupted()) {
         staging.discard(List.of(part));
         TaskContext.get().killTaskIfInterrupted();
       }
-      return part;
+      return part.id();
+    }
+  }
+
+  private record Rebuild(CollectionHandle collection, Stage keeper)
+      implements SegmentJob.Destination<UUID> {
+    @Override
+    public SegmentSizes sizes() {
+      return SegmentSizes.OF_UPLOADS;
+    }
+
+    @Override
+    public void commit(List<UUID> segments) {
+      DirectoryLoad.commit(collection, segments);
+    }
+
+    /** The load discards its parts itself. */
+    @Override
+    public void abort() {}
+
+    @Override
+    public String toString() {
+      return collection.name();
     }
   }
 }

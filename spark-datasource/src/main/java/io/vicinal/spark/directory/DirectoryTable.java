@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * that it need not exist: Spark makes a table to learn how a write is done. Thread safe.
  */
 public final class DirectoryTable implements ColumnTable, SupportsRead, SupportsMetadataColumns {
-  private static final String VERSION_AS_OF = "versionAsOf";
+  static final String VERSION_AS_OF = "versionAsOf";
 
   private final CaseInsensitiveStringMap defaults;
   private @Nullable DirectoryHandle found;

@@ -25,6 +25,7 @@ import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.table.ForeignOptions;
 import io.vicinal.spark.table.TableProperties;
 import io.vicinal.spark.write.SegmentJob;
+import io.vicinal.spark.write.SegmentSizes;
 import io.vicinal.spark.write.WriteSettings;
 import java.nio.file.Path;
 import java.util.List;
@@ -65,11 +66,14 @@ public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegme
   private final HadoopDirectory files;
   private final CollectionSpec spec;
   private final DirectoryCommit commit;
+  private final SegmentSizes sizes;
 
-  private DirectoryWrite(HadoopDirectory files, CollectionSpec spec, DirectoryCommit commit) {
+  private DirectoryWrite(
+      HadoopDirectory files, CollectionSpec spec, DirectoryCommit commit, SegmentSizes sizes) {
     this.files = files;
     this.spec = spec;
     this.commit = commit;
+    this.sizes = sizes;
   }
 
   /**
@@ -82,6 +86,7 @@ public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegme
   public static void run(Dataset<Row> rows, SaveMode mode, CaseInsensitiveStringMap options) {
     refuseLayouts(options);
     WriteSettings settings = WriteSettings.of(options);
+    SegmentSizes sizes = SegmentSizes.of(options);
     String path = TableOption.PATH.require(options, "hdfs:///glosses");
     HadoopDirectory files = HadoopDirectory.at(path, options.asCaseSensitiveMap());
     DirectoryCommit commit =
@@ -101,7 +106,7 @@ public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegme
     Map<String, String> properties = TableProperties.inOptions(options);
     if (base.isPresent() && mode == SaveMode.Append) {
       DirectoryHandle present = DirectoryHandle.of(files, base.get());
-      new DirectoryWrite(files, present.manifest().spec(), commit)
+      new DirectoryWrite(files, present.manifest().spec(), commit, sizes)
           .write(AppendedRows.fit(rows, present, properties), settings);
       return;
     }
@@ -111,7 +116,7 @@ public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegme
     CollectionSpec spec =
         new DirectoryDefinition(path, rows, properties).replacing(commit.overwrittenSpec());
     spec.checkNew();
-    new DirectoryWrite(files, spec, commit).write(rows, settings);
+    new DirectoryWrite(files, spec, commit, sizes).write(rows, settings);
   }
 
   private void write(Dataset<Row> rows, WriteSettings settings) {
@@ -184,6 +189,11 @@ public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegme
   @Override
   public SegmentJob.Keeper<ShippedSegment> keeper() {
     return new Upload(files, commit.folder());
+  }
+
+  @Override
+  public SegmentSizes sizes() {
+    return sizes;
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.vicinal.spark.directory;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.remote.RemoteFiles;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,6 +22,7 @@ import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.PathIOException;
 import org.apache.hadoop.fs.StreamCapabilities;
+import org.apache.hadoop.security.UserGroupInformation;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.broadcast.Broadcast;
 import org.apache.spark.sql.SparkSession;
@@ -108,6 +110,14 @@ record HadoopDirectory(Path root, Broadcast<SerializableConfiguration> configura
             }
           }
         });
+  }
+
+  /** The files below a folder, to be read by range as the present user. */
+  RemoteFiles ranges(String folder) {
+    return call(
+        "open",
+        folder,
+        (files, path) -> new HadoopRanges(files, path, UserGroupInformation.getCurrentUser()));
   }
 
   void download(String name, java.nio.file.Path target) {

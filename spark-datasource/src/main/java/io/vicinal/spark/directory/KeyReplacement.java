@@ -7,14 +7,18 @@ import io.vicinal.core.directory.Edition;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.segment.KeyIndex;
 import io.vicinal.core.segment.Keys;
+import io.vicinal.core.segment.RowChunk;
 import io.vicinal.core.segment.Rows;
-import io.vicinal.core.segment.SegmentFiles;
+import io.vicinal.spark.write.IdList;
 import java.io.Serializable;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
@@ -34,22 +38,16 @@ record KeyReplacement(SegmentSource source, UUID job) implements Serializable {
   private static final long serialVersionUID = 1L;
 
   /** Bounds the memory of the driver and of executors; a larger append takes several rounds. */
-  private static final long IDS_PER_ROUND = 1 << 20;
+  private static final int IDS_PER_ROUND = 1 << 20;
 
   private static final BufferAllocator MAPPINGS = new RootAllocator();
 
-  /** The ids of a segment. */
-  private static final class Ids implements Serializable {
+  /** Some of the ids whose rows go, which a task reads. */
+  private record Slice(int size, Reader reader) implements Serializable {
     private static final long serialVersionUID = 1L;
 
-    private final long[] keys;
-
-    /** Empty for integer ids, which are their keys. */
-    private final String[] texts;
-
-    Ids(long[] keys, String[] texts) {
-      this.keys = keys;
-      this.texts = texts;
+    interface Reader extends Serializable {
+      IdList read();
     }
   }
 
@@ -73,7 +71,7 @@ record KeyReplacement(SegmentSource source, UUID job) implements Serializable {
         matched.add(new Matched(earlier, segment));
       }
     }
-    for (ShippedSegment segment : search(unseen, added)) {
+    for (ShippedSegment segment : search(unseen, slices(added))) {
       searched.put(segment.folder(), segment);
       left.put(segment.folder(), segment);
     }
@@ -109,14 +107,26 @@ record KeyReplacement(SegmentSource source, UUID job) implements Serializable {
     return JavaSparkContext.fromSparkContext(SparkSession.active().sparkContext());
   }
 
-  private List<ShippedSegment> search(List<ShippedSegment> old, List<ShippedSegment> added) {
+  private List<Slice> slices(List<ShippedSegment> added) {
+    List<Slice> slices = new ArrayList<>();
+    for (ShippedSegment segment : added) {
+      for (int start = 0; start < segment.rows(); start += IDS_PER_ROUND) {
+        int from = start;
+        int to = (int) Math.min(segment.rows(), (long) start + IDS_PER_ROUND);
+        slices.add(new Slice(to - from, () -> ids(segment, from, to)));
+      }
+    }
+    return slices;
+  }
+
+  private List<ShippedSegment> search(List<ShippedSegment> old, List<Slice> slices) {
     List<ShippedSegment> left = old;
     int start = 0;
     long ids = 0;
-    for (int i = 0; i < added.size() && !left.isEmpty(); i++) {
-      ids += added.get(i).rows();
-      if (ids >= IDS_PER_ROUND || i == added.size() - 1) {
-        left = round(left, List.copyOf(added.subList(start, i + 1)));
+    for (int i = 0; i < slices.size() && !left.isEmpty(); i++) {
+      ids += slices.get(i).size();
+      if (ids >= IDS_PER_ROUND || i == slices.size() - 1) {
+        left = round(left, List.copyOf(slices.subList(start, i + 1)));
         start = i + 1;
         ids = 0;
       }
@@ -124,11 +134,15 @@ record KeyReplacement(SegmentSource source, UUID job) implements Serializable {
     return left;
   }
 
-  private List<ShippedSegment> round(List<ShippedSegment> old, List<ShippedSegment> added) {
+  private List<ShippedSegment> round(List<ShippedSegment> old, List<Slice> slices) {
     JavaSparkContext context = context();
-    Broadcast<Ids[]> ids =
+    Broadcast<IdList[]> ids =
         context.broadcast(
-            context.parallelize(added, added.size()).map(this::ids).collect().toArray(Ids[]::new));
+            context
+                .parallelize(slices, slices.size())
+                .map(slice -> slice.reader().read())
+                .collect()
+                .toArray(IdList[]::new));
     try {
       return context
           .parallelize(old, old.size())
@@ -139,37 +153,48 @@ record KeyReplacement(SegmentSource source, UUID job) implements Serializable {
     }
   }
 
-  private Ids ids(ShippedSegment segment) {
+  private IdList ids(ShippedSegment segment, int from, int to) {
     if (!hasTextIds()) {
-      KeyIndex index = keys(segment);
-      return new Ids(
-          IntStream.range(0, index.size()).mapToLong(index::key).toArray(), new String[0]);
+      return IdList.of(IntStream.range(from, to).mapToLong(keys(segment)::key));
     }
-    String[] texts = texts(segment);
-    return new Ids(Stream.of(texts).map(RecordId::of).mapToLong(Keys::of).toArray(), texts);
+    List<RecordId> ids = new ArrayList<>();
+    readIds(segment, RoaringBitmap.bitmapOfRange(from, to), (id, row) -> ids.add(id));
+    return IdList.of(ids);
   }
 
-  private ShippedSegment without(ShippedSegment segment, Ids[] added) {
+  private ShippedSegment without(ShippedSegment segment, IdList[] gone) {
     KeyIndex index = keys(segment);
-    RoaringBitmap deleted = source.deleted(segment);
-    int before = deleted.getCardinality();
-    String[] texts = {};
-    for (Ids ids : added) {
-      for (int i = 0; i < ids.keys.length; i++) {
-        for (int at = index.first(ids.keys[i]); at >= 0; at = index.next(at)) {
-          // The key of a string is its hash. The rows are fetched only once one matches.
-          if (ids.texts.length > 0 && texts.length == 0) {
-            texts = texts(segment);
-          }
-          if (texts.length == 0 || texts[index.row(at)].equals(ids.texts[i])) {
-            deleted.add(index.row(at));
+    boolean hasTextIds = hasTextIds();
+    RoaringBitmap matches = new RoaringBitmap();
+    Set<RecordId> texts = new HashSet<>();
+    for (IdList ids : gone) {
+      for (int i = 0; i < ids.size(); i++) {
+        for (int at = index.first(ids.key(i)); at >= 0; at = index.next(at)) {
+          matches.add(index.row(at));
+          if (hasTextIds) {
+            texts.add(ids.id(i));
           }
         }
       }
     }
-    return deleted.getCardinality() == before
-        ? segment
-        : segment.with(DeletionVector.write(source.files()::write, job, deleted));
+    RoaringBitmap deleted = source.deleted(segment);
+    matches.andNot(deleted);
+    if (hasTextIds && !matches.isEmpty()) {
+      // The key of a string is only its hash.
+      readIds(
+          segment,
+          matches.clone(),
+          (id, row) -> {
+            if (!texts.contains(id)) {
+              matches.remove(row);
+            }
+          });
+    }
+    if (matches.isEmpty()) {
+      return segment;
+    }
+    deleted.or(matches);
+    return segment.with(DeletionVector.write(source.files()::write, job, deleted));
   }
 
   private boolean hasTextIds() {
@@ -186,24 +211,23 @@ record KeyReplacement(SegmentSource source, UUID job) implements Serializable {
         });
   }
 
-  /** The string ids of a segment, by row. */
-  private String[] texts(ShippedSegment segment) {
-    return source.fetch(
-        segment,
-        SegmentFiles.ROWS::equals,
-        copy -> {
-          Rows rows = copy.files().rows(MAPPINGS);
-          try {
-            return rows.chunks().stream()
-                .flatMap(
-                    chunk ->
-                        IntStream.range(0, chunk.rowCount())
-                            .mapToObj(row -> Keys.id(chunk.ids(), row)))
-                .map(id -> ((RecordId.Text) id).value())
-                .toArray(String[]::new);
-          } finally {
-            rows.release();
+  /** Hands out the ids of some rows of a segment, each with its row. */
+  private void readIds(
+      ShippedSegment segment, RoaringBitmap wanted, ObjIntConsumer<RecordId> taker) {
+    Rows rows = source.withRows(segment, files -> files.rows(MAPPINGS));
+    try {
+      for (long row = wanted.nextValue(0); row >= 0; ) {
+        int index = rows.chunkOf((int) row);
+        int start = rows.start(index);
+        try (RowChunk chunk = rows.chunks().get(index).open()) {
+          while (row >= 0 && row < start + chunk.rowCount()) {
+            taker.accept(Keys.id(chunk.ids(), (int) row - start), (int) row);
+            row = wanted.nextValue((int) row + 1);
           }
-        });
+        }
+      }
+    } finally {
+      rows.release();
+    }
   }
 }

@@ -7,6 +7,8 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,10 +34,13 @@ final class SegmentCache {
       this.limit = limit;
     }
 
-    /** The segment; unless it is open, room is made and it is opened. */
-    SegmentReader open(Supplier<SegmentReader> opening) {
-      shrinkTo(limit);
-      return entry.open(opening);
+    /**
+     * The segment, which is opened unless it is open.
+     *
+     * @param opening says what the segment takes as soon as it knows, and room is made then
+     */
+    SegmentReader open(Function<LongConsumer, SegmentReader> opening) {
+      return entry.open(() -> opening.apply(bytes -> count(entry, bytes, limit)));
     }
 
     @Override
@@ -48,18 +53,18 @@ final class SegmentCache {
    * Begins a use of a segment, which is not closed from now on.
    *
    * @param key the same for the same files only
-   * @param bytes what it counts for
    * @param limit for all segments, before this one is opened and when the lease ends
    */
-  synchronized Lease lease(String key, long bytes, long limit) {
-    Entry entry = entries.get(key);
-    if (entry == null) {
-      entry = new Entry(bytes);
-      entries.put(key, entry);
-      used += bytes;
-    }
+  synchronized Lease lease(String key, long limit) {
+    Entry entry = entries.computeIfAbsent(key, absent -> new Entry());
     entry.users++;
     return new Lease(entry, limit);
+  }
+
+  private synchronized void count(Entry entry, long bytes, long limit) {
+    used += bytes - entry.bytes;
+    entry.bytes = bytes;
+    shrinkTo(limit);
   }
 
   private synchronized void release(Entry entry, long limit) {
@@ -80,14 +85,10 @@ final class SegmentCache {
   }
 
   private static final class Entry {
-    private final long bytes;
+    private long bytes;
     private final ReentrantLock lock = new ReentrantLock();
     private int users;
     private @Nullable SegmentReader reader;
-
-    Entry(long bytes) {
-      this.bytes = bytes;
-    }
 
     SegmentReader open(Supplier<SegmentReader> opening) {
       try {

@@ -5,7 +5,6 @@ import io.vicinal.api.filter.FilterParser;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.collection.SegmentReader;
-import io.vicinal.core.segment.SegmentFiles;
 import io.vicinal.spark.columns.ArrowColumns;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Opens the segments of a scan on executors. Only their rows are fetched, and not kept.
+ * Opens the segments of a scan on executors. No index is fetched.
  *
  * @param columns what is read, in this order
  * @param filter as text; null for all records
@@ -43,10 +42,9 @@ record SegmentScans(SegmentSource source, ArrowColumns columns, @Nullable String
     ShippedSegment segment = ((Partition) partition).segment();
     RoaringBitmap deleted = source.deleted(segment);
     BatchScan scan =
-        source.fetch(
+        source.withRows(
             segment,
-            SegmentFiles.ROWS::equals,
-            copy -> SegmentReader.scan(copy.files(), deleted, copy.schema(), request(), BATCHES));
+            files -> SegmentReader.scan(files, deleted, files.schema(), request(), BATCHES));
     return new Batches(scan, columns.batch(scan.root()));
   }
 
@@ -60,7 +58,7 @@ record SegmentScans(SegmentSource source, ArrowColumns columns, @Nullable String
     return filter == null ? all : all.where(FilterParser.parse(filter));
   }
 
-  /** Shows the batches of a segment to Spark, where they lie in the mapped file. */
+  /** Shows the batches of a segment to Spark, without another copy. */
   private record Batches(BatchScan scan, ColumnarBatch batch)
       implements PartitionReader<ColumnarBatch> {
     @Override

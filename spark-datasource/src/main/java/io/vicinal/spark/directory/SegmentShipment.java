@@ -5,9 +5,11 @@ import io.vicinal.core.bulk.SegmentBuilder;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.engine.collection.SegmentReader;
 import io.vicinal.core.segment.SealedSegment;
+import io.vicinal.core.segment.SegmentFiles;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +25,10 @@ public final class SegmentShipment implements Serializable {
   private static final SegmentCache CACHE = new SegmentCache();
   private static final BufferAllocator MAPPINGS = new RootAllocator();
 
-  /** An open segment takes about as much of the heap as its files are long. */
   private static final int PARTS_OF_HEAP = 4;
+
+  /** What the reader of a segment keeps of filters at most. */
+  private static final int FILTER_BYTES_PER_ROW = 8;
 
   private final SegmentSource source;
   private final ShippedSegment[] segments;
@@ -38,8 +42,8 @@ public final class SegmentShipment implements Serializable {
   }
 
   /**
-   * Fetches, verifies and opens those of the segments that this JVM does not have open. They stay
-   * until the set is closed, and afterwards as far as the cache has room.
+   * Opens those of the segments that this JVM does not have open. They stay until the set is
+   * closed, and afterwards as far as the cache has room.
    *
    * @throws io.vicinal.api.VicinalException naming a file that is damaged or cannot be fetched
    */
@@ -49,11 +53,11 @@ public final class SegmentShipment implements Serializable {
       // All first, lest one that is here make room for one that is not.
       for (ShippedSegment segment : segments) {
         String key = source.files().location(segment.folder()) + " " + segment;
-        leases.add(CACHE.lease(key, segment.bytes(), cacheBytes()));
+        leases.add(CACHE.lease(key, cacheBytes()));
       }
       List<SegmentReader> readers = new ArrayList<>();
       for (ShippedSegment segment : segments) {
-        readers.add(leases.get(readers.size()).open(() -> fetch(segment)));
+        readers.add(leases.get(readers.size()).open(heap -> open(segment, heap)));
       }
       return new SegmentSet(source.spec().read().schema(), readers, leases);
     } catch (RuntimeException | Error e) {
@@ -68,19 +72,34 @@ public final class SegmentShipment implements Serializable {
         : (long) cacheMegabytes << 20;
   }
 
-  private SegmentReader fetch(ShippedSegment segment) {
+  /** A search of a graph makes hundreds of dependent reads, so a graph comes to the heap. */
+  private SegmentReader open(ShippedSegment segment, LongConsumer heap) {
     RoaringBitmap deleted = source.deleted(segment);
+    SegmentFiles files = source.remote(segment);
+    if (!SegmentSource.hasBlockChecksums(files)
+        || !files.fieldsOnDisk().equals(files.schema().vectorFields())) {
+      heap.accept(segment.bytes());
+      return SegmentReader.of(fetch(segment), deleted);
+    }
+    SealedSegment ranged = SealedSegment.openMapped(files, segment.descriptor(), MAPPINGS);
+    // Cached blocks are not counted: they have a limit of their own.
+    heap.accept(
+        ranged.demand(ranged.rows().count()).heap()
+            + deleted.getLongSizeInBytes()
+            + segment.liveRows() * FILTER_BYTES_PER_ROW);
+    return SegmentReader.of(ranged, deleted);
+  }
+
+  private SealedSegment fetch(ShippedSegment segment) {
     return source.fetch(
         segment,
         file -> true,
         copy ->
-            SegmentReader.of(
-                SealedSegment.open(
-                    copy.parent(),
-                    SegmentBuilder.ID,
-                    segment.descriptor(),
-                    SchemaHistory.of(copy.schema()),
-                    MAPPINGS),
-                deleted));
+            SealedSegment.open(
+                copy.parent(),
+                SegmentBuilder.ID,
+                segment.descriptor(),
+                SchemaHistory.of(copy.schema()),
+                MAPPINGS));
   }
 }

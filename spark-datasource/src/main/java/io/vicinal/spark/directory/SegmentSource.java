@@ -17,11 +17,18 @@ import io.vicinal.spark.connection.SerialSpec;
 import java.io.FileNotFoundException;
 import java.io.Serializable;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.apache.spark.api.java.JavaSparkContext;
+import org.apache.spark.sql.SparkSession;
 import org.roaringbitmap.RoaringBitmap;
 
-/** Brings the segments of a directory to the disk of an executor. */
+/**
+ * Opens the segments of a directory on an executor. Files with block checksums can be read by
+ * range; others are verified whole, and so are fetched whole.
+ */
 record SegmentSource(HadoopDirectory files, SerialSpec spec) implements Serializable {
   private static final long serialVersionUID = 1L;
 
@@ -32,6 +39,43 @@ record SegmentSource(HadoopDirectory files, SerialSpec spec) implements Serializ
    * @param folder that folder
    */
   record Copy(StorageDirectory parent, Path folder, SegmentFiles files, CollectionSchema schema) {}
+
+  /** Reads the descriptor of a segment, whose other files are then read through the cache. */
+  SegmentFiles remote(ShippedSegment segment) {
+    return SegmentFiles.in(
+        ExecutorRanges.cache().directory(files.ranges(segment.folder())),
+        SegmentBuilder.ID,
+        segment.descriptor(),
+        SchemaHistory.of(spec.read().schema()));
+  }
+
+  /** Whether the files of a segment have block checksums, as far as they are large. */
+  static boolean hasBlockChecksums(SegmentFiles segment) {
+    return segment.descriptor().layout().isPresent();
+  }
+
+  /** The folders of the segments that were built to be read by range. Runs a job. */
+  Set<String> ranged(List<ShippedSegment> segments) {
+    return Set.copyOf(
+        JavaSparkContext.fromSparkContext(SparkSession.active().sparkContext())
+            .parallelize(segments)
+            .filter(this::isRanged)
+            .map(ShippedSegment::folder)
+            .collect());
+  }
+
+  private boolean isRanged(ShippedSegment segment) {
+    SegmentFiles found = remote(segment);
+    return hasBlockChecksums(found) || !found.fieldsOnDisk().isEmpty();
+  }
+
+  /** Has the rows of a segment opened, by a reader that may want only some of them. */
+  <T> T withRows(ShippedSegment segment, Function<SegmentFiles, T> reading) {
+    SegmentFiles found = remote(segment);
+    return hasBlockChecksums(found)
+        ? reading.apply(found)
+        : fetch(segment, SegmentFiles.ROWS::equals, copy -> reading.apply(copy.files()));
+  }
 
   /**
    * Fetches files of a segment, has them read or mapped, and deletes them. What is mapped stays
@@ -83,13 +127,8 @@ record SegmentSource(HadoopDirectory files, SerialSpec spec) implements Serializ
   }
 
   private VicinalException explained(String name, VicinalException failure) {
-    if (!(failure.getCause() instanceof FileNotFoundException)) {
-      return failure;
-    }
-    return new VicinalException(
-        ErrorCode.DAMAGED_FILE,
-        ("no file " + files.location(name) + "; expected all that the manifest names")
-            + " (if this version was cleaned up since the directory was loaded, load it again)",
-        failure);
+    return failure.getCause() instanceof FileNotFoundException
+        ? HadoopRanges.cleanedUp(files.location(name))
+        : failure;
   }
 }

@@ -17,7 +17,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
 /** The indexes of the segments of a directory, which executors fetch and search. */
 record DirectoryIndex(DirectoryScan scan) implements TargetIndex {
-  /** Seconds that it takes to fetch, verify and open a byte of a segment. */
+  /** Seconds that it takes to fetch, verify and open a byte of a segment, if all are needed. */
   private static final double FETCH_BYTE = 5e-9;
 
   @Override

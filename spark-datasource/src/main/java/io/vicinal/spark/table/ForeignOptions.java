@@ -129,4 +129,9 @@ public final class ForeignOptions {
   private static String plain(String name) {
     return name.toLowerCase(Locale.ROOT).replace("-", "");
   }
+
+  /** Whether Hadoop may read an option, where there is a path. */
+  public static boolean isOfHadoop(String name) {
+    return OF_HADOOP.matcher(name).matches();
+  }
 }

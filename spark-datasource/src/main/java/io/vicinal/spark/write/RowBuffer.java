@@ -10,7 +10,7 @@ import org.apache.spark.sql.catalyst.InternalRow;
 /** Rows of a task that wait to be staged, in their order and outside of the heap. */
 final class RowBuffer {
   /** However short they are: the graph of their segment is on the heap. */
-  private static final int MAX_ROWS = 1 << 20;
+  static final int MAX_ROWS = 1 << 20;
 
   private final Supplier<RowBatch> newBatch;
   private final List<RowBatch> batches = new ArrayList<>();

@@ -49,6 +49,9 @@ public final class SegmentJob {
     /** For the tasks. */
     Keeper<T> keeper();
 
+    /** What the segments are to be like. */
+    SegmentSizes sizes();
+
     /** Ends the job with what the successful attempt of each task has kept. */
     void commit(List<T> segments);
 
@@ -72,6 +75,7 @@ public final class SegmentJob {
             settings,
             BuildProgress.begin(),
             destination.keeper(),
+            destination.sizes(),
             tasks);
     execute(
         sorted,
@@ -133,19 +137,21 @@ public final class SegmentJob {
     }
   }
 
-  private record Writers<T extends Serializable>(
+  /** What the tasks of a job share. */
+  record Writers<T extends Serializable>(
       SerialSpec spec,
       StructType columns,
       WriteSettings settings,
       BuildProgress progress,
       Keeper<T> keeper,
+      SegmentSizes sizes,
       int tasks)
       implements DataWriterFactory {
     private static final long serialVersionUID = 1L;
 
     @Override
     public DataWriter<InternalRow> createWriter(int partition, long task) {
-      return new SortedRowsWriter<>(spec.read(), columns, settings, progress, keeper, tasks);
+      return new SortedRowsWriter<>(this);
     }
   }
 }

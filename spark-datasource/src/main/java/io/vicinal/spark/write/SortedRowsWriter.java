@@ -2,15 +2,14 @@ package io.vicinal.spark.write;
 
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.RecordId;
+import io.vicinal.core.bulk.TemporaryFolder;
 import java.io.Serializable;
-import java.util.ArrayList;
 import java.util.List;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.connector.write.DataWriter;
 import org.apache.spark.sql.connector.write.WriterCommitMessage;
-import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class SortedRowsWriter<T extends Serializable> implements DataWriter<InternalRow> {
   private final BufferAllocator allocator = new RootAllocator();
-  private final ShardSegments segments;
+  private final TaskSegments<T> segments;
 
   private final long bufferBytes;
-  private final SegmentJob.Keeper<T> keeper;
+
   private final RowCheck check;
   private final IdSample ids;
   private final RowBuffer rows;
-  private final List<T> kept = new ArrayList<>();
+
   private @Nullable RecordId lastId;
 
   /** What the keeper has said of the segments of a task. */
@@ -34,22 +33,17 @@ final class SortedRowsWriter<T extends Serializable> implements DataWriter<Inter
     private static final long serialVersionUID = 1L;
   }
 
-  SortedRowsWriter(
-      CollectionSpec spec,
-      StructType columns,
-      WriteSettings settings,
-      BuildProgress progress,
-      SegmentJob.Keeper<T> keeper,
-      int tasks) {
-    this.ids = new IdSample(tasks);
-    this.segments = new ShardSegments(spec, settings.bulk(), progress, allocator);
-
-    this.bufferBytes = settings.bufferBytes();
-    this.keeper = keeper;
-    this.check = new RowCheck(spec.schema(), columns);
+  SortedRowsWriter(SegmentJob.Writers<T> job) {
+    CollectionSpec spec = job.spec().read();
+    this.ids = new IdSample(job.tasks());
+    this.bufferBytes = job.settings().bufferBytes();
+    this.check = new RowCheck(spec.schema(), job.columns());
     this.rows =
         new RowBuffer(
-            () -> RowBatch.create(spec.schema(), columns, settings.batchRows(), allocator));
+            () ->
+                RowBatch.create(
+                    spec.schema(), job.columns(), job.settings().batchRows(), allocator));
+    this.segments = new TaskSegments<>(spec, job, TemporaryFolder.create(), allocator);
   }
 
   @Override
@@ -62,19 +56,19 @@ final class SortedRowsWriter<T extends Serializable> implements DataWriter<Inter
     lastId = rows.add(row);
     ids.add(lastId);
     if (rows.isFull(bufferBytes)) {
-      build();
+      spill();
+      segments.buildIfDue();
     }
   }
 
   @Override
   public WriterCommitMessage commit() {
-    build();
-    return new Kept<>(List.copyOf(kept), ids.finish());
+    spill();
+    return new Kept<>(segments.finish(), ids.finish());
   }
 
-  private void build() {
-    segments.build(
-        rows.batches(), segment -> kept.add(keeper.keep(segment, segments.spec().schema())));
+  private void spill() {
+    segments.add(rows.batches());
     rows.clear();
   }
 
@@ -85,6 +79,7 @@ final class SortedRowsWriter<T extends Serializable> implements DataWriter<Inter
   @Override
   public void close() {
     rows.clear();
+    segments.close();
     allocator.close();
   }
 }

@@ -51,7 +51,7 @@ final class SegmentCacheTest {
 
   @AfterEach
   void unmapsAllWithoutRoom() {
-    cache.lease("nothing", 0, 0).close();
+    cache.lease("nothing", 0).close();
 
     assertThat(allocator.getAllocatedMemory()).isZero();
   }
@@ -74,8 +74,8 @@ final class SegmentCacheTest {
 
   @Test
   void opensAgainAfterAFailure() {
-    try (SegmentCache.Lease lease = cache.lease("a", 1, 2)) {
-      assertThatThrownBy(() -> lease.open(() -> open("a", segment.resolve("none"))))
+    try (SegmentCache.Lease lease = cache.lease("a", 2)) {
+      assertThatThrownBy(() -> lease.open(heap -> open("a", segment.resolve("none"))))
           .hasMessageContaining("none");
     }
 
@@ -85,8 +85,12 @@ final class SegmentCacheTest {
   }
 
   private SegmentCache.Lease use(String key, long limit) {
-    SegmentCache.Lease lease = cache.lease(key, 1, limit);
-    lease.open(() -> open(key, segment));
+    SegmentCache.Lease lease = cache.lease(key, limit);
+    lease.open(
+        heap -> {
+          heap.accept(1);
+          return open(key, segment);
+        });
     return lease;
   }
 

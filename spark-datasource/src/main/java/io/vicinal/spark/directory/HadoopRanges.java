@@ -1,0 +1,158 @@
+package io.vicinal.spark.directory;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.core.io.DamagedFileException;
+import io.vicinal.core.remote.RangeCache;
+import io.vicinal.core.remote.RemoteFiles;
+import java.io.EOFException;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.security.PrivilegedExceptionAction;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import org.apache.hadoop.fs.FSDataInputStream;
+import org.apache.hadoop.fs.FileStatus;
+import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.FutureDataInputStreamBuilder;
+import org.apache.hadoop.fs.Path;
+import org.apache.hadoop.security.UserGroupInformation;
+import org.apache.hadoop.util.functional.FutureIO;
+
+/**
+ * Reads ranges of the files in a folder of a Hadoop file system. The threads of a {@link
+ * RangeCache} serve all tasks, so they read with the client and as the user of the task that made
+ * this object. Thread safe.
+ */
+final class HadoopRanges implements RemoteFiles {
+  private static final String S3A_CONNECTIONS = "fs.s3a.connection.maximum";
+  private static final int USUAL_REQUESTS = 64;
+
+  /** The reads that each client may still begin. Guarded by itself. */
+  private static final Map<FileSystem, Semaphore> REQUESTS = new WeakHashMap<>();
+
+  private final FileSystem files;
+  private final Path root;
+  private final UserGroupInformation user;
+  private final Semaphore requests;
+
+  /** With the status of a file, S3A opens it without a request. */
+  private final Map<String, FileStatus> listed = new ConcurrentHashMap<>();
+
+  HadoopRanges(FileSystem files, Path root, UserGroupInformation user) {
+    this.files = files;
+    this.root = root;
+    this.user = user;
+    synchronized (REQUESTS) {
+      this.requests = REQUESTS.computeIfAbsent(files, client -> new Semaphore(mostReads(client)));
+    }
+  }
+
+  /** Leaves half of the connections to others: S3A fails a request that waits long for one. */
+  private static int mostReads(FileSystem client) {
+    return "s3a".equals(client.getUri().getScheme())
+        ? Math.max(1, client.getConf().getInt(S3A_CONNECTIONS, USUAL_REQUESTS) / 2)
+        : USUAL_REQUESTS;
+  }
+
+  /** The error for a file that a manifest names, and that is not there. */
+  static DamagedFileException cleanedUp(String location) {
+    return new DamagedFileException(
+        location,
+        0,
+        "all files that the manifest names",
+        "no file (if this version was cleaned up since the directory was loaded, load it again)");
+  }
+
+  @Override
+  public DamagedFileException missing(String path) {
+    return cleanedUp(location(path));
+  }
+
+  @Override
+  public String location(String path) {
+    return resolve(path).toString();
+  }
+
+  private Path resolve(String path) {
+    return path.isEmpty() ? root : new Path(root, path);
+  }
+
+  @Override
+  public Map<String, Long> list(String folder) {
+    Map<String, Long> lengths = new HashMap<>();
+    try {
+      for (FileStatus status : request(() -> files.listStatus(resolve(folder)))) {
+        if (status.isFile()) {
+          String name = status.getPath().getName();
+          listed.put(folder.isEmpty() ? name : folder + "/" + name, status);
+          lengths.put(name, status.getLen());
+        }
+      }
+      return lengths;
+    } catch (FileNotFoundException e) {
+      return Map.of();
+    } catch (IOException e) {
+      throw failure("list", folder, e);
+    }
+  }
+
+  @Override
+  public void read(String path, long position, byte[] into) {
+    try {
+      request(
+          () -> {
+            try (FSDataInputStream input = open(path)) {
+              input.readFully(position, into);
+              return into;
+            }
+          });
+    } catch (FileNotFoundException e) {
+      throw missing(path);
+    } catch (EOFException e) {
+      throw new DamagedFileException(
+          location(path), position, into.length + " more bytes", "the end of the file", e);
+    } catch (IOException e) {
+      throw failure("read", path, e);
+    }
+  }
+
+  /**
+   * On S3A the read is then one GET of its range alone. Hadoop 3.3.4 has only S3A's own options.
+   */
+  private FSDataInputStream open(String path) throws IOException {
+    FutureDataInputStreamBuilder file =
+        files
+            .openFile(resolve(path))
+            .opt("fs.option.openfile.read.policy", "random")
+            .opt("fs.s3a.experimental.input.fadvise", "random")
+            .opt("fs.s3a.readahead.range", "0");
+    FileStatus status = listed.get(path);
+    if (status != null) {
+      file = file.withFileStatus(status);
+    }
+    return FutureIO.awaitFuture(file.build());
+  }
+
+  private <T> T request(PrivilegedExceptionAction<T> action) throws IOException {
+    try {
+      requests.acquire();
+      try {
+        return user.doAs(action);
+      } finally {
+        requests.release();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new VicinalException(ErrorCode.UNAVAILABLE, "interrupted while reading " + root, e);
+    }
+  }
+
+  private VicinalException failure(String verb, String path, IOException cause) {
+    return new VicinalException(
+        ErrorCode.STORAGE_FAILURE, "cannot " + verb + " " + location(path) + ": " + cause, cause);
+  }
+}
