@@ -11,7 +11,7 @@ import org.roaringbitmap.RoaringBitmap;
 import org.roaringbitmap.buffer.ImmutableRoaringBitmap;
 
 /**
- * The file of the rows of a segment that appends have replaced: a portable Roaring bitmap.
+ * The file of the rows of a segment that were replaced or removed: a portable Roaring bitmap.
  *
  * @param file from the directory on
  * @param rows how many they are

@@ -10,7 +10,9 @@ import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.manifest.ChecksummedJson;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,18 +21,30 @@ import java.util.stream.Stream;
  * What a directory holds: the document of docs/format/directory.md.
  *
  * @param keepHours how long a superseded version stays
- * @param lastAppend the last version that appended rows, or 0
+ * @param lastAppend the last version that appended or synced rows, or 0
+ * @param sync which source the rows equal, and at which of its commits; empty if none
  */
 public record DirectoryManifest(
-    CollectionSpec spec, List<ShippedSegment> segments, long keepHours, long lastAppend) {
+    CollectionSpec spec,
+    List<ShippedSegment> segments,
+    long keepHours,
+    long lastAppend,
+    Map<String, String> sync) {
   private static final long DEFAULT_KEEP_HOURS = 24;
-  private static final FormatVersions VERSIONS = new FormatVersions(1, 2);
+  private static final FormatVersions VERSIONS = new FormatVersions(1, 3);
 
   /** Nothing that leads out of the directory. */
   private static final Pattern FOLDER = Pattern.compile("[\\w-]+/[\\w-]+");
 
   public DirectoryManifest {
     segments = List.copyOf(segments);
+    sync = Map.copyOf(sync);
+  }
+
+  /** That of a directory that follows no source. */
+  public DirectoryManifest(
+      CollectionSpec spec, List<ShippedSegment> segments, long keepHours, long lastAppend) {
+    this(spec, segments, keepHours, lastAppend, Map.of());
   }
 
   /** That of a new directory. */
@@ -40,6 +54,11 @@ public record DirectoryManifest(
 
   public long rows() {
     return segments.stream().mapToLong(ShippedSegment::liveRows).sum();
+  }
+
+  /** Whether a row may be deleted although no later segment has its id. */
+  public boolean hasRemovals() {
+    return !sync.isEmpty() && deletes().findAny().isPresent();
   }
 
   /** The folders of its segments and the files of their deletion vectors. */
@@ -55,14 +74,16 @@ public record DirectoryManifest(
 
   public ByteBuffer encode() {
     ObjectNode json = ChecksummedJson.create();
-    // A reader of version 1 would take deleted rows for live ones; it can read all else.
-    json.put("formatVersion", deletes().findAny().isPresent() ? 2 : 1);
+    json.put("formatVersion", formatVersion());
     SpecJson.write(spec, json.putObject("collection").put("formatVersion", SpecJson.version(spec)));
     if (keepHours != DEFAULT_KEEP_HOURS) {
       json.put("keepVersionsHours", keepHours);
     }
     if (lastAppend != 0) {
       json.put("lastAppend", lastAppend);
+    }
+    if (!sync.isEmpty()) {
+      new TreeMap<>(sync).forEach(json.putObject("sync")::put);
     }
     ArrayNode list = json.putArray("segments");
     for (ShippedSegment segment : segments) {
@@ -80,6 +101,17 @@ public record DirectoryManifest(
       }
     }
     return ChecksummedJson.encode(json);
+  }
+
+  /**
+   * A reader of version 1 would take deleted rows for live ones. One of version 2 would load
+   * removed rows into a collection. Both can read all else.
+   */
+  private int formatVersion() {
+    if (hasRemovals()) {
+      return 3;
+    }
+    return deletes().findAny().isPresent() ? 2 : 1;
   }
 
   private static void put(ObjectNode json, FileChecksum checksum) {
@@ -101,7 +133,8 @@ public record DirectoryManifest(
         SpecJson.read(collection.node()),
         json.list("segments").stream().map(DirectoryManifest::segment).toList(),
         json.numberOr("keepVersionsHours", DEFAULT_KEEP_HOURS),
-        json.numberOr("lastAppend", 0));
+        json.numberOr("lastAppend", 0),
+        json.findObject("sync").map(StoredJson::texts).orElse(Map.of()));
   }
 
   private static ShippedSegment segment(StoredJson json) {

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -38,11 +39,19 @@ final class DirectoryManifestTest {
           720,
           2);
 
+  private static final DirectoryManifest SYNCED =
+      new DirectoryManifest(
+          APPENDED.spec(),
+          APPENDED.segments(),
+          720,
+          2,
+          Map.of("source", "lake.db.docs", "source-commit-id", "7"));
+
   @ParameterizedTest
-  @ValueSource(ints = {1, 2})
+  @ValueSource(ints = {1, 2, 3})
   void writesAndReadsTheGoldenFile(int version) throws IOException {
     Path file = Path.of("src/test/resources/golden/directory/v" + version, "manifest.json");
-    DirectoryManifest manifest = version == 1 ? MANIFEST : APPENDED;
+    DirectoryManifest manifest = List.of(MANIFEST, APPENDED, SYNCED).get(version - 1);
 
     ByteBuffer golden = ByteBuffer.wrap(Files.readAllBytes(file));
 
@@ -52,7 +61,7 @@ final class DirectoryManifestTest {
 
   @Test
   void hasTheFieldsOfItsPage() throws IOException {
-    JsonNode json = ChecksummedJson.decode(APPENDED.encode(), "written");
+    JsonNode json = ChecksummedJson.decode(SYNCED.encode(), "written");
     List<String> fields = new ArrayList<>();
     json.fieldNames().forEachRemaining(fields::add);
     json.path("segments").path(0).fieldNames().forEachRemaining(fields::add);
