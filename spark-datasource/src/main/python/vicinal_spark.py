@@ -23,6 +23,7 @@ from __future__ import annotations
 
 import functools
 import inspect
+import os
 import warnings
 
 from pyspark.sql import Column, DataFrame, Row, SparkSession
@@ -163,10 +164,12 @@ def audit_recall(records, vector, *, ef, sample=1000, queries=None, query_id="id
     return DataFrame(audit.at(widths), session)
 
 
-def sync(spark: SparkSession, source: str, collection: str,
+def sync(spark: SparkSession, source: str, collection: str | os.PathLike[str],
          options: dict[str, object] | None = None, *, every: str | None = None,
          **keywords: object) -> Row | StreamingQuery:
     """Makes a collection, such as "vec.docs", equal to an Iceberg or Delta table.
+
+    A `collection` with a slash, such as "s3a://lake/docs", is the path of an index directory.
 
     Returns the `action` that was taken, the `reason` of a reload, the source's `version`, and the
     counts `upserted`, `deleted`, `embedded` and `skipped`. With `every`, as in "1 minute", it syncs
@@ -175,7 +178,8 @@ def sync(spark: SparkSession, source: str, collection: str,
     """
     if every is not None and not isinstance(every, str):
         raise TypeError(f"every is {every!r}; expected a text with a unit, as '1 minute'")
-    job = _jvm(spark).io.vicinal.spark.TableSync.of(spark._jsparkSession, source, collection)
+    target = os.path.abspath(collection) if isinstance(collection, os.PathLike) else collection
+    job = _jvm(spark).io.vicinal.spark.TableSync.of(spark._jsparkSession, source, target)
     named = {name.replace("_", "-"): value for name, value in keywords.items()}
     for name, value in {**(options or {}), **named}.items():
         if value is not None:

@@ -5,6 +5,8 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.interop.Seqs;
+import io.vicinal.spark.sync.DirectorySync;
+import io.vicinal.spark.sync.LakeTable;
 import io.vicinal.spark.sync.LakeTables;
 import io.vicinal.spark.sync.SyncMetrics;
 import io.vicinal.spark.sync.SyncOptions;
@@ -32,18 +34,19 @@ import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.analysis.UnresolvedAttribute;
 import org.apache.spark.sql.streaming.StreamingQuery;
 import org.apache.spark.sql.streaming.Trigger;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a collection equal to an Iceberg or Delta table. Immutable.
+ * Keeps a collection or a directory equal to an Iceberg or Delta table. Immutable.
  *
  * <pre>{@code
  * TableSync.of(spark, "lake.db.docs", "vec.docs").option("embed", "body").run();
  * }</pre>
  *
- * <p>The first sync creates and loads the collection, and later ones apply what has changed. Each
- * is one commit that includes the source's version, so it is safe to repeat after any failure.
+ * <p>The first sync creates and loads the target, and later ones apply what has changed. Each is
+ * one commit that includes the source's version, so it is safe to repeat after any failure.
  */
 public final class TableSync {
 
@@ -58,30 +61,105 @@ public final class TableSync {
 
   private final SparkSession session;
   private final String source;
-  private final VicinalCatalog catalog;
-  private final String collection;
+  private final Target target;
   private final Map<String, String> options;
 
+  /** What is synced to. */
+  private sealed interface Target {
+    /** What stands for a catalog in the names of its metrics and its query. */
+    String group();
+
+    /** The rest of these names. */
+    String label();
+
+    SyncOptions parse(Map<String, String> options);
+
+    SyncOutcome sync(Supplier<LakeTable> source, SyncOptions options);
+
+    /** Whether it knows which columns it has of its source. */
+    boolean remembersColumns(SyncOptions options);
+  }
+
+  private record Table(VicinalCatalog catalog, String label) implements Target {
+    @Override
+    public String group() {
+      return catalog.name();
+    }
+
+    @Override
+    public SyncOptions parse(Map<String, String> options) {
+      return SyncOptions.of(options, catalog.options());
+    }
+
+    @Override
+    public SyncOutcome sync(Supplier<LakeTable> source, SyncOptions options) {
+      if (options.reloads()) {
+        catalog.names().requireExact(label);
+      }
+      return SyncRun.run(source, catalog.connection(), catalog.names().resolve(label), options);
+    }
+
+    @Override
+    public boolean remembersColumns(SyncOptions options) {
+      return CollectionHandle.lookUp(catalog.connection(), label)
+          .filter(found -> SyncedFields.in(found.schema().layout().properties()).isPresent())
+          .isPresent();
+    }
+  }
+
+  private record Directory(String path, CaseInsensitiveStringMap defaults) implements Target {
+    /** No name of a collection has a slash. */
+    static boolean isPath(String target) {
+      return target.contains("/");
+    }
+
+    @Override
+    public String group() {
+      return "directory";
+    }
+
+    /** Spark may make a folder of the name of a query. */
+    @Override
+    public String label() {
+      return path.replaceAll("[/:]+", "_");
+    }
+
+    @Override
+    public SyncOptions parse(Map<String, String> options) {
+      return SyncOptions.ofDirectory(options, defaults);
+    }
+
+    @Override
+    public SyncOutcome sync(Supplier<LakeTable> source, SyncOptions options) {
+      return DirectorySync.run(source, path, options);
+    }
+
+    @Override
+    public boolean remembersColumns(SyncOptions options) {
+      return DirectorySync.isSynced(path, options);
+    }
+  }
+
   private TableSync(
-      SparkSession session,
-      String source,
-      VicinalCatalog catalog,
-      String collection,
-      Map<String, String> options) {
+      SparkSession session, String source, Target target, Map<String, String> options) {
     this.session = session;
     this.source = source;
-    this.catalog = catalog;
-    this.collection = collection;
+    this.target = target;
     this.options = options;
   }
 
   /**
-   * The sync of two tables, both named as in SQL.
+   * The sync of two tables, both named as in SQL. A target with a slash is the path of a directory,
+   * which needs no node and no catalog.
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if the collection is not in a
    *     catalog of Vicinal
    */
   public static TableSync of(SparkSession session, String source, String collection) {
+    if (Directory.isPath(collection)) {
+      return new TableSync(
+          session, source, new Directory(collection, CaseInsensitiveStringMap.empty()), Map.of());
+    }
     List<String> name =
         new ArrayList<>(Seqs.toList(UnresolvedAttribute.parseAttributeName(collection)));
     if (name.size() > 1 && name.get(name.size() - 2).equalsIgnoreCase(VicinalCatalog.NAMESPACE)) {
@@ -90,12 +168,13 @@ public final class TableSync {
     String catalog = name.size() > 1 ? name.remove(0) : session.catalog().currentCatalog();
     return VicinalCatalog.named(session, catalog)
         .filter(found -> name.size() == 1)
-        .map(found -> new TableSync(session, source, found, name.get(0), Map.of()))
+        .map(found -> new TableSync(session, source, new Table(found, name.get(0)), Map.of()))
         .orElseThrow(
             () ->
                 new VicinalException(
                     ErrorCode.INVALID_ARGUMENT,
-                    "collection '%s'; expected CATALOG.NAME with a catalog of Vicinal"
+                    ("collection '%s'; expected CATALOG.NAME with a catalog of Vicinal,"
+                            + " or a path with a slash")
                         .formatted(Printable.of(collection))));
   }
 
@@ -107,7 +186,7 @@ public final class TableSync {
     Map<String, String> more = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     more.putAll(options);
     more.put(name, value);
-    return new TableSync(session, source, catalog, collection, more);
+    return new TableSync(session, source, target, more);
   }
 
   /**
@@ -120,20 +199,10 @@ public final class TableSync {
    *     ErrorCode#WRITER_REPLACED} if another sync has taken over
    */
   public Row run() {
-    SyncOptions parsed = SyncOptions.of(options, catalog.options());
-    Supplier<SyncOutcome> sync =
-        () -> {
-          if (parsed.reloads()) {
-            catalog.names().requireExact(collection);
-          }
-          return SyncRun.run(
-              () -> LakeTables.open(session, source),
-              catalog.connection(),
-              catalog.names().resolve(collection),
-              parsed);
-        };
+    SyncOptions parsed = target.parse(options);
+    Supplier<SyncOutcome> sync = () -> target.sync(() -> LakeTables.open(session, source), parsed);
     return session
-        .withActive(() -> SyncMetrics.of(catalog.name(), collection).measure(sync))
+        .withActive(() -> SyncMetrics.of(target.group(), target.label()).measure(sync))
         .toRow();
   }
 
@@ -168,7 +237,7 @@ public final class TableSync {
   }
 
   private String queryName() {
-    return "vicinal.sync." + catalog.name() + "." + collection;
+    return "vicinal.sync." + target.group() + "." + target.label();
   }
 
   /** The query is only a clock, by which users stop, await and monitor a sync like any stream. */
@@ -178,7 +247,7 @@ public final class TableSync {
         .keySet()
         .removeIf(
             name -> name.equalsIgnoreCase(SyncOptions.RELOAD) || TableProperties.isDefining(name));
-    TableSync later = new TableSync(session, source, catalog, collection, lasting);
+    TableSync later = new TableSync(session, source, target, lasting);
     VoidFunction2<Dataset<Row>, Long> tick = (ticks, epoch) -> later.runOrPostpone();
     try {
       return session
@@ -198,15 +267,13 @@ public final class TableSync {
     }
   }
 
-  /** The same without the names of columns, which may be outdated, if the collection has them. */
+  /** The same without the names of columns, which may be outdated, if the target has them. */
   private TableSync withRememberedColumns() {
     Map<String, String> rest = new HashMap<>(options);
     boolean isRemembered =
         rest.keySet().removeIf(SyncOptions::namesColumns)
-            && CollectionHandle.lookUp(catalog.connection(), collection)
-                .filter(found -> SyncedFields.in(found.schema().layout().properties()).isPresent())
-                .isPresent();
-    return isRemembered ? new TableSync(session, source, catalog, collection, rest) : this;
+            && session.withActive(() -> target.remembersColumns(target.parse(rest)));
+    return isRemembered ? new TableSync(session, source, target, rest) : this;
   }
 
   private void runOrPostpone() {
@@ -230,16 +297,18 @@ public final class TableSync {
     SystemProcedure.Parameter every = SystemProcedure.optionalText("every");
     return new SystemProcedure(
         "sync",
-        "makes a collection equal to an Iceberg or Delta table, once or at an interval",
+        "makes a collection or a directory equal to an Iceberg or Delta table, once or at an interval",
         List.of(source, collection, options, every),
         SyncOutcome.COLUMNS,
         arguments -> {
+          String name = arguments.text(collection);
           TableSync sync =
               new TableSync(
                   SparkSession.active(),
                   arguments.text(source),
-                  catalog,
-                  catalog.names().unqualified(arguments.text(collection)),
+                  Directory.isPath(name)
+                      ? new Directory(name, catalog.options())
+                      : new Table(catalog, catalog.names().unqualified(name)),
                   arguments.map(options));
           Optional<Trigger> trigger = arguments.findText(every).map(sync::trigger);
           Row outcome = sync.run();

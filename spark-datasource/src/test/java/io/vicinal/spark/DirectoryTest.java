@@ -44,12 +44,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Directories of segments, which no node has a part in. */
 @ExtendWith(SparkFixture.Extension.class)
 final class DirectoryTest {
-  private static final Map<String, String> UNSTEADY =
-      Map.of(
-          "fs.unsteady.impl",
-          UnsteadyFiles.class.getName(),
-          "fs.unsteady.impl.disable.cache",
-          "true");
 
   private final SparkFixture spark;
   private final Path folder;
@@ -240,7 +234,8 @@ final class DirectoryTest {
   void aCompactionDoesNotUndoAConcurrentOverwrite() {
     String path = "unsteady://" + directory;
     writer(points(2)).save(directory.toString());
-    Dataset<Row> own = spark.session().read().format("vicinal").options(UNSTEADY).load(path);
+    Dataset<Row> own =
+        spark.session().read().format("vicinal").options(UnsteadyFiles.OPTIONS).load(path);
     UnsteadyFiles.BEFORE_DRAFT.set(
         () -> writer(points(0)).mode("overwrite").save(directory.toString()));
 
@@ -484,7 +479,12 @@ final class DirectoryTest {
         .contains("v.ivf", "rows.arrow.crc")
         .doesNotContain("v.hnsw");
     Dataset<Row> counted =
-        spark.session().read().format("vicinal").options(UNSTEADY).load("unsteady://" + directory);
+        spark
+            .session()
+            .read()
+            .format("vicinal")
+            .options(UnsteadyFiles.OPTIONS)
+            .load("unsteady://" + directory);
     Dataset<Row> queries = range(2, "id * 4000 AS id").selectExpr(vector + " AS q");
 
     UnsteadyFiles.BYTES_READ.reset();
@@ -534,7 +534,7 @@ final class DirectoryTest {
   }
 
   private static DataFrameWriter<Row> unsteady(Dataset<Row> rows) {
-    return writer(rows).options(UNSTEADY);
+    return writer(rows).options(UnsteadyFiles.OPTIONS);
   }
 
   /** The overwrite has no rows. */

@@ -3,6 +3,7 @@ package io.vicinal.spark;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
@@ -19,6 +20,14 @@ import org.apache.hadoop.fs.RawLocalFileSystem;
 final class UnsteadyFiles extends RawLocalFileSystem {
   /** The setting for that. */
   static final String LOSES_ANSWERS = "fs.unsteady.loses-answers";
+
+  /** With these options, Hadoop knows the scheme. */
+  static final Map<String, String> OPTIONS =
+      Map.of(
+          "fs.unsteady.impl",
+          UnsteadyFiles.class.getName(),
+          "fs.unsteady.impl.disable.cache",
+          "true");
 
   /** Whether such a rename is a copy, which outlives the deletion of its source. */
   static final String COPIES = "fs.unsteady.copies";

@@ -7,6 +7,8 @@ import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.Edition;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.io.DamagedFileException;
+import io.vicinal.spark.connection.TableOption;
+import io.vicinal.spark.write.SegmentJob;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +18,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import org.apache.spark.sql.SaveMode;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +26,7 @@ import org.slf4j.LoggerFactory;
 final class DirectoryCommit {
   private static final Logger logger = LoggerFactory.getLogger(DirectoryCommit.class);
   private static final int MAX_ATTEMPTS = 32;
+  private static final int MAX_KEEP_HOURS = 87_600;
 
   private final HadoopDirectory files;
   private final SaveMode mode;
@@ -49,6 +53,15 @@ final class DirectoryCommit {
     this.mode = mode;
     this.keepHours = keepHours;
     this.read = read;
+  }
+
+  /** The commit of a job that {@linkplain #revise revises} the latest version. */
+  static DirectoryCommit revising(HadoopDirectory files, CaseInsensitiveStringMap options) {
+    return new DirectoryCommit(files, SaveMode.Append, keepHoursIn(options), List.of());
+  }
+
+  static Optional<Integer> keepHoursIn(CaseInsensitiveStringMap options) {
+    return TableOption.KEEP_VERSIONS.findBetween(options, 0, MAX_KEEP_HOURS);
   }
 
   /** Where the job's tasks put their segments. */
@@ -88,14 +101,43 @@ final class DirectoryCommit {
         };
   }
 
+  /** As {@link #begin}, and reads the latest version. */
+  Optional<DirectoryHandle> beginOnLatest() {
+    return begin()
+        .flatMap(
+            any ->
+                onLatest(
+                    editions ->
+                        Edition.greatest(editions).map(last -> DirectoryHandle.of(files, last))));
+  }
+
   /** The definition that an overwrite found when it began. */
   Optional<CollectionSpec> overwrittenSpec() {
     return atStart.map(DirectoryManifest::spec);
   }
 
+  /** Publishes the segments of a write, as its save mode says. */
   void run(CollectionSpec spec, List<ShippedSegment> segments) {
+    publishFirst(editions -> draft(editions, spec, segments));
+  }
+
+  /**
+   * Publishes what a function makes of the latest version. It is called again whenever another job
+   * was faster, and returns nothing to give the job up.
+   */
+  void revise(Function<Optional<DirectoryHandle>, Optional<DirectoryManifest>> revision) {
+    publishFirst(
+        editions -> {
+          Optional<Edition> base = Edition.greatest(editions);
+          return revision
+              .apply(base.map(edition -> DirectoryHandle.of(files, edition)))
+              .map(manifest -> new Draft(Edition.after(base), manifest));
+        });
+  }
+
+  private void publishFirst(Function<List<Edition>, Optional<Draft>> drafting) {
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      Optional<Draft> draft = onLatest(editions -> draft(editions, spec, segments));
+      Optional<Draft> draft = onLatest(drafting);
       if (draft.isEmpty()) {
         abort();
         return;
@@ -150,11 +192,30 @@ final class DirectoryCommit {
           ErrorCode.CONDITION_FAILED,
           "another job gave directory " + files + " other columns or properties; append again");
     }
+    if (!before.sync().isEmpty() && !segments.isEmpty()) {
+      throw refusalOfAppend();
+    }
     return new DirectoryManifest(
         spec,
-        new KeyReplacement(present.source(), job).apply(before.segments(), segments, searched),
+        changed(present, new SegmentJob.Built<>(segments, List.of())),
         keepHoursAfter(before),
-        segments.isEmpty() ? before.lastAppend() : base.number() + 1);
+        segments.isEmpty() ? before.lastAppend() : base.number() + 1,
+        before.sync());
+  }
+
+  /** The segments of a version after this job's upserts and deletes. */
+  List<ShippedSegment> changed(DirectoryHandle present, SegmentJob.Built<ShippedSegment> built) {
+    return new KeyReplacement(present.source(), job)
+        .apply(present.manifest().segments(), built, searched);
+  }
+
+  /** The rows of a synced directory equal its source, and any reload would lose others. */
+  VicinalException refusalOfAppend() {
+    return new VicinalException(
+        ErrorCode.INVALID_ARGUMENT,
+        ("cannot append to directory %s: a sync keeps it equal to a table; write to that table,"
+                + " or end the sync by mode 'overwrite'")
+            .formatted(files));
   }
 
   private DirectoryManifest replaced(
@@ -197,7 +258,7 @@ final class DirectoryCommit {
     return Optional.empty();
   }
 
-  private long keepHoursAfter(DirectoryManifest before) {
+  long keepHoursAfter(DirectoryManifest before) {
     return keepHours.filter(hours -> hours > 0).map(Integer::longValue).orElse(before.keepHours());
   }
 

@@ -37,7 +37,8 @@ import org.apache.spark.sql.SparkSession;
  * segment uploads it, and one commit makes all of them visible. Deletion vectors are not needed:
  * segments are committed oldest first, and a later one has the id of each deleted row.
  *
- * <p>A node takes no segments that are read by range, so their rows are indexed again.
+ * <p>A node takes no segments that are read by range, and a sync deletes rows that nothing
+ * replaces. In both cases the live rows are indexed again.
  */
 public final class DirectoryLoad {
   private DirectoryLoad() {}
@@ -59,7 +60,7 @@ public final class DirectoryLoad {
     List<ShippedSegment> segments = directory.manifest().segments();
     try {
       Stage stage = new Stage(parts, settings.keepFor());
-      if (directory.source().ranged(segments).isEmpty()) {
+      if (!directory.manifest().hasRemovals() && directory.source().ranged(segments).isEmpty()) {
         commit(
             collection,
             JavaSparkContext.fromSparkContext(SparkSession.active().sparkContext())
@@ -205,8 +206,8 @@ public final class DirectoryLoad {
     }
 
     @Override
-    public void commit(List<UUID> segments) {
-      DirectoryLoad.commit(collection, segments);
+    public void commit(SegmentJob.Built<UUID> built) {
+      DirectoryLoad.commit(collection, built.segments());
     }
 
     /** The load discards its parts itself. */

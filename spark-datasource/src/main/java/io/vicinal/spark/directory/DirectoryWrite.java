@@ -1,44 +1,28 @@
 package io.vicinal.spark.directory;
 
-import io.vicinal.api.Attribute;
-import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
-import io.vicinal.api.LogicalType;
 import io.vicinal.api.Printable;
-import io.vicinal.api.TableColumn;
-import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.schema.SchemaHistory;
-import io.vicinal.core.bulk.SegmentBuilder;
 import io.vicinal.core.directory.Edition;
-import io.vicinal.core.directory.ShippedSegment;
-import io.vicinal.core.io.FileChecksum;
-import io.vicinal.core.io.FileSystemDirectory;
-import io.vicinal.core.io.StorageDirectory;
-import io.vicinal.core.segment.SegmentDescriptor;
-import io.vicinal.core.segment.SegmentFiles;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.columns.StoredTypes;
 import io.vicinal.spark.connection.TableOption;
+import io.vicinal.spark.table.Dimensions;
 import io.vicinal.spark.table.ForeignOptions;
 import io.vicinal.spark.table.TableProperties;
 import io.vicinal.spark.write.SegmentJob;
 import io.vicinal.spark.write.SegmentSizes;
 import io.vicinal.spark.write.WriteSettings;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SaveMode;
 import org.apache.spark.sql.execution.datasources.DataSourceUtils;
-import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
@@ -48,7 +32,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * its own; the driver publishes a manifest of those of the successful attempts. Until then nobody
  * sees any of it.
  */
-public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegment> {
+public final class DirectoryWrite {
   /** The option by which Spark 4 passes clusterBy. */
   private static final String CLUSTERING_COLUMNS = "__clustering_columns";
 
@@ -60,8 +44,6 @@ public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegme
       Pattern.compile(
           "part-.+|[^.].*\\.(parquet|orc|avro|csv)|[^.=]+=.*"
               + "|_delta_log|_spark_metadata|metadata|\\.hoodie");
-
-  private static final int MAX_KEEP_HOURS = 87_600;
 
   private final HadoopDirectory files;
   private final CollectionSpec spec;
@@ -93,10 +75,10 @@ public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegme
         new DirectoryCommit(
             files,
             mode,
-            TableOption.KEEP_VERSIONS.findBetween(options, 0, MAX_KEEP_HOURS),
+            DirectoryCommit.keepHoursIn(options),
             DirectoryTable.readBy(rows.queryExecution().analyzed(), files));
     if (mode == SaveMode.Append) {
-      refuseOtherTable(files);
+      refuseOtherTable(files, "append");
     }
     Optional<Edition> base = commit.begin();
     if (!commit.mayFollow(base)) {
@@ -106,6 +88,9 @@ public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegme
     Map<String, String> properties = TableProperties.inOptions(options);
     if (base.isPresent() && mode == SaveMode.Append) {
       DirectoryHandle present = DirectoryHandle.of(files, base.get());
+      if (!present.manifest().sync().isEmpty() && !Dimensions.unobserved(rows).isEmpty()) {
+        throw commit.refusalOfAppend();
+      }
       new DirectoryWrite(files, present.manifest().spec(), commit, sizes)
           .write(AppendedRows.fit(rows, present, properties), settings);
       return;
@@ -120,23 +105,12 @@ public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegme
   }
 
   private void write(Dataset<Row> rows, WriteSettings settings) {
-    SegmentJob.run(asStored(rows, spec.schema()), spec, settings, this);
-  }
-
-  /** Rows are shuffled by their keys, so a UUID must have its one spelling before that. */
-  private static Dataset<Row> asStored(Dataset<Row> rows, CollectionSchema schema) {
-    Dataset<Row> stored = rows;
-    for (TableColumn column : schema.columns()) {
-      String name = column.name();
-      Column given = functions.col(ColumnNames.quoted(name));
-      if (column instanceof Attribute attribute && attribute.type() == LogicalType.UUID) {
-        stored = stored.withColumn(name, functions.lower(given));
-      } else if (column instanceof VectorField
-          && StoredTypes.vectorElements(rows.schema().apply(name).dataType()).isEmpty()) {
-        stored = stored.withColumn(name, given.cast(SparkTypes.VECTOR));
-      }
-    }
-    return stored;
+    SegmentJob.run(
+        rows,
+        spec,
+        settings,
+        new DirectoryDestination(
+            files, commit, sizes, built -> commit.run(spec, built.segments())));
   }
 
   private static void checkOptions(CaseInsensitiveStringMap options, String path) {
@@ -164,15 +138,15 @@ public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegme
   }
 
   /** Whoever appends expects the rows that are there, which our readers would not see. */
-  private static void refuseOtherTable(HadoopDirectory files) {
+  static void refuseOtherTable(HadoopDirectory files, String write) {
     List<String> names = files.list(".");
     Optional<String> other = names.stream().filter(OF_OTHER_TABLE.asMatchPredicate()).findFirst();
     if (other.isPresent() && files.latest().isEmpty()) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          ("directory %s holds data of another format, such as '%s', and takes no append;"
+          ("directory %s holds data of another format, such as '%s', and takes no %s;"
                   + " write to a new path, or delete that data first")
-              .formatted(files, Printable.of(other.get())));
+              .formatted(files, Printable.of(other.get()), write));
     }
   }
 
@@ -183,50 +157,6 @@ public final class DirectoryWrite implements SegmentJob.Destination<ShippedSegme
           ErrorCode.INVALID_ARGUMENT,
           "a directory with partitionBy or clusterBy; expected neither: the option 'shards' spreads"
               + " records by a hash of the id, or of the option 'partition-key'");
-    }
-  }
-
-  @Override
-  public SegmentJob.Keeper<ShippedSegment> keeper() {
-    return new Upload(files, commit.folder());
-  }
-
-  @Override
-  public SegmentSizes sizes() {
-    return sizes;
-  }
-
-  @Override
-  public void commit(List<ShippedSegment> segments) {
-    commit.run(spec, segments);
-  }
-
-  @Override
-  public void abort() {
-    commit.abort();
-  }
-
-  @Override
-  public String toString() {
-    return files.toString();
-  }
-
-  private record Upload(HadoopDirectory files, String jobFolder)
-      implements SegmentJob.Keeper<ShippedSegment> {
-    private static final long serialVersionUID = 1L;
-
-    @Override
-    public ShippedSegment keep(Path segment, CollectionSchema schema) {
-      StorageDirectory local = FileSystemDirectory.open(segment);
-      StorageDirectory parent =
-          FileSystemDirectory.open(Objects.requireNonNull(segment.getParent()));
-      FileChecksum checksum = FileChecksum.of(local, SegmentDescriptor.FILE);
-      SegmentDescriptor descriptor =
-          SegmentFiles.open(parent, SegmentBuilder.ID, checksum, SchemaHistory.of(schema))
-              .descriptor();
-      String folder = jobFolder + "/" + descriptor.uuid();
-      local.list().forEach(file -> files.upload(segment.resolve(file), folder + "/" + file));
-      return ShippedSegment.of(folder, descriptor.rows(), descriptor.bytes(), checksum);
     }
   }
 }

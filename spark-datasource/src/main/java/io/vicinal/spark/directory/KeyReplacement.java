@@ -10,6 +10,7 @@ import io.vicinal.core.segment.Keys;
 import io.vicinal.core.segment.RowChunk;
 import io.vicinal.core.segment.Rows;
 import io.vicinal.spark.write.IdList;
+import io.vicinal.spark.write.SegmentJob;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -29,8 +30,8 @@ import org.apache.spark.sql.SparkSession;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Deletes the rows of a directory whose ids an append brings again. The new ids are broadcast, and
- * a task for each old segment looks them up in its index of keys.
+ * Deletes the rows of a directory whose ids a job brings again or removes. These ids are broadcast,
+ * and a task for each old segment looks them up in its index of keys.
  *
  * @param job whose folder takes the deletion vectors
  */
@@ -58,7 +59,9 @@ record KeyReplacement(SegmentSource source, UUID job) implements Serializable {
    *     the others, so a large append does not start over for each small one that overtakes it
    */
   List<ShippedSegment> apply(
-      List<ShippedSegment> old, List<ShippedSegment> added, Map<String, ShippedSegment> searched) {
+      List<ShippedSegment> old,
+      SegmentJob.Built<ShippedSegment> built,
+      Map<String, ShippedSegment> searched) {
     Map<String, ShippedSegment> left = new LinkedHashMap<>();
     List<ShippedSegment> unseen = new ArrayList<>();
     List<Matched> matched = new ArrayList<>();
@@ -71,7 +74,7 @@ record KeyReplacement(SegmentSource source, UUID job) implements Serializable {
         matched.add(new Matched(earlier, segment));
       }
     }
-    for (ShippedSegment segment : search(unseen, slices(added))) {
+    for (ShippedSegment segment : search(unseen, slices(built))) {
       searched.put(segment.folder(), segment);
       left.put(segment.folder(), segment);
     }
@@ -82,7 +85,7 @@ record KeyReplacement(SegmentSource source, UUID job) implements Serializable {
           .collect()
           .forEach(segment -> left.put(segment.folder(), segment));
     }
-    return Stream.concat(left.values().stream(), added.stream())
+    return Stream.concat(left.values().stream(), built.segments().stream())
         .filter(segment -> segment.liveRows() > 0)
         .toList();
   }
@@ -107,9 +110,10 @@ record KeyReplacement(SegmentSource source, UUID job) implements Serializable {
     return JavaSparkContext.fromSparkContext(SparkSession.active().sparkContext());
   }
 
-  private List<Slice> slices(List<ShippedSegment> added) {
+  private List<Slice> slices(SegmentJob.Built<ShippedSegment> built) {
     List<Slice> slices = new ArrayList<>();
-    for (ShippedSegment segment : added) {
+    built.removed().forEach(ids -> slices.add(new Slice(ids.size(), () -> ids)));
+    for (ShippedSegment segment : built.segments()) {
       for (int start = 0; start < segment.rows(); start += IDS_PER_ROUND) {
         int from = start;
         int to = (int) Math.min(segment.rows(), (long) start + IDS_PER_ROUND);

@@ -104,7 +104,7 @@ record SegmentSource(HadoopDirectory files, SerialSpec spec) implements Serializ
     }
   }
 
-  /** The rows of a segment that appends have replaced, in a bitmap that is the caller's. */
+  /** The rows of a segment that were replaced or removed, in a bitmap that is the caller's. */
   RoaringBitmap deleted(ShippedSegment segment) {
     DeletionVector deletes = segment.deletes();
     if (deletes == null) {

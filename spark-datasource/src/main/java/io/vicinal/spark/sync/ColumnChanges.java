@@ -65,14 +65,14 @@ final class ColumnChanges {
 
   /** None for a collection that follows another table: it stays whole until that is loaded. */
   static ColumnChanges of(SyncTarget target, SourceRows source) {
-    ColumnChanges changes = new ColumnChanges(target.collection().schema(), source);
+    ColumnChanges changes = new ColumnChanges(target.schema(), source);
     SyncedColumns.of(target, source.table()).ifPresent(changes::follow);
     return changes;
   }
 
   /** The plan before a reload. A column that was added again keeps its values until the commit. */
   static SchemaPlan forReload(SyncTarget target, SourceRows source) {
-    ColumnChanges changes = new ColumnChanges(target.collection().schema(), source);
+    ColumnChanges changes = new ColumnChanges(target.schema(), source);
     changes.reloads = true;
     SyncedColumns.of(target, source.table()).ifPresent(changes::follow);
     return changes.plan;

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Reduces the added and removed rows of each key to one upsert, one delete or nothing. Equal rows
  * cancel out, so neither the order of commits nor rewritten files matter. For one task.
  *
- * <p>Its input is that of {@link #sorted}: the copied columns, then a digest and a sign.
+ * <p>Its input is that of {@link #sorted}: the copied columns first, and last a digest and a sign.
  */
 final class NetChanges implements NumberedJob.Task {
   private static final String DIGEST = "__vicinal_digest";
@@ -44,13 +45,13 @@ final class NetChanges implements NumberedJob.Task {
     this.records = records;
   }
 
-  /** Changes by key and digest. A removed row is shuffled without its other columns. */
-  static Dataset<Row> sorted(LakeTable.Changes changes, List<String> columns, List<String> key) {
+  /** Changes with a digest and a sign. A removed row has only its key. */
+  static Dataset<Row> digested(LakeTable.Changes changes, List<String> columns, List<String> key) {
     Column sign = functions.col(LakeTable.SIGN);
-    Dataset<Row> rows = digested(changes.rows(), columns, key);
+    Dataset<Row> rows = withDigests(changes.rows(), columns, key);
     if (!changes.rewrites().isEmpty()) {
       List<Dataset<Row>> groups =
-          changes.rewrites().stream().map(group -> digested(group, columns, key)).toList();
+          changes.rewrites().stream().map(group -> withDigests(group, columns, key)).toList();
       rows = rows.union(ChangeCombiner.combine(groups, key));
     }
     if (changes.survivors().isPresent()) {
@@ -64,15 +65,26 @@ final class NetChanges implements NumberedJob.Task {
               .withColumn(DIGEST, functions.lit(KEY_ONLY));
       rows = rows.unionByName(deleted, true);
     }
+    return rows;
+  }
+
+  /** Digested changes by key and digest. The digest and the sign become the last columns. */
+  static Dataset<Row> sorted(Dataset<Row> rows, List<String> key) {
+    List<String> last = List.of(DIGEST, LakeTable.SIGN);
+    List<String> columns =
+        Stream.concat(Stream.of(rows.columns()).filter(name -> !last.contains(name)), last.stream())
+            .toList();
     StructType types = rows.schema();
     List<Column> order = new ArrayList<>();
     key.forEach(name -> order.add(ColumnNames.uncollated(types.apply(name))));
     order.add(functions.col(DIGEST));
-    return rows.repartition(ColumnNames.columns(key))
+    return rows.select(ColumnNames.columns(columns))
+        .repartition(ColumnNames.columns(key))
         .sortWithinPartitions(order.toArray(Column[]::new));
   }
 
-  private static Dataset<Row> digested(Dataset<Row> rows, List<String> columns, List<String> key) {
+  private static Dataset<Row> withDigests(
+      Dataset<Row> rows, List<String> columns, List<String> key) {
     Column sign = functions.col(LakeTable.SIGN);
     List<Column> selected = new ArrayList<>();
     for (String name : columns) {

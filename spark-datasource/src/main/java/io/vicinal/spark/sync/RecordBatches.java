@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the rows of one task into records. It looks their ids up in batches: a new key that the
- * collection has is a duplicate, and a text that has not changed keeps its vector.
+ * collection has is a duplicate, and a text that has not changed keeps its vector. For a directory,
+ * {@link KeptEmbeddings} brings those vectors with the rows, and a count finds duplicates.
  */
 final class RecordBatches implements NumberedJob.Task {
   private static final int BATCH_ROWS = 512;
@@ -46,14 +47,24 @@ final class RecordBatches implements NumberedJob.Task {
    * @param earlier the collection in which ids are looked up, if any
    * @param copied the first columns of each row
    * @param embedded counts the calls of the model
+   * @param growth for a directory: counts inserts less deletes
    */
   record Settings(
-      ConnectionSettings connection,
-      @Nullable String earlier,
+      @Nullable Earlier earlier,
       StructType copied,
       ColumnMapping mapping,
-      LongAccumulator embedded)
+      LongAccumulator embedded,
+      @Nullable LongAccumulator growth)
       implements Serializable {
+    private static final long serialVersionUID = 1L;
+
+    boolean isForDirectory() {
+      return growth != null;
+    }
+  }
+
+  /** A collection, as tasks reach it. */
+  record Earlier(ConnectionSettings connection, String collection) implements Serializable {
     private static final long serialVersionUID = 1L;
   }
 
@@ -64,7 +75,7 @@ final class RecordBatches implements NumberedJob.Task {
     this.output = output;
     this.earlier =
         Optional.ofNullable(settings.earlier())
-            .map(Connections.to(settings.connection())::collection);
+            .map(found -> Connections.to(found.connection()).collection(found.collection()));
   }
 
   Optional<RecordId> idOf(InternalRow row) {
@@ -82,6 +93,7 @@ final class RecordBatches implements NumberedJob.Task {
   }
 
   void insert(InternalRow row) throws IOException {
+    grow(1);
     add(row, true);
   }
 
@@ -90,7 +102,14 @@ final class RecordBatches implements NumberedJob.Task {
   }
 
   void delete(RecordId id) throws IOException {
+    grow(-1);
     output.delete(id);
+  }
+
+  private void grow(int records) {
+    if (settings.growth() != null) {
+      settings.growth().add(records);
+    }
   }
 
   private void add(InternalRow row, boolean isNew) throws IOException {
@@ -110,7 +129,9 @@ final class RecordBatches implements NumberedJob.Task {
       }
       InternalRow row = copiedColumns(pending.row());
       if (settings.mapping().embeds()) {
-        row = new JoinedRow(row, new GenericInternalRow(new Object[] {embedding(row, record)}));
+        row =
+            new JoinedRow(
+                row, new GenericInternalRow(new Object[] {embedding(pending.row(), record)}));
       }
       output.upsert(row);
     }
@@ -142,6 +163,9 @@ final class RecordBatches implements NumberedJob.Task {
     int ordinal = settings.copied().fieldIndex(textColumn());
     if (row.isNullAt(ordinal)) {
       return null;
+    }
+    if (settings.isForDirectory() && !row.isNullAt(settings.copied().size())) {
+      return row.getArray(settings.copied().size());
     }
     UTF8String text = row.getUTF8String(ordinal);
     Optional<DenseVector> kept =

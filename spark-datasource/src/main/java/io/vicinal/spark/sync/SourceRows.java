@@ -26,6 +26,8 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A source as its collection sees it.
@@ -40,8 +42,11 @@ record SourceRows(
     StructType copied,
     List<String> key,
     List<String> vectors) {
+  private static final Logger logger = LoggerFactory.getLogger(SourceRows.class);
+
   /** The key is that of the options, of the collection, of the source, or else {@code id}. */
-  static SourceRows of(LakeTable table, Optional<SyncTarget> target, SyncOptions options) {
+  static SourceRows of(
+      LakeTable table, Optional<? extends SyncTarget> target, SyncOptions options) {
     Map<String, String> sourceNames =
         target.map(found -> found.sourceNames(table)).orElse(Map.of());
     ColumnMapping mapping =
@@ -55,7 +60,7 @@ record SourceRows(
         target
             .map(
                 found ->
-                    found.collection().schema().key().names().stream()
+                    found.schema().key().names().stream()
                         .map(name -> sourceNames.getOrDefault(name, name))
                         .toList())
             .filter(key -> key.stream().allMatch(isCopied))
@@ -117,7 +122,12 @@ record SourceRows(
   }
 
   Dataset<Row> changes(long since) {
-    return asPlanned(NetChanges.sorted(table.changes(since), names(), key));
+    return NetChanges.sorted(unsortedChanges(since), key);
+  }
+
+  /** See {@link NetChanges#digested}. */
+  Dataset<Row> unsortedChanges(long since) {
+    return asPlanned(NetChanges.digested(table.changes(since), names(), key));
   }
 
   /** Tasks read rows by the planned types, and would make garbage of any other. */
@@ -181,6 +191,31 @@ record SourceRows(
           ("source %s has several rows with the key %s = %s; delete all but one, or name columns"
                   + " that identify a row in the option 'primary-key'")
               .formatted(table.name(), key, Printable.of(repeated.get(0).toString())));
+    }
+  }
+
+  void warnOfArrays(String target, CollectionSchema schema, List<String> known) {
+    for (StructField column : copied.fields()) {
+      if (StoredTypes.vectorElements(column.dataType()).isPresent()
+          && schema.findAttribute(column.name()).isPresent()
+          && !known.contains(column.name())) {
+        logger.warn(
+            "column '{}' becomes an attribute of {}, without an index; to index it, sync with the"
+                + " options 'reload' and 'vector.COLUMN.metric'",
+            Printable.of(column.name()),
+            target);
+      }
+    }
+  }
+
+  void warnOfRounding(String target, CollectionSchema schema) {
+    for (StructField column : copied.fields()) {
+      if (hasDoubles(column) && schema.findVectorField(column.name()).isPresent()) {
+        logger.warn(
+            "column '{}' is a vector field of {}, which rounds its doubles to float32",
+            Printable.of(column.name()),
+            target);
+      }
     }
   }
 }

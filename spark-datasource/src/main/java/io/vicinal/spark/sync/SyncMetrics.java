@@ -10,7 +10,9 @@ import org.apache.spark.SparkEnv;
 import org.apache.spark.metrics.MetricsSystem;
 import org.apache.spark.metrics.source.Source;
 
-/** The syncs of one collection, in the metrics system of Spark's driver. Thread safe. */
+/**
+ * The syncs of one collection or directory, in the metrics system of Spark's driver. Thread safe.
+ */
 public final class SyncMetrics implements Source {
   private final String name;
   private final MetricRegistry registry = new MetricRegistry();

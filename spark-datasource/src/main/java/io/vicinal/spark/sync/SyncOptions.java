@@ -4,10 +4,12 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.connection.TableOption;
+import io.vicinal.spark.table.ForeignOptions;
 import io.vicinal.spark.table.TableProperties;
 import io.vicinal.spark.write.WriteSettings;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
@@ -37,19 +39,37 @@ public record SyncOptions(CaseInsensitiveStringMap given, WriteSettings write) {
           TableOption.WRITE_BATCH_ROWS,
           TableOption.WRITE_KEEP);
 
+  private static final List<TableOption> OF_DIRECTORIES =
+      List.of(TableOption.LARGE_DIRECTORY, TableOption.SEGMENT_SIZE, TableOption.KEEP_VERSIONS);
+
   /** Reads the options of a call, and refuses unknown ones. */
   public static SyncOptions of(Map<String, String> call, CaseInsensitiveStringMap catalog) {
+    return of(call, catalog, OF_WRITES, name -> false);
+  }
+
+  /** The same for a directory, which also takes options of its own and of Hadoop. */
+  public static SyncOptions ofDirectory(
+      Map<String, String> call, CaseInsensitiveStringMap catalog) {
+    List<TableOption> known = Stream.concat(OF_WRITES.stream(), OF_DIRECTORIES.stream()).toList();
+    return of(call, catalog, known, ForeignOptions::isOfHadoop);
+  }
+
+  private static SyncOptions of(
+      Map<String, String> call,
+      CaseInsensitiveStringMap catalog,
+      List<TableOption> known,
+      Predicate<String> isOther) {
     CaseInsensitiveStringMap given = new CaseInsensitiveStringMap(call);
     for (String name : call.keySet()) {
       if (OWN.stream().noneMatch(name::equalsIgnoreCase)
-          && OF_WRITES.stream().noneMatch(option -> option.isNamed(name))
+          && !isOther.test(name)
+          && known.stream().noneMatch(option -> option.isNamed(name))
           && !TableProperties.isDefining(name)) {
         throw new VicinalException(
             ErrorCode.INVALID_CONFIGURATION,
             ("option '%s' of sync is unknown; expected one of %s or %s, or a table property such"
                     + " as 'primary-key'")
-                .formatted(
-                    Printable.of(name), OWN, OF_WRITES.stream().map(TableOption::key).toList()));
+                .formatted(Printable.of(name), OWN, known.stream().map(TableOption::key).toList()));
       }
     }
     String reload = given.getOrDefault(RELOAD, "false");

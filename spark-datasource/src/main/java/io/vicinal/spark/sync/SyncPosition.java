@@ -20,7 +20,7 @@ public record SyncPosition(long number, long commit, long commitId, boolean isPa
   static final SyncPosition NONE = new SyncPosition(0, 0, 0, true);
 
   private static final String COMMIT = "sync.commit";
-  private static final String COMMIT_ID = "sync.source-commit-id";
+  static final String COMMIT_ID = "sync.source-commit-id";
   private static final long DIGITS = 1_000_000_000_000L;
 
   /** Leaves room for the commits that a new definition skips. */

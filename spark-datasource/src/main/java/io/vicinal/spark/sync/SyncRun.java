@@ -6,11 +6,9 @@ import io.vicinal.api.CommitMode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.Printable;
-import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
 import io.vicinal.client.RemoteDatabase;
-import io.vicinal.spark.columns.StoredTypes;
 import io.vicinal.spark.connection.CachedReads;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.connection.ConnectionSettings;
@@ -19,9 +17,7 @@ import io.vicinal.spark.table.SchemaPlan;
 import io.vicinal.spark.table.WantedTable;
 import io.vicinal.spark.write.NumberedJob;
 import io.vicinal.spark.write.OnError;
-import io.vicinal.spark.write.RefusedRowException;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -32,7 +28,6 @@ import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
-import org.apache.spark.sql.types.StructField;
 import org.apache.spark.util.LongAccumulator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,7 +54,7 @@ public final class SyncRun {
   private long skipped;
 
   /** The drops, renames and widenings that come before the rows; a reload has others. */
-  private BiFunction<SyncTarget, SourceRows, SchemaPlan> planner =
+  private BiFunction<SyncedCollection, SourceRows, SchemaPlan> planner =
       (target, rows) -> ColumnChanges.of(target, rows).plan();
 
   private SyncRun(
@@ -82,7 +77,7 @@ public final class SyncRun {
       ConnectionSettings connection,
       String collection,
       SyncOptions options) {
-    Optional<SyncTarget> target = SyncTarget.find(connection, collection);
+    Optional<SyncedCollection> target = SyncedCollection.find(connection, collection);
     try (LakeTable table = latest.get()) {
       target.ifPresent(found -> found.check(table, options));
       String realName = target.map(found -> found.collection().name()).orElse(collection);
@@ -95,47 +90,21 @@ public final class SyncRun {
       return outcome;
     } catch (Exception e) {
       // Also Spark's own, which are checked and not declared.
-      for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-        if (cause instanceof RefusedRowException refused
-            && (refused.lacksVector()
-                || (target.isPresent() && refused.code() == ErrorCode.INVALID_VECTOR))) {
-          throw withRemedy(refused, collection);
-        }
-      }
+      SyncFailures.throwRemedy(e, "collection '" + collection + "'", target);
       throw e;
     }
   }
 
-  /** The store's own message says how to create a collection, which a sync does by itself. */
-  private static VicinalException withRemedy(RefusedRowException refused, String collection) {
-    String column = Printable.of(refused.column());
-    if (!refused.lacksVector()) {
-      return new VicinalException(
-          refused.code(),
-          ("Cannot sync collection '%s': %s. Correct the row; or, if '%s' has a new embedding"
-                  + " model, sync once with the option 'reload' set to true")
-              .formatted(collection, refused.getMessage(), column),
-          refused);
-    }
-    return new VicinalException(
-        refused.code(),
-        ("record %s has a null in '%s', which collection '%s' does not allow; to keep such rows,"
-                + " sync once with the options 'vector.%s.nullable' and 'reload' set to true; to"
-                + " leave them out, set 'on-error' to skip")
-            .formatted(Printable.of(String.valueOf(refused.key())), column, collection, column),
-        refused);
-  }
-
   private SyncOutcome create() {
     CollectionSpec spec = source.wanted(collection, options).create();
-    warnOfArrays(spec.schema(), List.of());
-    warnOfRounding(spec.schema());
+    source.warnOfArrays(collection, spec.schema(), List.of());
+    source.warnOfRounding(collection, spec.schema());
     source.requireUniqueKeys();
     return loaded(null, loadBeside(spec, Optional.empty(), tasks(null)));
   }
 
   /** Nodes of 0.2.0 can only add columns, so other changes replace the collection there. */
-  private SyncOutcome followOnAnyNode(SyncTarget target) {
+  private SyncOutcome followOnAnyNode(SyncedCollection target) {
     try {
       return follow(target);
     } catch (VicinalException e) {
@@ -148,12 +117,12 @@ public final class SyncRun {
     }
   }
 
-  private SyncOutcome follow(SyncTarget target) {
+  private SyncOutcome follow(SyncedCollection target) {
     if (target.state().source().isEmpty()) {
       return replaceAll(target, null);
     }
     OptionalLong since = table.find(target.position());
-    Optional<String> obstacle = obstacle(target, since);
+    Optional<String> obstacle = target.obstacle(source, options, since);
     if (obstacle.isPresent()) {
       return reload(target, obstacle.get());
     }
@@ -161,64 +130,25 @@ public final class SyncRun {
       return update(target, since.orElseThrow());
     } catch (Exception e) {
       // Also Spark's own, which are checked and not declared.
-      Optional<Throwable> cause =
-          Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
-              .filter(this::needsReload)
-              .findFirst();
-      if (cause.isEmpty()) {
+      Optional<String> reason = SyncFailures.reasonToReload(e, table);
+      if (reason.isEmpty()) {
         throw e;
       }
-      String message = String.valueOf(cause.get().getMessage()).lines().findFirst().orElse("");
       // The update may have added columns.
-      SyncTarget now =
-          SyncTarget.find(connection, collection)
+      SyncedCollection now =
+          SyncedCollection.find(connection, collection)
               .filter(found -> found.position().equals(target.position()))
               .orElse(target);
-      return reload(now, "the changes cannot be applied: " + message);
+      return reload(now, reason.get());
     }
-  }
-
-  private boolean needsReload(Throwable failure) {
-    return failure instanceof ReloadException
-        || table.isLostHistory(failure)
-        || (failure instanceof VicinalException own && own.code() == ErrorCode.TOO_LARGE);
-  }
-
-  /** Why the source's changes would not make the collection equal to it. */
-  private Optional<String> obstacle(SyncTarget target, OptionalLong since) {
-    SyncState state = target.state();
-    if (options.reloads()) {
-      return Optional.of("the option 'reload' is set");
-    }
-    if (!state.holdsAt(target.position()) || target.position().isExhausted()) {
-      return Optional.of("the collection has no valid position in the source");
-    }
-    if (!state.sourceId().equals(table.id())) {
-      return Optional.of("the source was replaced by another table");
-    }
-    if (!target.mappingIn(table).equals(source.mapping())) {
-      return Optional.of(
-          "the model, or the option 'columns', 'embed' or 'embed-into', has changed");
-    }
-    if (since.isEmpty() || table.divergesFrom(state.source(), target.position())) {
-      return Optional.of("the version of the last sync has expired, or is of another history");
-    }
-    if (target.isEmpty() && !table.rows().isEmpty()) {
-      return Optional.of("the collection is empty");
-    }
-    ColumnChanges columns = ColumnChanges.of(target, source);
-    if (source.mapping().embeds() && !columns.keepsEmbeddings(target.mapping())) {
-      return Optional.of("the embedded column or that of the embeddings was replaced");
-    }
-    return columns.obstacle(since.getAsLong());
   }
 
   /** The drops, renames and widenings of the source since the last sync. */
-  private SchemaPlan followed(SyncTarget target) {
+  private SchemaPlan followed(SyncedCollection target) {
     return planner.apply(target, source);
   }
 
-  private SyncOutcome update(SyncTarget target, long since) {
+  private SyncOutcome update(SyncedCollection target, long since) {
     SyncState state = target.state();
     CollectionSchema schema =
         source.describedIn(extended(target), state.writer(), state.firstCommit());
@@ -259,7 +189,7 @@ public final class SyncRun {
   }
 
   /** The collection's schema with the source's columns, in the source's order. */
-  private CollectionSchema extended(SyncTarget target) {
+  private CollectionSchema extended(SyncedCollection target) {
     WantedTable wanted = source.wanted(collection, options);
     CollectionSpec present = target.collection().spec().withSchema(followed(target).result());
     List<String> conflicts = wanted.conflicts(present);
@@ -272,36 +202,11 @@ public final class SyncRun {
         Stream.concat(Stream.of(source.stored().fieldNames()), schema.layout().order().stream())
             .distinct()
             .toList();
-    warnOfArrays(schema, present.schema().layout().order());
+    source.warnOfArrays(collection, schema, present.schema().layout().order());
     return schema.withLayout(schema.layout().withOrder(order));
   }
 
-  private void warnOfArrays(CollectionSchema schema, List<String> known) {
-    for (StructField column : source.copied().fields()) {
-      if (StoredTypes.vectorElements(column.dataType()).isPresent()
-          && schema.findAttribute(column.name()).isPresent()
-          && !known.contains(column.name())) {
-        logger.warn(
-            "column '{}' becomes an attribute of {}, without an index; to index it, sync with the"
-                + " options 'reload' and 'vector.COLUMN.metric'",
-            Printable.of(column.name()),
-            collection);
-      }
-    }
-  }
-
-  private void warnOfRounding(CollectionSchema schema) {
-    for (StructField column : source.copied().fields()) {
-      if (SourceRows.hasDoubles(column) && schema.findVectorField(column.name()).isPresent()) {
-        logger.warn(
-            "column '{}' is a vector field of {}, which rounds its doubles to float32",
-            Printable.of(column.name()),
-            collection);
-      }
-    }
-  }
-
-  private SyncOutcome reload(SyncTarget target, String reason) {
+  private SyncOutcome reload(SyncedCollection target, String reason) {
     logger.warn(
         "reloading collection {} from {}: {}",
         collection,
@@ -312,7 +217,7 @@ public final class SyncRun {
   }
 
   /** Keeps the collection, with its snapshots and change streams, unless its schema has to go. */
-  private SyncOutcome replaceAll(SyncTarget target, @Nullable String reason) {
+  private SyncOutcome replaceAll(SyncedCollection target, @Nullable String reason) {
     WantedTable wanted = source.wanted(collection, options);
     CollectionSpec present = target.collection().spec().withSchema(followed(target).result());
     boolean mayGrow =
@@ -323,7 +228,7 @@ public final class SyncRun {
     if (!options.reloads()) {
       target.requireSettingsIn(present.schema(), spec.schema());
     }
-    warnOfRounding(spec.schema());
+    source.warnOfRounding(collection, spec.schema());
     source.requireUniqueKeys();
     RecordBatches.Settings tasks = tasks(hasEmbeddings(target, spec.schema()) ? collection : null);
     if (spec.equals(kept)
@@ -339,7 +244,7 @@ public final class SyncRun {
   }
 
   private WriteResult loadInPlace(
-      SyncTarget target, CollectionSchema columns, RecordBatches.Settings tasks) {
+      SyncedCollection target, CollectionSchema columns, RecordBatches.Settings tasks) {
     SyncState state = target.state();
     long commit = Math.max(target.position().commit() + 1, state.firstCommit());
     CollectionSchema schema = source.describedIn(columns, state.writer(), state.firstCommit());
@@ -359,16 +264,16 @@ public final class SyncRun {
     return result;
   }
 
-  private SyncPosition next(SyncTarget target, long commit) {
+  private SyncPosition next(SyncedCollection target, long commit) {
     return target.position().next(commit, table.commitId(), target.collection().open());
   }
 
-  private NumberedJob claim(SyncTarget target, CollectionSchema schema) {
+  private NumberedJob claim(SyncedCollection target, CollectionSchema schema) {
     return target.claim(followed(target).continuedAs(schema), source.stored(), options.write());
   }
 
   /** Whether a reload can take the vectors of unchanged texts from the collection. */
-  private boolean hasEmbeddings(SyncTarget target, CollectionSchema next) {
+  private boolean hasEmbeddings(SyncedCollection target, CollectionSchema next) {
     ColumnMapping mapping = source.mapping();
     CollectionSchema present = target.collection().schema();
     return mapping.embedsLike(target.mapping())
@@ -381,7 +286,7 @@ public final class SyncRun {
 
   /** Loads a staged collection, which then takes the name. */
   private WriteResult loadBeside(
-      CollectionSpec spec, Optional<SyncTarget> replaced, RecordBatches.Settings tasks) {
+      CollectionSpec spec, Optional<SyncedCollection> replaced, RecordBatches.Settings tasks) {
     RemoteDatabase database = Connections.to(connection);
     // No claim on the collection that it replaces is valid for this writer.
     String writer = "spark-sync-" + UUID.randomUUID();
@@ -412,14 +317,9 @@ public final class SyncRun {
 
   private WriteResult load(
       NumberedJob job,
-      Optional<SyncTarget> replaced,
+      Optional<SyncedCollection> replaced,
       SyncPosition next,
       RecordBatches.Settings tasks) {
-    // A dimension may come from a few rows, or from an option that is older than the model.
-    List<VectorField> doubtful =
-        job.collection().schema().vectorFields().stream()
-            .filter(field -> !options.reloadsWithDimensionOf(field.name()))
-            .toList();
     return job.run(
         job.distribute(source.all()),
         output -> new RecordBatches(tasks, output),
@@ -428,7 +328,8 @@ public final class SyncRun {
         CommitMode.REPLACE,
         rows -> {
           if (rows > 0) {
-            replaced.ifPresent(target -> target.requireDimensionsOf(source, doubtful));
+            replaced.ifPresent(
+                target -> target.requireDimensionsOf(source, options, job.collection().schema()));
           }
           skipped = rows;
         });
@@ -436,7 +337,11 @@ public final class SyncRun {
 
   private RecordBatches.Settings tasks(@Nullable String earlier) {
     return new RecordBatches.Settings(
-        connection, earlier, source.copied(), source.mapping(), embedded);
+        earlier == null ? null : new RecordBatches.Earlier(connection, earlier),
+        source.copied(),
+        source.mapping(),
+        embedded,
+        null);
   }
 
   private SyncOutcome loaded(@Nullable String reason, WriteResult result) {

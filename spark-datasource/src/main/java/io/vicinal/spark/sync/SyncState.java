@@ -17,7 +17,7 @@ record SyncState(String source, String sourceId, String writer, long firstCommit
   private static final String SOURCE = "sync.source";
   private static final String SOURCE_ID = "sync.source-id";
   private static final String WRITER = "sync.writer";
-  private static final String FIRST_COMMIT = "sync.first-commit";
+  static final String FIRST_COMMIT = "sync.first-commit";
 
   /** That of a collection that has never been synced has no source, and no valid position. */
   static SyncState in(Map<String, String> properties) {

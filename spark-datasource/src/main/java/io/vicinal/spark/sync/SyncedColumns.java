@@ -33,7 +33,7 @@ record SyncedColumns(SyncedFields fields, boolean isComplete, boolean keepsParti
     if (!target.state().sourceId().equals(source.id())) {
       return Optional.empty();
     }
-    CollectionSchema schema = target.collection().schema();
+    CollectionSchema schema = target.schema();
     Map<String, String> properties = schema.layout().properties();
     boolean keepsPartitioning =
         properties.getOrDefault(PARTITIONING, "").equals(source.partitioning());

@@ -7,7 +7,6 @@ import io.vicinal.api.StagedPart;
 import io.vicinal.api.WriteResult;
 import io.vicinal.api.WriterClaim;
 import io.vicinal.spark.connection.CollectionHandle;
-import io.vicinal.spark.connection.SerialSpec;
 import java.io.IOException;
 import java.io.Serializable;
 import java.util.Arrays;
@@ -15,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -25,7 +23,6 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.connector.write.BatchWrite;
-import org.apache.spark.sql.connector.write.DataWriter;
 import org.apache.spark.sql.connector.write.DataWriterFactory;
 import org.apache.spark.sql.connector.write.PhysicalWriteInfo;
 import org.apache.spark.sql.connector.write.WriterCommitMessage;
@@ -62,7 +59,7 @@ public record NumberedJob(
     private final RowCheck check;
     private final CommitMode mode;
 
-    private Output(InvalidRowWriter writer, RowCheck check, CommitMode mode) {
+    Output(InvalidRowWriter writer, RowCheck check, CommitMode mode) {
       this.writer = writer;
       this.check = check;
       this.mode = mode;
@@ -147,10 +144,8 @@ public record NumberedJob(
             parts,
             staged ->
                 result.set(parts.open().staging().commit(claim, number, staged, mode, properties)));
-    InvalidRowHandler invalidRows =
-        InvalidRowHandler.create(collection.name(), columns, settings.onError());
-    BatchWrite sifted = invalidRows.aroundJob(staging, UUID.randomUUID().toString());
-    SegmentJob.execute(rows, new Translated(this, sifted, tasks, mode, beforeCommit));
+    new Translation(columns, tasks, mode, beforeCommit)
+        .execute(rows, staging, collection.name(), collection.spec(), settings.onError());
     return Objects.requireNonNull(result.get());
   }
 
@@ -175,67 +170,10 @@ public record NumberedJob(
     public void abort(WriterCommitMessage[] messages) {
       parts.abort();
     }
-  }
-
-  private record Translated(
-      NumberedJob job, BatchWrite sifted, Tasks tasks, CommitMode mode, LongConsumer beforeCommit)
-      implements BatchWrite {
-    @Override
-    public DataWriterFactory createBatchWriterFactory(PhysicalWriteInfo info) {
-      SerialSpec spec = SerialSpec.of(job.collection().spec());
-      return new Writers(sifted.createBatchWriterFactory(info), spec, job.columns(), tasks, mode);
-    }
-
-    @Override
-    public void commit(WriterCommitMessage[] messages) {
-      beforeCommit.accept(InvalidRowHandler.refused(messages));
-      sifted.commit(messages);
-    }
-
-    @Override
-    public void abort(WriterCommitMessage[] messages) {
-      sifted.abort(messages);
-    }
 
     @Override
     public String toString() {
       return job.collection().toString();
-    }
-  }
-
-  private record Writers(
-      DataWriterFactory sifting, SerialSpec spec, StructType columns, Tasks tasks, CommitMode mode)
-      implements DataWriterFactory {
-    private static final long serialVersionUID = 1L;
-
-    @Override
-    public DataWriter<InternalRow> createWriter(int partition, long task) {
-      RowCheck check = new RowCheck(spec.read().schema(), columns);
-      InvalidRowWriter writer = (InvalidRowWriter) sifting.createWriter(partition, task);
-      return new TaskWriter(tasks.open(new Output(writer, check, mode)), writer);
-    }
-  }
-
-  private record TaskWriter(Task task, InvalidRowWriter writer) implements DataWriter<InternalRow> {
-    @Override
-    public void write(InternalRow row) throws IOException {
-      task.accept(row);
-    }
-
-    @Override
-    public WriterCommitMessage commit() throws IOException {
-      task.finish();
-      return writer.commit();
-    }
-
-    @Override
-    public void abort() throws IOException {
-      writer.abort();
-    }
-
-    @Override
-    public void close() throws IOException {
-      writer.close();
     }
   }
 }

@@ -1,8 +1,14 @@
 package io.vicinal.spark.write;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.LogicalType;
+import io.vicinal.api.TableColumn;
+import io.vicinal.api.VectorField;
 import io.vicinal.spark.columns.ColumnNames;
+import io.vicinal.spark.columns.SparkTypes;
+import io.vicinal.spark.columns.StoredTypes;
 import io.vicinal.spark.columns.SystemColumns;
 import io.vicinal.spark.connection.SerialSpec;
 import io.vicinal.spark.interop.Seqs;
@@ -44,6 +50,13 @@ public final class SegmentJob {
     T keep(Path segment, CollectionSchema schema);
   }
 
+  /**
+   * What the tasks of a job have made.
+   *
+   * @param removed the ids that they have deleted, which none of the segments has
+   */
+  public record Built<T>(List<T> segments, List<IdList> removed) {}
+
   /** Where the segments of a job go. It stays on the driver; plans show its {@code toString}. */
   public interface Destination<T extends Serializable> {
     /** For the tasks. */
@@ -53,7 +66,7 @@ public final class SegmentJob {
     SegmentSizes sizes();
 
     /** Ends the job with what the successful attempt of each task has kept. */
-    void commit(List<T> segments);
+    void commit(Built<T> built);
 
     /** Ends a job that has failed, also if it has failed in {@link #commit}. */
     void abort();
@@ -66,21 +79,58 @@ public final class SegmentJob {
    */
   public static <T extends Serializable> void run(
       Dataset<Row> rows, CollectionSpec spec, WriteSettings settings, Destination<T> destination) {
-    int tasks = settings.bulk().tasksFor(spec.shards());
-    Dataset<Row> sorted = sorted(rows, spec.schema(), tasks);
-    Writers<T> writers =
-        new Writers<>(
-            SerialSpec.of(spec),
-            sorted.schema(),
-            settings,
-            BuildProgress.begin(),
-            destination.keeper(),
-            destination.sizes(),
-            tasks);
+    Dataset<Row> sorted = sorted(rows, spec, settings);
     execute(
         sorted,
         InvalidRowHandler.create(destination.toString(), sorted.schema(), settings.onError())
-            .aroundJob(new Write<>(writers, destination), UUID.randomUUID().toString()));
+            .aroundJob(
+                new Write<>(spec, sorted.schema(), settings, destination),
+                UUID.randomUUID().toString()));
+  }
+
+  /**
+   * Runs a job whose tasks make upserts and deletes of the rows.
+   *
+   * @param rows of which those of an id follow each other in one partition, as after {@link
+   *     #sorted}
+   */
+  public static <T extends Serializable> void run(
+      Dataset<Row> rows,
+      Translation translation,
+      CollectionSpec spec,
+      WriteSettings settings,
+      Destination<T> destination) {
+    translation.execute(
+        rows,
+        new Write<>(spec, translation.columns(), settings, destination),
+        destination.toString(),
+        spec,
+        settings.onError());
+  }
+
+  /** Shuffles rows by shard, and sorts them by id, the latest first. */
+  public static Dataset<Row> sorted(
+      Dataset<Row> rows, CollectionSpec spec, WriteSettings settings) {
+    return sorted(
+        asStored(rows, spec.schema()), spec.schema(), settings.bulk().tasksFor(spec.shards()));
+  }
+
+  /** Rows are shuffled by their keys, so a UUID must have its one spelling before that. */
+  public static Dataset<Row> asStored(Dataset<Row> rows, CollectionSchema schema) {
+    Dataset<Row> stored = rows;
+    for (TableColumn column : schema.columns()) {
+      String name = column.name();
+      Column given = functions.col(ColumnNames.quoted(name));
+      if (column instanceof Attribute attribute && attribute.type() == LogicalType.UUID) {
+        stored = stored.withColumn(name, functions.lower(given));
+      } else if (column instanceof VectorField
+          && ColumnNames.find(rows.schema(), name)
+              .filter(found -> StoredTypes.vectorElements(found.dataType()).isEmpty())
+              .isPresent()) {
+        stored = stored.withColumn(name, given.cast(SparkTypes.VECTOR));
+      }
+    }
+    return stored;
   }
 
   private static Dataset<Row> sorted(Dataset<Row> rows, CollectionSchema schema, int tasks) {
@@ -109,20 +159,33 @@ public final class SegmentJob {
         .collectAsList();
   }
 
-  private record Write<T extends Serializable>(Writers<T> writers, Destination<T> destination)
+  private record Write<T extends Serializable>(
+      CollectionSpec spec, StructType columns, WriteSettings settings, Destination<T> destination)
       implements BatchWrite {
     @Override
     public DataWriterFactory createBatchWriterFactory(PhysicalWriteInfo info) {
-      return writers;
+      return new Writers<>(
+          SerialSpec.of(spec),
+          columns,
+          settings,
+          BuildProgress.begin(),
+          destination.keeper(),
+          destination.sizes(),
+          info.numPartitions());
     }
 
     @Override
     @SuppressWarnings("unchecked") // They are the messages of its own writers.
     public void commit(WriterCommitMessage[] messages) {
+      List<SortedRowsWriter.Kept<T>> tasks =
+          Arrays.stream(messages).map(task -> (SortedRowsWriter.Kept<T>) task).toList();
       destination.commit(
-          Arrays.stream(messages)
-              .flatMap(task -> ((SortedRowsWriter.Kept<T>) task).segments().stream())
-              .toList());
+          new Built<>(
+              tasks.stream().flatMap(task -> task.segments().stream()).toList(),
+              tasks.stream()
+                  .map(SortedRowsWriter.Kept::removed)
+                  .filter(ids -> ids.size() > 0)
+                  .toList()));
       ReplacedRows.count(destination.toString(), messages);
     }
 

@@ -32,6 +32,11 @@ public record SegmentSizes(long largeBytes, long segmentBytes, long keptBytes)
     return new SegmentSizes(large << 20, segment << 20, 0);
   }
 
+  /** The same for a job that adds to so many bytes. */
+  public SegmentSizes beside(long bytes) {
+    return new SegmentSizes(largeBytes, segmentBytes, bytes);
+  }
+
   /** The style for a job that writes so many bytes. */
   public SegmentStyle style(CollectionSchema schema, long bytes) {
     boolean asksForLists =

@@ -1,0 +1,38 @@
+package io.vicinal.spark.directory;
+
+import io.vicinal.core.directory.ShippedSegment;
+import io.vicinal.spark.write.SegmentJob;
+import io.vicinal.spark.write.SegmentSizes;
+import java.util.function.Consumer;
+
+/**
+ * Takes the segments of a job into its folder.
+ *
+ * @param publication makes the next version of them
+ */
+record DirectoryDestination(
+    HadoopDirectory files,
+    DirectoryCommit job,
+    SegmentSizes sizes,
+    Consumer<SegmentJob.Built<ShippedSegment>> publication)
+    implements SegmentJob.Destination<ShippedSegment> {
+  @Override
+  public SegmentJob.Keeper<ShippedSegment> keeper() {
+    return new SegmentKeeper(files, job.folder());
+  }
+
+  @Override
+  public void commit(SegmentJob.Built<ShippedSegment> built) {
+    publication.accept(built);
+  }
+
+  @Override
+  public void abort() {
+    job.abort();
+  }
+
+  @Override
+  public String toString() {
+    return files.toString();
+  }
+}

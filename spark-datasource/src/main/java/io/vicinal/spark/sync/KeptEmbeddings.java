@@ -1,0 +1,106 @@
+package io.vicinal.spark.sync;
+
+import io.vicinal.spark.columns.ColumnNames;
+import io.vicinal.spark.columns.SparkTypes;
+import io.vicinal.spark.columns.StoredTypes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.spark.sql.Column;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.functions;
+import org.apache.spark.sql.types.DataType;
+
+/**
+ * Gives the rows of a source the embeddings that a directory has of their keys and texts. They come
+ * as one more column, which is null where a text has to be embedded.
+ *
+ * @param stored the directory's records; empty if it has no embeddings of this model
+ */
+record KeptEmbeddings(SourceRows source, Optional<Dataset<Row>> stored) {
+  private static final String PREFIX = "__vicinal_kept_";
+  private static final String VECTOR = PREFIX + "vector";
+
+  /** Up to so many keys make a filter, with which a scan reads only their texts and vectors. */
+  private static final int MOST_LISTED_KEYS = 10_000;
+
+  /** Those of a directory, under the names that its columns have had so far. */
+  static KeptEmbeddings in(SyncTarget directory, Dataset<Row> records, SourceRows source) {
+    ColumnMapping earlier = directory.mapping();
+    List<String> had = new ArrayList<>(directory.schema().key().names());
+    had.add(earlier.textColumn(records.schema()).name());
+    List<String> wanted = matched(source);
+    if (had.size() != wanted.size()) {
+      return none(source);
+    }
+    List<Column> columns = new ArrayList<>();
+    for (int i = 0; i < had.size(); i++) {
+      DataType type = source.copied().apply(wanted.get(i)).dataType();
+      DataType before = records.schema().apply(had.get(i)).dataType();
+      if (!before.sameType(type) && !StoredTypes.takes(type, before)) {
+        return none(source);
+      }
+      columns.add(functions.col(ColumnNames.quoted(had.get(i))).cast(type).as(PREFIX + i));
+    }
+    columns.add(
+        functions
+            .col(ColumnNames.quoted(earlier.vector()))
+            .cast(SparkTypes.VECTOR.asNullable())
+            .as(VECTOR));
+    return new KeptEmbeddings(source, Optional.of(records.select(columns.toArray(Column[]::new))));
+  }
+
+  static KeptEmbeddings none(SourceRows source) {
+    return new KeptEmbeddings(source, Optional.empty());
+  }
+
+  /** The key, and then the text. */
+  private static List<String> matched(SourceRows source) {
+    String text = source.mapping().textColumn(source.copied()).name();
+    return Stream.concat(source.key().stream(), Stream.of(text)).toList();
+  }
+
+  /** The same for some changes alone, which it reads to learn their keys. */
+  KeptEmbeddings forChanges(Dataset<Row> changes) {
+    if (stored.isEmpty()) {
+      return this;
+    }
+    List<Row> keys =
+        changes
+            .where(functions.col(LakeTable.SIGN).gt(0))
+            .select(ColumnNames.columns(source.key()))
+            .takeAsList(MOST_LISTED_KEYS + 1);
+    if (keys.size() > MOST_LISTED_KEYS) {
+      return this;
+    }
+    Dataset<Row> listed = stored.get();
+    for (int i = 0; i < source.key().size(); i++) {
+      int place = i;
+      Object[] values = keys.stream().map(key -> key.get(place)).filter(Objects::nonNull).toArray();
+      listed = listed.where(functions.col(PREFIX + i).isin(values));
+    }
+    return new KeptEmbeddings(source, Optional.of(listed));
+  }
+
+  /** Some rows of the source, with that column last if the sync embeds. */
+  Dataset<Row> addTo(Dataset<Row> rows) {
+    if (stored.isEmpty()) {
+      return source.mapping().embeds()
+          ? rows.withColumn(VECTOR, functions.lit(null).cast(SparkTypes.VECTOR))
+          : rows;
+    }
+    Column isSame = functions.lit(true);
+    List<String> names = matched(source);
+    for (int i = 0; i < names.size(); i++) {
+      isSame =
+          isSame.and(
+              ColumnNames.uncollated(rows.schema().apply(names.get(i)))
+                  .equalTo(ColumnNames.uncollated(stored.get().schema().apply(PREFIX + i))));
+    }
+    List<String> columns = Stream.concat(Stream.of(rows.columns()), Stream.of(VECTOR)).toList();
+    return rows.join(stored.get(), isSame, "left").select(ColumnNames.columns(columns));
+  }
+}

@@ -1,0 +1,168 @@
+package io.vicinal.spark.sync;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.PrimaryKey;
+import io.vicinal.api.Printable;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.VicinalException;
+import io.vicinal.spark.table.Dimensions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Describes a collection or a directory as a sync has found it, and says what it can follow. */
+interface SyncTarget {
+  /** The word for it in messages. */
+  String kind();
+
+  String name();
+
+  /** With the properties {@code sync.*}. */
+  CollectionSchema schema();
+
+  SyncState state();
+
+  ColumnMapping mapping();
+
+  SyncPosition position();
+
+  long records();
+
+  /**
+   * Why the source's changes would not make it equal to the source.
+   *
+   * @param since the source's version of the last sync, if it still has that
+   */
+  default Optional<String> obstacle(SourceRows source, SyncOptions options, OptionalLong since) {
+    LakeTable table = source.table();
+    if (options.reloads()) {
+      return Optional.of("the option 'reload' is set");
+    }
+    if (!state().holdsAt(position()) || position().isExhausted()) {
+      return Optional.of("the " + kind() + " has no valid position in the source");
+    }
+    if (!state().sourceId().equals(table.id())) {
+      return Optional.of("the source was replaced by another table");
+    }
+    if (!mappingIn(table).equals(source.mapping())) {
+      return Optional.of(
+          "the model, or the option 'columns', 'embed' or 'embed-into', has changed");
+    }
+    if (since.isEmpty() || table.divergesFrom(state().source(), position())) {
+      return Optional.of("the version of the last sync has expired, or is of another history");
+    }
+    if (records() == 0 && !table.rows().isEmpty()) {
+      return Optional.of("the " + kind() + " is empty");
+    }
+    ColumnChanges columns = ColumnChanges.of(this, source);
+    if (source.mapping().embeds() && !columns.keepsEmbeddings(mapping())) {
+      return Optional.of("the embedded column or that of the embeddings was replaced");
+    }
+    return columns.obstacle(since.getAsLong());
+  }
+
+  /** Refuses a target that cannot follow a source, or whose records would be lost by a slip. */
+  default void check(LakeTable source, SyncOptions options) {
+    if (schema().versionField().isPresent()) {
+      throw refusal("has a version field, which would drop some updates; expected one without");
+    }
+    if (!follows(source) && !options.reloads() && records() > 0) {
+      throw refusal(
+          (state().source().isEmpty() ? "has records of its own" : "follows " + state().source())
+              + ("; to replace its records with those of " + source.name())
+              + ", set the option 'reload' to true once");
+    }
+  }
+
+  default boolean follows(LakeTable source) {
+    return state().sourceId().equals(source.id())
+        || state().source().equalsIgnoreCase(source.name());
+  }
+
+  /** See {@link SyncedColumns#sourceNames}. */
+  default Map<String, String> sourceNames(LakeTable source) {
+    return SyncedColumns.of(this, source).map(known -> known.sourceNames(source)).orElse(Map.of());
+  }
+
+  /** Its mapping in the present names of the source. */
+  default ColumnMapping mappingIn(LakeTable source) {
+    Map<String, String> names = sourceNames(source);
+    return names.isEmpty() ? mapping() : mapping().following(names, source.columns());
+  }
+
+  /** Settings go by the names of columns, so a new table would silently get the defaults. */
+  default void requireSettingsIn(CollectionSchema present, CollectionSchema next) {
+    List<String> lost = new ArrayList<>();
+    for (VectorField field : present.vectorFields()) {
+      if (next.vectorFields().stream()
+          .noneMatch(each -> each.name().equalsIgnoreCase(field.name()))) {
+        lost.add("vector." + field.name() + ".*");
+      }
+    }
+    if (!present.key().toProperty().equalsIgnoreCase(next.key().toProperty())) {
+      lost.add(PrimaryKey.PROPERTY);
+    }
+    if (present.partitionKey().isPresent() && next.partitionKey().isEmpty()) {
+      lost.add("partition-key");
+    }
+    if (!lost.isEmpty()) {
+      throw refusal(
+          ("would lose its properties "
+                  + lost
+                  + "; sync once with the option 'reload' set to true,")
+              + " and with these properties for the source's present columns");
+    }
+  }
+
+  /** Refuses an update that would skip, and so delete, most records for a new embedding model. */
+  default void requireDimensionsOf(SourceRows source, CollectionSchema schema, long skipped) {
+    if (skipped > 0 && skipped > records() / 2) {
+      requireDimensionsOf(source, schema.vectorFields());
+    }
+  }
+
+  /** Refuses fields that few vectors of the source fit, while more have another dimension. */
+  default void requireDimensionsOf(SourceRows source, List<VectorField> fields) {
+    long half = records() / 2;
+    for (VectorField field : fields) {
+      if (!source.names().contains(field.name())) {
+        continue;
+      }
+      Map<Integer, Long> counts = Dimensions.histogram(source.all(), field.name());
+      long fitting = counts.getOrDefault(field.dimension(), 0L);
+      Optional<Map.Entry<Integer, Long>> commonest =
+          counts.entrySet().stream().max(Map.Entry.comparingByValue());
+      if (fitting <= half && commonest.isPresent() && commonest.get().getValue() > fitting) {
+        throw otherDimension(field, commonest.get().getKey(), commonest.get().getValue());
+      }
+    }
+  }
+
+  private VicinalException otherDimension(VectorField field, int dimension, long rows) {
+    String column = Printable.of(field.name());
+    return new VicinalException(
+        ErrorCode.INVALID_VECTOR,
+        ("Cannot update %s '%s': %d vectors in '%s' have dimension %d, not %d. Its records"
+                + " are unchanged. To rebuild it, sync once with the options 'reload' = true and"
+                + " 'vector.%s.dimension' = %d")
+            .formatted(
+                kind(), name(), rows, column, dimension, field.dimension(), column, dimension));
+  }
+
+  default VicinalException refusal(String fault) {
+    return new VicinalException(ErrorCode.INVALID_ARGUMENT, kind() + " '" + name() + "' " + fault);
+  }
+
+  /** Refuses a load that would leave out most records, unless the user has named the dimension. */
+  default void requireDimensionsOf(SourceRows source, SyncOptions options, CollectionSchema next) {
+    // A dimension may come from a few rows, or from an option that is older than the model.
+    requireDimensionsOf(
+        source,
+        next.vectorFields().stream()
+            .filter(field -> !options.reloadsWithDimensionOf(field.name()))
+            .toList());
+  }
+}
