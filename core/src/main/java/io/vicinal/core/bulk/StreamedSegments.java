@@ -1,15 +1,22 @@
 package io.vicinal.core.bulk;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.core.engine.ChunkLimits;
+import io.vicinal.core.engine.merge.LiveRows;
+import io.vicinal.core.engine.scan.RowSelection;
 import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.segment.RowChunk;
+import io.vicinal.core.segment.Rows;
 import io.vicinal.core.segment.SegmentSchema;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.apache.arrow.memory.BufferAllocator;
+import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Builds segments of rows that are in files, and holds one chunk of them in memory at a time.
@@ -29,6 +36,20 @@ public record StreamedSegments(
    */
   public Path ofSpills(List<SpilledRows> spills, Path home) {
     try (SpillReader chunks = new SpillReader(spills, SegmentSchema.of(schema), allocator)) {
+      return write(chunks, home);
+    }
+  }
+
+  /**
+   * As above, of those rows that are not deleted, of which there are some. They keep their order.
+   */
+  public Path ofLive(Rows rows, RoaringBitmap deleted, Path home) {
+    try (LiveRows chunks =
+        new LiveRows(
+            RowSelection.of(rows, deleted, Optional.empty(), OptionalLong.empty()),
+            SegmentSchema.of(schema),
+            ChunkLimits.of(schema),
+            allocator)) {
       return write(chunks, home);
     }
   }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Copies the live rows of a compaction's sources into full chunks. A chunk is valid until the next
  * one is asked for. For one thread.
  */
-final class LiveRows implements Iterator<RowChunk>, AutoCloseable {
+public final class LiveRows implements Iterator<RowChunk>, AutoCloseable {
   private final Schema columns;
   private final ChunkLimits limits;
   private final BufferAllocator allocator;
@@ -30,10 +30,20 @@ final class LiveRows implements Iterator<RowChunk>, AutoCloseable {
 
   LiveRows(
       List<SegmentView> sources, Schema columns, ChunkLimits limits, BufferAllocator allocator) {
+    this(
+        RowSelection.of(sources, Optional.empty(), OptionalLong.empty()),
+        columns,
+        limits,
+        allocator);
+  }
+
+  /** Takes over a selection of any rows. */
+  public LiveRows(
+      RowSelection selection, Schema columns, ChunkLimits limits, BufferAllocator allocator) {
     this.columns = columns;
     this.limits = limits;
     this.allocator = allocator;
-    this.selection = RowSelection.of(sources, Optional.empty(), OptionalLong.empty());
+    this.selection = selection;
     try {
       this.row = selection.nextVerified(columns.getFields()) ? selection.rows().nextSetBit(0) : -1;
     } catch (RuntimeException | Error e) {
