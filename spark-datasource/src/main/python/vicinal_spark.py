@@ -30,7 +30,7 @@ from pyspark.sql import Column, DataFrame, Row, SparkSession
 from pyspark.sql.streaming import StreamingQuery
 
 __all__ = ["knn_join", "knnJoin", "near_duplicates", "match_entities", "outlier_scores",
-           "knn_graph", "audit_recall", "sync"]
+           "knn_graph", "audit_recall", "sync", "compact_directory"]
 
 _METRICS = {name: name.upper() for name in ("cosine", "euclidean", "dot", "manhattan")}
 _METRICS.update(l2="EUCLIDEAN", l1="MANHATTAN", ip="DOT")
@@ -178,20 +178,43 @@ def sync(spark: SparkSession, source: str, collection: str | os.PathLike[str],
     """
     if every is not None and not isinstance(every, str):
         raise TypeError(f"every is {every!r}; expected a text with a unit, as '1 minute'")
-    target = os.path.abspath(collection) if isinstance(collection, os.PathLike) else collection
-    job = _jvm(spark).io.vicinal.spark.TableSync.of(spark._jsparkSession, source, target)
+    job = _jvm(spark).io.vicinal.spark.TableSync.of(spark._jsparkSession, source, _text(collection))
+    job = _with_options(job, options, keywords)
+    if every is not None:
+        return StreamingQuery(job.start(every))
+    row = _row(job.run())
+    if (row.reason or "").endswith("without its snapshots"):
+        warnings.warn(f"{collection}: {row.reason}", stacklevel=2)
+    return row
+
+
+def compact_directory(spark: SparkSession, path: str | os.PathLike[str],
+                      options: dict[str, object] | None = None, **keywords: object) -> Row:
+    """Merges the small segments of an index directory, and those with many deleted rows.
+
+    Returns its `version` afterwards, the counts `rewritten_segments`, `added_segments`,
+    `added_bytes` and `purged_rows`, and the `segments` that it has now. Keywords are `options` with
+    underscores for hyphens, such as `segment_megabytes`.
+    """
+    job = _jvm(spark).io.vicinal.spark.DirectoryCompaction.of(spark._jsparkSession, _text(path))
+    return _row(_with_options(job, options, keywords).run())
+
+
+def _text(target):
+    return os.path.abspath(target) if isinstance(target, os.PathLike) else target
+
+
+def _with_options(job, options, keywords):
     named = {name.replace("_", "-"): value for name, value in keywords.items()}
     for name, value in {**(options or {}), **named}.items():
         if value is not None:
             is_list = isinstance(value, (list, tuple))
             job = job.option(name, ",".join(value) if is_list else str(value))
-    if every is not None:
-        return StreamingQuery(job.start(every))
-    outcome = job.run()
-    row = Row(**{name: outcome.get(i) for i, name in enumerate(outcome.schema().fieldNames())})
-    if (row.reason or "").endswith("without its snapshots"):
-        warnings.warn(f"{collection}: {row.reason}", stacklevel=2)
-    return row
+    return job
+
+
+def _row(result):
+    return Row(**{name: result.get(i) for i, name in enumerate(result.schema().fieldNames())})
 
 
 def _jvm(session):

@@ -312,7 +312,7 @@ public final class VicinalCatalog extends Spark42Catalog
     return new SystemProcedures(
         names(),
         (collection, path) -> DirectoryLoad.run(collection, path, WriteSettings.of(options)),
-        TableSync.procedure(this));
+        List.of(TableSync.procedure(this), DirectoryCompaction.procedure(this)));
   }
 
   @Override

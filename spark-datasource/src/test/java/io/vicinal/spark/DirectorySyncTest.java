@@ -23,6 +23,7 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +70,7 @@ final class DirectorySyncTest {
   }
 
   @Test
+  @Tag("slow")
   void reloadsForOtherColumnsOrAnotherHistoryAndKeepsItsProperties() throws IOException {
     commit("id, v, n", "(1, V, 1), (2, V, 2)");
     sync(Map.of("vector.v.metric", "dot"));
@@ -91,6 +93,7 @@ final class DirectorySyncTest {
   }
 
   @Test
+  @Tag("slow")
   void commitsNothingOfAVersionWithADuplicateKeyOrAnInvalidRow() {
     commit("id, v, n", "(1L, V, 1), (2L, V, 2)");
     sync();
@@ -105,6 +108,7 @@ final class DirectorySyncTest {
   }
 
   @Test
+  @Tag("slow")
   void embedsOnlyChangedTextsAlsoInAReload() {
     commit("id, body, n", "(1, 'a cat', 1), (2, 'a dog', 2), (3, NULL, 3)");
     assertThat(run(lake::open, Map.of("embed", "Body")).embedded()).isEqualTo(2);
@@ -142,6 +146,22 @@ final class DirectorySyncTest {
   }
 
   @Test
+  @Tag("slow")
+  void goesOnThroughACompactionThatOvertakesIt() throws IOException {
+    commit("id, v", "(1, V), (2, V), (3, V), (4, V)");
+    sync(Map.of("write-tasks", "2"));
+    commit("id, v", "(2, V), (3, array(3f, 3f)), (4, V), (5, V)");
+    UnsteadyFiles.BEFORE_DRAFT.set(() -> DirectoryCompaction.of(session, "" + directory).run());
+
+    assertThat(sync()).isEqualTo("update +2 -1");
+
+    assertThat(decoded(2).segments()).hasSize(1);
+    assertThat(decoded(2).sync()).isEqualTo(decoded(1).sync());
+    assertEqualToLake();
+  }
+
+  @Test
+  @Tag("slow")
   void takesNoAppendAndTakesOverOtherRecordsOnlyByAReload() throws IOException {
     commit("id, v", "(1, V)");
     sync();

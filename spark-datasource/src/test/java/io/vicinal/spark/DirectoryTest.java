@@ -34,6 +34,7 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.plans.logical.Statistics;
 import org.apache.spark.sql.execution.datasources.v2.DataSourceV2ScanRelation;
 import org.apache.spark.sql.functions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -231,7 +232,7 @@ final class DirectoryTest {
   }
 
   @Test
-  void aCompactionDoesNotUndoAConcurrentOverwrite() {
+  void anOverwriteWithItsOwnRowsDoesNotUndoAConcurrentOne() {
     String path = "unsteady://" + directory;
     writer(points(2)).save(directory.toString());
     Dataset<Row> own =
@@ -258,7 +259,7 @@ final class DirectoryTest {
   }
 
   @Test
-  void aCompactionDoesNotUndoAnAppendThatItHasNotRead() {
+  void anOverwriteWithItsOwnRowsDoesNotUndoAnAppendThatItHasNotRead() {
     writer(points(2)).save(directory.toString());
     Dataset<Row> stale = read().where("id >= 0");
     append(points(3));
@@ -269,6 +270,64 @@ final class DirectoryTest {
     assertThat(read().count()).isEqualTo(3);
     writer(version(1)).mode("overwrite").save(directory.toString());
     assertThat(read().count()).isEqualTo(2);
+  }
+
+  @Test
+  void compactsEachShardAndKeepsWhatAnAppendChangesMeanwhile() {
+    writer(numbered("id < 12", 0)).option("shards", 2).save(directory.toString());
+    append(numbered("id IN (0, 3, 4, 12, 13)", 1));
+    append(numbered("id = 14", 2));
+    UnsteadyFiles.BEFORE_DRAFT.set(() -> append(numbered("id IN (3, 7, 8, 14)", 3)));
+
+    Row done = compactUnsteadily();
+
+    assertThat(done.<Long>getAs("version")).isEqualTo(5);
+    assertThat(done.<Integer>getAs("added_segments")).isEqualTo(2);
+    assertThat(done.<Long>getAs("purged_rows")).isEqualTo(3);
+    String expected = "[[1], [0], [0], [3], [1], [0], [0], [3], [3], [0], [0], [0], [1], [1], [3]]";
+    assertThat(read().orderBy("id").select("n").collectAsList()).hasToString(expected);
+    // A load relies on the order of the segments, and a node refuses one of two shards.
+    spark.sql(
+        "CREATE OR REPLACE TABLE vec.compacted_directory (%s) TBLPROPERTIES (%s)"
+            .formatted(
+                read().schema().toDDL(),
+                "'shards' = '2', 'vector.v.dimension' = '2', 'vector.v.metric' = 'euclidean'"));
+    spark.sql("CALL vec.system.load('compacted_directory', '" + directory + "')");
+    assertThat(spark.rows("SELECT n FROM vec.compacted_directory ORDER BY id"))
+        .hasToString(expected);
+  }
+
+  @Test
+  @Tag("slow")
+  void ofTwoCompactionsOneDoesTheWorkAndAThirdFindsNone() throws IOException {
+    writer(points(6)).save(directory.toString());
+    append(points(1));
+    String call = "CALL vec.system.compact_directory('%s', map('large-directory-megabytes', 0))";
+    UnsteadyFiles.BEFORE_DRAFT.set(() -> spark.sql(call.formatted(directory)));
+
+    assertThat(compactUnsteadily()).hasToString("[3,0,0,0,0,1]");
+
+    assertThat(spark.rows(call.formatted(directory))).hasToString("[[3,0,0,0,0,1]]");
+    assertThat(names(directory)).filteredOn(name -> name.startsWith("segments-")).hasSize(3);
+    assertThat(names(directory.resolve(scan(read()).segments().get(0).folder()))).contains("v.ivf");
+    assertThat(read().collectAsList())
+        .containsExactlyInAnyOrderElementsOf(points(6).collectAsList());
+    assertThatThrownBy(() -> spark.sql("CALL vec.system.compact('" + directory + "')"))
+        .hasMessageContaining("call compact_directory");
+    assertThatThrownBy(() -> DirectoryCompaction.of(spark.session(), "" + folder).run())
+        .hasMessageContaining("no manifest in");
+  }
+
+  private Dataset<Row> numbered(String condition, int number) {
+    return points(20).where(condition).selectExpr("*", number + " AS n");
+  }
+
+  private Row compactUnsteadily() {
+    DirectoryCompaction job = DirectoryCompaction.of(spark.session(), "unsteady://" + directory);
+    for (Map.Entry<String, String> option : UnsteadyFiles.OPTIONS.entrySet()) {
+      job = job.option(option.getKey(), option.getValue());
+    }
+    return job.run();
   }
 
   @Test
@@ -496,9 +555,10 @@ final class DirectoryTest {
     assertThat(UnsteadyFiles.BYTES_READ.sumThenReset()).isBetween(1L, segment.bytes() / 4);
 
     append(rows.where("id IN ('k5', 'k9000')").withColumn("text", functions.lit("new")));
+    assertThat(compactUnsteadily().<Integer>getAs("segments")).isEqualTo(1);
     assertThat(read().selectExpr("count(*)", "count_if(text = 'new')").collectAsList())
         .hasToString("[[12000,2]]");
-    Path file = directory.resolve(segment.folder()).resolve("rows.arrow");
+    Path file = directory.resolve(scan(read()).segments().get(0).folder()).resolve("rows.arrow");
     flipBit(file);
     assertThatThrownBy(() -> read().collectAsList())
         .hasStackTraceContaining("damaged file file:" + file);

@@ -3,6 +3,7 @@ package io.vicinal.spark.directory;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.directory.DeletionVector;
 import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.Edition;
 import io.vicinal.core.directory.ShippedSegment;
@@ -19,6 +20,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import org.apache.spark.sql.SaveMode;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+import org.roaringbitmap.RoaringBitmap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -207,6 +209,13 @@ final class DirectoryCommit {
   List<ShippedSegment> changed(DirectoryHandle present, SegmentJob.Built<ShippedSegment> built) {
     return new KeyReplacement(present.source(), job)
         .apply(present.manifest().segments(), built, searched);
+  }
+
+  /** A segment of this job with some rows deleted. */
+  ShippedSegment without(ShippedSegment segment, RoaringBitmap deleted) {
+    return deleted.isEmpty()
+        ? segment
+        : segment.with(DeletionVector.write(files::write, job, deleted));
   }
 
   /** The rows of a synced directory equal its source, and any reload would lose others. */

@@ -2,6 +2,7 @@ package io.vicinal.spark.table;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.Printable;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.RowFactory;
 import org.apache.spark.sql.connector.catalog.Identifier;
@@ -42,7 +44,7 @@ public final class SystemProcedures {
   private final CollectionNames names;
   private final ConnectionSettings connection;
   private final Loading loading;
-  private final SystemProcedure sync;
+  private final List<SystemProcedure> others;
 
   /** What {@code load} does; directories know of tables, and tables not of them. */
   public interface Loading {
@@ -50,15 +52,19 @@ public final class SystemProcedures {
     long load(CollectionHandle collection, String path);
   }
 
-  /** Those of the catalog of a node. */
-  public SystemProcedures(CollectionNames names, Loading loading, SystemProcedure sync) {
+  /** Those of the catalog of a node, with others that packages above this one define. */
+  public SystemProcedures(CollectionNames names, Loading loading, List<SystemProcedure> others) {
     this.names = names;
     this.connection = names.connection();
     this.loading = loading;
-    this.sync = sync;
+    this.others = others;
   }
 
   private List<SystemProcedure> all() {
+    return Stream.concat(own().stream(), others.stream()).toList();
+  }
+
+  private List<SystemProcedure> own() {
     return List.of(
         new SystemProcedure(
             "create_snapshot",
@@ -89,14 +95,13 @@ public final class SystemProcedures {
             "merges small segments, and those with many deleted rows",
             List.of(COLLECTION),
             StructType.fromDDL("merges INT NOT NULL"),
-            maintaining((collection, arguments) -> compact(collection))),
+            this::compact),
         new SystemProcedure(
             "load",
             "upserts the records of a directory of segments, without indexing them again",
             List.of(COLLECTION, PATH),
             StructType.fromDDL("records BIGINT NOT NULL"),
-            changing(this::load)),
-        sync);
+            changing(this::load)));
   }
 
   /** Their names. */
@@ -185,9 +190,15 @@ public final class SystemProcedures {
     return List.of();
   }
 
-  private List<Row> compact(String collection) {
-    int merges = open(collection).compact();
-    return List.of(RowFactory.create(merges));
+  private List<Row> compact(Arguments arguments) {
+    if (arguments.text(COLLECTION).contains("/")) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "compact takes a collection, and '%s' is a path; call compact_directory"
+              .formatted(Printable.of(arguments.text(COLLECTION))));
+    }
+    return maintaining((name, same) -> List.of(RowFactory.create(open(name).compact())))
+        .apply(arguments);
   }
 
   private List<Row> load(String collection, Arguments arguments) {

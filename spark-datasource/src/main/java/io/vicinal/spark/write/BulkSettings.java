@@ -40,7 +40,8 @@ public record BulkSettings(boolean isShuffled, @Nullable Integer tasks, @Nullabl
     return Math.max(1, context.defaultParallelism() / context.conf().getInt("spark.task.cpus", 1));
   }
 
-  int threadsOfThisTask() {
+  /** The threads that build a segment. On an executor. */
+  public int threadsOfThisTask() {
     return threads == null ? TaskContext.get().cpus() : threads;
   }
 }

@@ -9,8 +9,6 @@ import org.apache.spark.sql.catalyst.InternalRow;
 
 /** Rows of a task that wait to be staged, in their order and outside of the heap. */
 final class RowBuffer {
-  /** However short they are: the graph of their segment is on the heap. */
-  static final int MAX_ROWS = 1 << 20;
 
   private final Supplier<RowBatch> newBatch;
   private final List<RowBatch> batches = new ArrayList<>();
@@ -48,7 +46,7 @@ final class RowBuffer {
 
   /** Whether it is time for segments, where the rows may take so many bytes. */
   boolean isFull(long mostBytes) {
-    return memory() >= mostBytes || count >= MAX_ROWS;
+    return memory() >= mostBytes || count >= SegmentSizes.MOST_GRAPH_ROWS;
   }
 
   /** The memory that they take; that of the last batch is taken for what its rows need. */

@@ -21,6 +21,9 @@ public record SegmentSizes(long largeBytes, long segmentBytes, long keptBytes)
   /** For segments that a node is to take. They are uploaded as soon as a buffer is full. */
   public static final SegmentSizes OF_UPLOADS = new SegmentSizes(Long.MAX_VALUE, 0, 0);
 
+  /** Of a buffer, however short they are: the graph of their segment is on the heap. */
+  public static final int MOST_GRAPH_ROWS = 1 << 20;
+
   private static final int MAX_SEGMENT_MEGABYTES = 1 << 16;
 
   /** Those that the options of a write to a directory ask for. */

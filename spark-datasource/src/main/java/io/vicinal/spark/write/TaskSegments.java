@@ -52,7 +52,7 @@ final class TaskSegments<T extends Serializable> implements AutoCloseable {
   /** Builds segments if enough rows are waiting. */
   void buildIfDue() {
     if (waiting.stream().mapToLong(SpilledRows::bytes).sum() >= job.sizes().segmentBytes()
-        || rows(waiting) + RowBuffer.MAX_ROWS > StreamedSegments.MOST_ROWS) {
+        || rows(waiting) + SegmentSizes.MOST_GRAPH_ROWS > StreamedSegments.MOST_ROWS) {
       build();
     }
   }
