@@ -138,6 +138,29 @@ def test_follows_random_statements_and_writes_only_changed_rows(lakes: Lakes, ki
 
 
 @pytest.mark.parametrize("kind", ["iceberg_mor", "delta_dv"])
+def test_a_directory_follows_random_statements(lakes: Lakes, kind: str, tmp_path: Path) -> None:
+    lake, chance = lakes(kind), random.Random(f"{SEED}{kind}")
+    lake.create()
+
+    def sync(*actions: str) -> None:
+        outcome = lake.module.sync(lake.spark, lake.table, tmp_path, large_directory_megabytes=0)
+        lake.spark.read.format("vicinal").load(str(tmp_path)).createOrReplaceTempView("synced")
+        assert lake.rows("synced") == lake.rows(lake.table), outcome
+        assert outcome.action in actions, outcome
+
+    sync("load")
+    for step in [lake.merge, lake.delete, lake.compact]:
+        step(chance)
+        sync("update", "none")
+    assert lake.module.compact_directory(lake.spark, tmp_path).segments == 1
+    sync("none")
+    lake.add_column(chance)
+    sync("reload")
+    lake.merge(chance)
+    sync("update")
+
+
+@pytest.mark.parametrize("kind", ["iceberg_mor", "delta_dv"])
 def test_life_cycle(
     lakes: Lakes, kind: str, warehouse: Path, supervised_node: SupervisedNode
 ) -> None:
