@@ -65,6 +65,20 @@ def objects(store: ObjectStore, path: str) -> set[str]:
     return {each.path for each in listed if each.is_file}
 
 
+def test_a_large_directory_is_read_by_range_and_compacted(spark: SparkSession) -> None:
+    vector = "transform(sequence(1, 16), i -> float(hash(id, i))) AS v"
+    rows = spark.range(12_000).selectExpr("id", vector)
+    rows.write.format("vicinal").option("large-directory-megabytes", 0).save("s3a://lake/large")
+    spark.sql("CALL vec.system.compact_directory('s3a://lake/large')")
+    load(spark, "lake/large").createTempView("large")
+    nearest = spark.sql("""
+        SELECT d.id FROM (SELECT v FROM large WHERE id = 7) q
+        JOIN large d APPROX NEAREST 1 BY SIMILARITY vector_cosine_similarity(q.v, d.v)""")
+
+    assert rows_of(nearest) == [(7,)]
+    assert rows_of(load(spark, "lake/large")) == rows_of(rows)
+
+
 def test_a_directory_is_read_joined_and_loaded(spark: SparkSession) -> None:
     save(spark, ROWS[:20], "lake/my docs")
     save(spark, ROWS[10:], "lake/my docs", "append")

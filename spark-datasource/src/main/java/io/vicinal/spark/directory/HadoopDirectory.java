@@ -22,7 +22,6 @@ import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.PathIOException;
 import org.apache.hadoop.fs.StreamCapabilities;
-import org.apache.hadoop.security.UserGroupInformation;
 import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.broadcast.Broadcast;
 import org.apache.spark.sql.SparkSession;
@@ -114,10 +113,7 @@ record HadoopDirectory(Path root, Broadcast<SerializableConfiguration> configura
 
   /** The files below a folder, to be read by range as the present user. */
   RemoteFiles ranges(String folder) {
-    return call(
-        "open",
-        folder,
-        (files, path) -> new HadoopRanges(files, path, UserGroupInformation.getCurrentUser()));
+    return call("open", folder, HadoopRanges::open);
   }
 
   void download(String name, java.nio.file.Path target) {

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.security.PrivilegedExceptionAction;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import org.apache.hadoop.fs.FSDataInputStream;
@@ -28,12 +27,6 @@ import org.apache.hadoop.util.functional.FutureIO;
  * this object. Thread safe.
  */
 final class HadoopRanges implements RemoteFiles {
-  private static final String S3A_CONNECTIONS = "fs.s3a.connection.maximum";
-  private static final int USUAL_REQUESTS = 64;
-
-  /** The reads that each client may still begin. Guarded by itself. */
-  private static final Map<FileSystem, Semaphore> REQUESTS = new WeakHashMap<>();
-
   private final FileSystem files;
   private final Path root;
   private final UserGroupInformation user;
@@ -42,20 +35,21 @@ final class HadoopRanges implements RemoteFiles {
   /** With the status of a file, S3A opens it without a request. */
   private final Map<String, FileStatus> listed = new ConcurrentHashMap<>();
 
-  HadoopRanges(FileSystem files, Path root, UserGroupInformation user) {
+  private HadoopRanges(FileSystem files, Path root, UserGroupInformation user, Semaphore requests) {
     this.files = files;
     this.root = root;
     this.user = user;
-    synchronized (REQUESTS) {
-      this.requests = REQUESTS.computeIfAbsent(files, client -> new Semaphore(mostReads(client)));
-    }
+    this.requests = requests;
   }
 
-  /** Leaves half of the connections to others: S3A fails a request that waits long for one. */
-  private static int mostReads(FileSystem client) {
-    return "s3a".equals(client.getUri().getScheme())
-        ? Math.max(1, client.getConf().getInt(S3A_CONNECTIONS, USUAL_REQUESTS) / 2)
-        : USUAL_REQUESTS;
+  /** Those below a folder, for the present user. */
+  static HadoopRanges open(FileSystem shared, Path root) throws IOException {
+    RangeClient client = RangeClient.of(shared);
+    return new HadoopRanges(
+        client.own().orElse(shared),
+        root,
+        UserGroupInformation.getCurrentUser(),
+        client.requests());
   }
 
   /** The error for a file that a manifest names, and that is not there. */
@@ -105,7 +99,7 @@ final class HadoopRanges implements RemoteFiles {
     try {
       request(
           () -> {
-            try (FSDataInputStream input = open(path)) {
+            try (FSDataInputStream input = openFile(path)) {
               input.readFully(position, into);
               return into;
             }
@@ -123,7 +117,7 @@ final class HadoopRanges implements RemoteFiles {
   /**
    * On S3A the read is then one GET of its range alone. Hadoop 3.3.4 has only S3A's own options.
    */
-  private FSDataInputStream open(String path) throws IOException {
+  private FSDataInputStream openFile(String path) throws IOException {
     FutureDataInputStreamBuilder file =
         files
             .openFile(resolve(path))
