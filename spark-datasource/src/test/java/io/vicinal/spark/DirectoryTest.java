@@ -300,7 +300,7 @@ final class DirectoryTest {
   @Test
   @Tag("slow")
   void ofTwoCompactionsOneDoesTheWorkAndAThirdFindsNone() throws IOException {
-    writer(points(6)).save(directory.toString());
+    writer(points(6)).option("vector.v.precision", "float16").save(directory.toString());
     append(points(1));
     String call = "CALL vec.system.compact_directory('%s', map('large-directory-megabytes', 0))";
     UnsteadyFiles.BEFORE_DRAFT.set(() -> spark.sql(call.formatted(directory)));
