@@ -297,7 +297,7 @@ public final class TableSync {
     SystemProcedure.Parameter every = SystemProcedure.optionalText("every");
     return new SystemProcedure(
         "sync",
-        "makes a collection or a directory equal to an Iceberg or Delta table, once or at an interval",
+        "makes a collection or directory equal to an Iceberg or Delta table, once or repeatedly",
         List.of(source, collection, options, every),
         SyncOutcome.COLUMNS,
         arguments -> {
