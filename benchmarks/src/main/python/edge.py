@@ -42,7 +42,7 @@ def parser() -> commandline.Parser:
 def build_directories(vectors: Any, sizes: list[int], work: Path) -> None:
     spark_session.write_vectors(work / "vectors.parquet", vectors[: max(sizes)])
     properties = {"vector.v.dimension": vectors.shape[1], "vector.v.metric": "euclidean"}
-    properties |= {"shards": 1, "write-tasks": 1, "write-threads": 2}
+    properties |= {"shards": 1, "write-tasks": 1, "write-threads": 2, "vector.v.index": "hnsw"}
     with spark_session.session(spark_session.jar(), 1, work, {}) as spark:
         for rows in sizes:
             say(f"Spark indexes {rows:,} rows")

@@ -95,7 +95,8 @@ class Ways:
         """What a way needs before it is measured."""
         properties = {"vector.v.dimension": str(self.sides.dimension), "vector.v.metric": "euclidean",
                       "vector.v.hnsw.ef-search": str(self.ef), "vector.v.hnsw.ef-construction": "100"}
-        one_segment = {"write-tasks": "1", "write-threads": str(machine.processors()), "write-buffer-megabytes": "2048"}
+        one_segment = {"write-tasks": "1", "write-threads": str(machine.processors()), "write-buffer-megabytes": "2048",
+                       "large-directory-megabytes": "1000000"}
         directory = self.sides.folder / f"segments-{self.sides.rows}"
         if way in ("approx", "segments") and not directory.exists():
             self.spark.table("targets").write.format("vicinal").options(**properties, **one_segment).save(str(directory))

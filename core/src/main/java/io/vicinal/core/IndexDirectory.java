@@ -32,7 +32,8 @@ public final class IndexDirectory implements AutoCloseable {
   }
 
   /**
-   * Opens the latest version, and verifies the checksums of all its files.
+   * Opens the latest version. Files with checksums of their blocks are verified as they are read,
+   * and all others now.
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if there is no directory, {@link
    *     ErrorCode#UNKNOWN_COLLECTION} if it has no manifest, {@link ErrorCode#DAMAGED_FILE} naming
