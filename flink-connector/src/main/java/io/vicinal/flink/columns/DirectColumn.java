@@ -5,6 +5,7 @@ import static io.vicinal.flink.batch.DirectConverter.NOT_DIRECT;
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.ElementType;
 import io.vicinal.api.IdType;
+import io.vicinal.api.Precision;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorField;
@@ -94,20 +95,24 @@ interface DirectColumn {
 
   /** Vectors. */
   record Components(VectorField field, ElementType type) implements DirectColumn {
+    private static final float LEAST_HALF = 0x1p-24f;
+    private static final float LARGEST_HALF = 65_504;
+
     @Override
     public long measure(RowData row, int position) {
       ArrayData array = row.getArray(position);
       if (array.size() != field.dimension()) {
         return NOT_DIRECT;
       }
-      boolean zero = true;
+      float largest = 0;
       for (int i = 0; i < field.dimension(); i++) {
         if (array.isNullAt(i) || !Float.isFinite(component(array, i))) {
           return NOT_DIRECT;
         }
-        zero &= component(array, i) == 0;
+        float magnitude = Math.abs(component(array, i));
+        largest = magnitude > largest ? magnitude : largest;
       }
-      return zero ? NOT_DIRECT : (long) Float.BYTES * field.dimension();
+      return surelyFits(largest) ? (long) Float.BYTES * field.dimension() : NOT_DIRECT;
     }
 
     @Override
@@ -119,6 +124,13 @@ interface DirectColumn {
       for (int i = 0; i < field.dimension(); i++) {
         components.setSafe(start + i, component(array, i));
       }
+    }
+
+    /** Whether the largest magnitude is neither zero nor infinite in the field's precision. */
+    private boolean surelyFits(float largest) {
+      return field.precision() == Precision.FLOAT32
+          ? largest > 0
+          : largest >= LEAST_HALF && largest <= LARGEST_HALF;
     }
 
     private float component(ArrayData array, int i) {

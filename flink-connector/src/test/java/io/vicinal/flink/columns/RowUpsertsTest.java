@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
+import io.vicinal.api.ElementType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.Precision;
+import io.vicinal.api.VectorField;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.flink.batch.DirectConverter;
 import io.vicinal.flink.columns.TableColumns.Column;
@@ -15,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.arrow.memory.RootAllocator;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -102,6 +106,18 @@ final class RowUpsertsTest {
                 with(row(), 1, new GenericArrayData(new Float[DIMENSION])),
                 with(row(), 1, new GenericArrayData(infinite))))
         .allMatch(row -> converter.measure(row) == DirectConverter.NOT_DIRECT);
+  }
+
+  @Test
+  void leavesWhatFloat16CannotHoldToTheCheckOfEachRecord() {
+    VectorField field = VectorField.of("v", 2, Metric.COSINE).with(Precision.FLOAT16);
+    DirectColumn column = new DirectColumn.Components(field, ElementType.FLOAT32);
+
+    assertThat(
+            Stream.of(
+                new float[] {1, -70_000}, new float[] {1e-9f, 0}, new float[] {1e-9f, 65_504}))
+        .map(vector -> column.measure(GenericRowData.of(new GenericArrayData(vector)), 0))
+        .containsExactly(DirectConverter.NOT_DIRECT, DirectConverter.NOT_DIRECT, 2L * Float.BYTES);
   }
 
   @Test
