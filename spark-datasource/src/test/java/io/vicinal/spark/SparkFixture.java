@@ -49,6 +49,8 @@ final class SparkFixture implements AutoCloseable {
             .master("local[2]")
             .appName("vicinal tests")
             .config("spark.ui.enabled", "false")
+            // As many applications have it. The trials in Python keep the default.
+            .config("spark.serializer", "org.apache.spark.serializer.KryoSerializer")
             // The defaults of Spark 4. PySpark's tests have those of their release.
             .config("spark.sql.ansi.enabled", "true")
             .config("spark.sql.parquet.datetimeRebaseModeInWrite", "CORRECTED")

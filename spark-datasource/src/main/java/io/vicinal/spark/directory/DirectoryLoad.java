@@ -28,9 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.apache.spark.TaskContext;
-import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.api.java.function.Function;
-import org.apache.spark.sql.SparkSession;
 
 /**
  * Upserts the records of a directory into a collection without indexing them again: a task for each
@@ -61,12 +59,7 @@ public final class DirectoryLoad {
     try {
       Stage stage = new Stage(parts, settings.keepFor());
       if (!directory.manifest().hasRemovals() && directory.source().ranged(segments).isEmpty()) {
-        commit(
-            collection,
-            JavaSparkContext.fromSparkContext(SparkSession.active().sparkContext())
-                .parallelize(segments, Math.max(1, segments.size()))
-                .map(new Upload(directory.source(), stage))
-                .collect());
+        commit(collection, Tasks.oneEach(segments, new Upload(directory.source(), stage)));
       } else {
         SegmentJob.run(
             directory.rows(Map.of()), collection.spec(), settings, new Rebuild(collection, stage));

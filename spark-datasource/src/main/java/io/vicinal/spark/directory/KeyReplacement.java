@@ -24,9 +24,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
-import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.broadcast.Broadcast;
-import org.apache.spark.sql.SparkSession;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
@@ -78,13 +76,7 @@ record KeyReplacement(SegmentSource source, UUID job) implements Serializable {
       searched.put(segment.folder(), segment);
       left.put(segment.folder(), segment);
     }
-    if (!matched.isEmpty()) {
-      context()
-          .parallelize(matched)
-          .map(this::merged)
-          .collect()
-          .forEach(segment -> left.put(segment.folder(), segment));
-    }
+    Tasks.spread(matched, this::merged).forEach(segment -> left.put(segment.folder(), segment));
     return Stream.concat(left.values().stream(), built.segments().stream())
         .filter(segment -> segment.liveRows() > 0)
         .toList();
@@ -104,10 +96,6 @@ record KeyReplacement(SegmentSource source, UUID job) implements Serializable {
     RoaringBitmap deleted = source.deleted(segment.earlier());
     deleted.or(source.deleted(segment.present()));
     return segment.present().with(DeletionVector.write(source.files()::write, job, deleted));
-  }
-
-  private static JavaSparkContext context() {
-    return JavaSparkContext.fromSparkContext(SparkSession.active().sparkContext());
   }
 
   private List<Slice> slices(SegmentJob.Built<ShippedSegment> built) {
@@ -139,19 +127,13 @@ record KeyReplacement(SegmentSource source, UUID job) implements Serializable {
   }
 
   private List<ShippedSegment> round(List<ShippedSegment> old, List<Slice> slices) {
-    JavaSparkContext context = context();
+
     Broadcast<IdList[]> ids =
-        context.broadcast(
-            context
-                .parallelize(slices, slices.size())
-                .map(slice -> slice.reader().read())
-                .collect()
-                .toArray(IdList[]::new));
+        Tasks.context()
+            .broadcast(
+                Tasks.oneEach(slices, slice -> slice.reader().read()).toArray(IdList[]::new));
     try {
-      return context
-          .parallelize(old, old.size())
-          .map(segment -> without(segment, ids.value()))
-          .collect();
+      return Tasks.oneEach(old, segment -> without(segment, ids.value()));
     } finally {
       ids.unpersist();
     }

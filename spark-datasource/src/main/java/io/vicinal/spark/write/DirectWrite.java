@@ -1,5 +1,7 @@
 package io.vicinal.spark.write;
 
+import com.esotericsoftware.kryo.DefaultSerializer;
+import com.esotericsoftware.kryo.serializers.JavaSerializer;
 import io.vicinal.spark.connection.CachedReads;
 import io.vicinal.spark.connection.CollectionHandle;
 import java.util.Arrays;
@@ -101,6 +103,7 @@ record DirectWrite(
    * @param rows the number of records
    * @param ids theirs
    */
+  @DefaultSerializer(JavaSerializer.class) // Spark's Kryo cannot serialize a record.
   record RecordsWritten(long rows, IdSample ids) implements IdSample.Holder {
     private static final long serialVersionUID = 1L;
   }

@@ -1,5 +1,7 @@
 package io.vicinal.spark.write;
 
+import com.esotericsoftware.kryo.DefaultSerializer;
+import com.esotericsoftware.kryo.serializers.JavaSerializer;
 import io.vicinal.client.deadletter.DeadLetterFile;
 import io.vicinal.client.deadletter.RefusalLog;
 import io.vicinal.spark.interop.Spark40;
@@ -42,6 +44,7 @@ final class InvalidRowWriter implements DeltaWriter<InternalRow> {
    * @param refused the number of rows that it left out
    * @param letters the file of these, if there is one
    */
+  @DefaultSerializer(JavaSerializer.class) // Spark's Kryo cannot serialize a record.
   record Sifted(WriterCommitMessage written, long refused, @Nullable String letters)
       implements WriterCommitMessage {
     private static final long serialVersionUID = 1L;

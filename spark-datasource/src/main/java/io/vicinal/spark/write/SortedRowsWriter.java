@@ -1,5 +1,7 @@
 package io.vicinal.spark.write;
 
+import com.esotericsoftware.kryo.DefaultSerializer;
+import com.esotericsoftware.kryo.serializers.JavaSerializer;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IdType;
@@ -39,6 +41,7 @@ final class SortedRowsWriter<T extends Serializable> implements DeltaWriter<Inte
   private @Nullable RecordId lastId;
 
   /** What the keeper has said of the segments of a task. */
+  @DefaultSerializer(JavaSerializer.class) // Spark's Kryo cannot serialize a record.
   record Kept<T>(List<T> segments, IdList removed, IdSample ids) implements IdSample.Holder {
     private static final long serialVersionUID = 1L;
   }

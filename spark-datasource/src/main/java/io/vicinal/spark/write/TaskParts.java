@@ -1,5 +1,7 @@
 package io.vicinal.spark.write;
 
+import com.esotericsoftware.kryo.DefaultSerializer;
+import com.esotericsoftware.kryo.serializers.JavaSerializer;
 import io.vicinal.api.StagedPart;
 import java.util.List;
 import java.util.UUID;
@@ -13,6 +15,7 @@ import java.util.stream.Stream;
  * @param ids of those rows
  * @param wasRetried whether other attempts of the task may have staged parts, too
  */
+@DefaultSerializer(JavaSerializer.class) // Spark's Kryo cannot serialize a record.
 record TaskParts(List<UUID> deletions, List<UUID> upserts, IdSample ids, boolean wasRetried)
     implements IdSample.Holder {
   private static final long serialVersionUID = 1L;
