@@ -523,6 +523,17 @@ final class DirectoryTest {
   }
 
   @Test
+  void aSegmentThatIsTooSmallForBlockChecksumsGetsAGraphAsEarlierReleasesExpect()
+      throws IOException {
+    writer(range(10, "id", "array(float(id), 1f) AS v"))
+        .option("large-directory-megabytes", 0)
+        .save(directory.toString());
+
+    assertThat(names(directory.resolve(scan(read()).segments().get(0).folder())))
+        .contains("v.hnsw");
+  }
+
+  @Test
   void aLargeDirectoryHasListsAndIsReadByRange() throws IOException {
     String vector = "transform(sequence(1, 64), i -> float(hash(id DIV 8, i) + id % 8 * 1e7))";
     Dataset<Row> rows =
@@ -534,6 +545,7 @@ final class DirectoryTest {
         .save(directory.toString());
     ShippedSegment segment = scan(read()).segments().get(0);
     assertThat(segment.rows()).isEqualTo(12_000);
+    assertThat(segment.searchedByRange()).isTrue();
     assertThat(names(directory.resolve(segment.folder())))
         .contains("v.ivf", "rows.arrow.crc")
         .doesNotContain("v.hnsw");

@@ -5,6 +5,7 @@ import io.vicinal.api.IndexType;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.index.BuildOptions;
+import io.vicinal.core.index.DenseColumn;
 import io.vicinal.core.io.FileSystemDirectory;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.segment.IndexFormats;
@@ -34,6 +35,12 @@ public enum SegmentStyle {
         : field.index();
   }
 
+  /** A segment this small may stay in version 1, where earlier releases take IVF for damage. */
+  private IndexType index(DenseColumn column) {
+    long leastBytes = (long) column.size() * column.field().dimension() * Short.BYTES;
+    return leastBytes < SegmentUpgrade.LEAST_BYTES ? column.field().index() : index(column.field());
+  }
+
   /** Writes a segment below a directory of its own, and returns the folder of its files. */
   Path write(
       Path home,
@@ -52,8 +59,7 @@ public enum SegmentStyle {
             SegmentBuilder.ID,
             chunks,
             row -> true,
-            (column, build, output) ->
-                IndexFormats.of(index(column.field())).write(column, build, output))
+            (column, build, output) -> IndexFormats.of(index(column)).write(column, build, output))
         .release();
     return home.resolve(SegmentDescriptor.directory(SegmentBuilder.ID));
   }

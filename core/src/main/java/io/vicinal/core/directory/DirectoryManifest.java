@@ -31,6 +31,7 @@ public record DirectoryManifest(
     long lastAppend,
     Map<String, String> sync) {
   private static final long DEFAULT_KEEP_HOURS = 24;
+  private static final String BY_RANGE = "searchedByRange";
   private static final FormatVersions VERSIONS = new FormatVersions(1, 3);
 
   /** Nothing that leads out of the directory. */
@@ -93,6 +94,9 @@ public record DirectoryManifest(
               .put("rows", segment.rows())
               .put("bytes", segment.bytes());
       put(entry.putObject("descriptor"), segment.descriptor());
+      if (segment.searchedByRange()) {
+        entry.put(BY_RANGE, true);
+      }
       DeletionVector deletes = segment.deletes();
       if (deletes != null) {
         put(
@@ -138,12 +142,14 @@ public record DirectoryManifest(
   }
 
   private static ShippedSegment segment(StoredJson json) {
-    ShippedSegment whole =
+    ShippedSegment files =
         ShippedSegment.of(
             path(json, "folder"),
             json.number("rows"),
             json.number("bytes"),
             json.object("descriptor").checksum());
+    ShippedSegment whole =
+        json.node().has(BY_RANGE) && json.flag(BY_RANGE) ? files.asSearchedByRange() : files;
     return json.findObject("deletes")
         .map(DirectoryManifest::deletionVector)
         .map(whole::with)

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param descriptorLength of its {@code segment.json}, which has the checksums of the other files
  * @param descriptorCrc32c of the same
  * @param deletes null if no row is deleted
+ * @param searchedByRange whether a search fetches only parts of it; only planners go by this
  */
 public record ShippedSegment(
     String folder,
@@ -20,19 +21,27 @@ public record ShippedSegment(
     long bytes,
     long descriptorLength,
     int descriptorCrc32c,
-    @Nullable DeletionVector deletes)
+    @Nullable DeletionVector deletes,
+    boolean searchedByRange)
     implements Serializable {
   private static final long serialVersionUID = 1L;
 
   public static ShippedSegment of(String folder, long rows, long bytes, FileChecksum descriptor) {
-    return new ShippedSegment(folder, rows, bytes, descriptor.length(), descriptor.crc32c(), null);
+    return new ShippedSegment(
+        folder, rows, bytes, descriptor.length(), descriptor.crc32c(), null, false);
   }
 
   public ShippedSegment with(DeletionVector other) {
-    return new ShippedSegment(folder, rows, bytes, descriptorLength, descriptorCrc32c, other);
+    return new ShippedSegment(
+        folder, rows, bytes, descriptorLength, descriptorCrc32c, other, searchedByRange);
   }
 
-  /** The same files without the deletion vector. */
+  public ShippedSegment asSearchedByRange() {
+    return new ShippedSegment(
+        folder, rows, bytes, descriptorLength, descriptorCrc32c, deletes, true);
+  }
+
+  /** Names the same files, and nothing else. */
   public ShippedSegment whole() {
     return of(folder, rows, bytes, descriptor());
   }

@@ -30,7 +30,7 @@ public record SegmentUpgrade(BooleanSupplier isAllowed) {
   public static final SegmentUpgrade NEVER = new SegmentUpgrade(() -> false);
 
   /** A smaller file is read whole when it is opened. */
-  static final long LEAST_BYTES = 256 << 10;
+  public static final long LEAST_BYTES = 256 << 10;
 
   /** Whether a segment that was written in a version of the schema is to be upgraded now. */
   boolean isDue(SegmentDescriptor segment, SchemaVersion schema) {

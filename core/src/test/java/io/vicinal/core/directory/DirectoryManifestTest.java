@@ -98,6 +98,6 @@ final class DirectoryManifestTest {
         new CollectionSchema(IdType.INT64, List.of(VectorField.of("v", 2, Metric.DOT)), List.of());
     return new DirectoryManifest(
         new CollectionSpec("directory", schema, 3),
-        List.of(new ShippedSegment(folder, 10, 2000, 300, 0xcafe0123, null)));
+        List.of(new ShippedSegment(folder, 10, 2000, 300, 0xcafe0123, null, false)));
   }
 }

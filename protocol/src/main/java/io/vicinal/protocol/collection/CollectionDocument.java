@@ -170,7 +170,7 @@ public record CollectionDocument(
 
   /**
    * This document for the clients of releases 0.1 and 0.2, which refuse the keys {@code index} and
-   * {@code precision}. Neither changes what a client sends or gets.
+   * {@code precision}. Neither changes the records that a client sends or gets.
    */
   public CollectionDocument withoutNewSettings() {
     return withVectors((field, document) -> document.with(null, null));

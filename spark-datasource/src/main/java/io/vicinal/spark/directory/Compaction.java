@@ -21,9 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.apache.spark.api.java.JavaSparkContext;
 import org.apache.spark.sql.Row;
-import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.catalyst.expressions.GenericRowWithSchema;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
@@ -31,8 +29,8 @@ import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Rewrites the small segments of a directory, and those with many deleted rows, as one version with
- * the same records. It conflicts with no other job: what those delete meanwhile is deleted from the
- * new segments too. On the driver.
+ * the same records. No other job makes it fail: what those delete meanwhile is deleted from the new
+ * segments too. On the driver.
  */
 public final class Compaction {
   /** The columns of the row that it returns. */
@@ -132,9 +130,7 @@ public final class Compaction {
         byShard(segments.stream().filter(policy::wants).toList(), rewriter).stream()
             .flatMap(shard -> policy.groups(shard).stream())
             .toList();
-    return groups.isEmpty()
-        ? List.of()
-        : context().parallelize(groups, groups.size()).map(rewriter::rewrite).collect();
+    return Tasks.oneEach(groups, rewriter::rewrite);
   }
 
   private Collection<List<ShippedSegment>> byShard(
@@ -142,16 +138,12 @@ public final class Compaction {
     if (base.manifest().spec().shards() == 1 || segments.size() < 2) {
       return List.of(segments);
     }
-    List<Integer> shards = context().parallelize(segments).map(rewriter::shard).collect();
+    List<Integer> shards = Tasks.spread(segments, rewriter::shard);
     Map<Integer, List<ShippedSegment>> byShard = new TreeMap<>();
     for (int i = 0; i < segments.size(); i++) {
       byShard.computeIfAbsent(shards.get(i), shard -> new ArrayList<>()).add(segments.get(i));
     }
     return byShard.values();
-  }
-
-  private static JavaSparkContext context() {
-    return JavaSparkContext.fromSparkContext(SparkSession.active().sparkContext());
   }
 
   /**

@@ -21,6 +21,10 @@ import org.apache.hadoop.fs.FileSystem;
 record RangeClient(Optional<FileSystem> own, Semaphore requests) {
   private static final String S3A_STREAM = "fs.s3a.input.stream.type";
   private static final String S3A_CONNECTIONS = "fs.s3a.connection.maximum";
+
+  /** Each caller then has a client of its own already, and a second would never be closed. */
+  private static final String S3A_UNCACHED = "fs.s3a.impl.disable.cache";
+
   private static final int USUAL_REQUESTS = 64;
 
   /** By Hadoop's client, of which each user has another. Guarded by the class. */
@@ -31,6 +35,7 @@ record RangeClient(Optional<FileSystem> own, Semaphore requests) {
     if (client == null) {
       client =
           "s3a".equals(shared.getUri().getScheme())
+                  && !shared.getConf().getBoolean(S3A_UNCACHED, false)
               ? ofS3a(shared)
               : new RangeClient(Optional.empty(), new Semaphore(USUAL_REQUESTS));
       KNOWN.put(shared, client);

@@ -43,6 +43,11 @@ final class SegmentCache {
       return entry.open(() -> opening.apply(bytes -> count(entry, bytes, limit)));
     }
 
+    /** Has later leases open the segment anew. It is closed after its present users. */
+    void discard() {
+      forget(entry);
+    }
+
     @Override
     public void close() {
       release(entry, limit);
@@ -69,7 +74,16 @@ final class SegmentCache {
 
   private synchronized void release(Entry entry, long limit) {
     entry.users--;
+    if (entry.isDiscarded && entry.users == 0) {
+      used -= entry.bytes;
+      entry.close();
+    }
     shrinkTo(limit);
+  }
+
+  private synchronized void forget(Entry entry) {
+    entry.isDiscarded = true;
+    entries.values().remove(entry);
   }
 
   private synchronized void shrinkTo(long limit) {
@@ -88,6 +102,7 @@ final class SegmentCache {
     private long bytes;
     private final ReentrantLock lock = new ReentrantLock();
     private int users;
+    private boolean isDiscarded;
     private @Nullable SegmentReader reader;
 
     SegmentReader open(Supplier<SegmentReader> opening) {

@@ -21,10 +21,13 @@ record SegmentKeeper(HadoopDirectory files, String jobFolder)
   public ShippedSegment keep(Path segment, CollectionSchema schema) {
     StorageDirectory local = FileSystemDirectory.open(segment);
     FileChecksum checksum = FileChecksum.of(local, SegmentDescriptor.FILE);
-    SegmentDescriptor descriptor =
-        SegmentFiles.in(local, SegmentBuilder.ID, checksum, SchemaHistory.of(schema)).descriptor();
+    SegmentFiles built =
+        SegmentFiles.in(local, SegmentBuilder.ID, checksum, SchemaHistory.of(schema));
+    SegmentDescriptor descriptor = built.descriptor();
     String folder = jobFolder + "/" + descriptor.uuid();
     local.list().forEach(file -> files.upload(segment.resolve(file), folder + "/" + file));
-    return ShippedSegment.of(folder, descriptor.rows(), descriptor.bytes(), checksum);
+    ShippedSegment kept =
+        ShippedSegment.of(folder, descriptor.rows(), descriptor.bytes(), checksum);
+    return SegmentSource.isSearchedByRange(built) ? kept.asSearchedByRange() : kept;
   }
 }

@@ -2,8 +2,10 @@ package io.vicinal.spark.directory;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
+import io.vicinal.api.VicinalException;
 import io.vicinal.core.engine.collection.SegmentReader;
 import java.util.List;
 
@@ -34,13 +36,22 @@ public final class SegmentSet implements AutoCloseable {
    *
    * @param request is made for each query, which takes the place of its own
    * @return a result for each query, in their order; they outlast the set
-   * @throws io.vicinal.api.VicinalException if the request or a query does not fit the schema
+   * @throws VicinalException if the request or a query does not fit the schema
    */
   public List<SearchResult> search(SearchRequest request, List<DenseVector> queries) {
     if (closed) {
       throw new IllegalStateException("a search of segments that were closed");
     }
-    return SegmentReader.searchEach(readers, schema, request, queries);
+    try {
+      return SegmentReader.searchEach(readers, schema, request, queries);
+    } catch (VicinalException e) {
+      if (e.code() == ErrorCode.STORAGE_FAILURE) {
+        // They read with the client of the task that opened them, whose credentials may have
+        // expired.
+        leases.forEach(SegmentCache.Lease::discard);
+      }
+      throw e;
+    }
   }
 
   /** Leaves the segments to the cache; idempotent. */

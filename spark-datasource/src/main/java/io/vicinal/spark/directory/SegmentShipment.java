@@ -72,12 +72,10 @@ public final class SegmentShipment implements Serializable {
         : (long) cacheMegabytes << 20;
   }
 
-  /** A search of a graph makes hundreds of dependent reads, so a graph comes to the heap. */
   private SegmentReader open(ShippedSegment segment, LongConsumer heap) {
     RoaringBitmap deleted = source.deleted(segment);
     SegmentFiles files = source.remote(segment);
-    if (!SegmentSource.hasBlockChecksums(files)
-        || !files.fieldsOnDisk().equals(files.schema().vectorFields())) {
+    if (!SegmentSource.isSearchedByRange(files)) {
       heap.accept(segment.bytes());
       return SegmentReader.of(fetch(segment), deleted);
     }

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.apache.spark.api.java.JavaSparkContext;
-import org.apache.spark.sql.SparkSession;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
@@ -54,14 +54,19 @@ record SegmentSource(HadoopDirectory files, SerialSpec spec) implements Serializ
     return segment.descriptor().layout().isPresent();
   }
 
+  /** A search of a graph makes hundreds of dependent reads, so a graph is fetched whole. */
+  static boolean isSearchedByRange(SegmentFiles segment) {
+    return hasBlockChecksums(segment)
+        && segment.fieldsOnDisk().equals(segment.schema().vectorFields());
+  }
+
   /** The folders of the segments that were built to be read by range. Runs a job. */
   Set<String> ranged(List<ShippedSegment> segments) {
-    return Set.copyOf(
-        JavaSparkContext.fromSparkContext(SparkSession.active().sparkContext())
-            .parallelize(segments)
-            .filter(this::isRanged)
-            .map(ShippedSegment::folder)
-            .collect());
+    List<Boolean> found = Tasks.spread(segments, this::isRanged);
+    return IntStream.range(0, segments.size())
+        .filter(found::get)
+        .mapToObj(i -> segments.get(i).folder())
+        .collect(Collectors.toSet());
   }
 
   private boolean isRanged(ShippedSegment segment) {

@@ -20,6 +20,11 @@ record DirectoryIndex(DirectoryScan scan) implements TargetIndex {
   /** Seconds that it takes to fetch, verify and open a byte of a segment, if all are needed. */
   private static final double FETCH_BYTE = 5e-9;
 
+  /**
+   * Fetching the lists and candidates of a search takes about so many times as long as searching.
+   */
+  private static final double FETCH_RANGES = 100;
+
   @Override
   public CollectionSchema schema() {
     return scan.schema();
@@ -49,7 +54,14 @@ record DirectoryIndex(DirectoryScan scan) implements TargetIndex {
 
   @Override
   public double cost(double searchSeconds) {
-    return searchSeconds + bytes() * FETCH_BYTE;
+    long ranged =
+        scan.segments().stream()
+            .filter(ShippedSegment::searchedByRange)
+            .mapToLong(ShippedSegment::bytes)
+            .sum();
+    return searchSeconds
+        + (bytes() - ranged) * FETCH_BYTE
+        + Math.min(ranged * FETCH_BYTE, FETCH_RANGES * searchSeconds);
   }
 
   /** By partition there is a part for each task; queries are divided where segments are too few. */

@@ -17,6 +17,7 @@ import java.io.Serializable;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Column;
@@ -138,13 +139,20 @@ public final class SegmentJob {
     List<String> key = schema.key().names();
     Stream<Column> byId =
         key.stream().map(name -> ColumnNames.uncollated(rows.schema().apply(name)));
-    // The rows of an id must meet in one task, so a partition key counts only as a part of the id.
-    List<String> shuffled = schema.partitionKey().filter(key::contains).map(List::of).orElse(key);
+
+    List<String> shuffled = shuffledPartitionKey(schema).map(List::of).orElse(key);
     return rows.withColumn(position, functions.monotonically_increasing_id())
         .repartition(tasks, ShuffleKeyFunction.column(rows, shuffled, tasks))
         .sortWithinPartitions(
             Stream.concat(byId, Stream.of(functions.col(position).desc())).toArray(Column[]::new))
         .drop(position);
+  }
+
+  /**
+   * The rows of an id must meet in one task, so a partition key counts only as a part of the id.
+   */
+  static Optional<String> shuffledPartitionKey(CollectionSchema schema) {
+    return schema.partitionKey().filter(schema.key().names()::contains);
   }
 
   @SuppressWarnings("deprecation") // The one plan of a write without a table; streams run on it.

@@ -18,9 +18,13 @@ import org.apache.arrow.vector.VectorSchemaRoot;
 /**
  * Builds the segments of one task of a {@link SegmentJob}. Full buffers wait on the local disk, so
  * that the size of a segment does not depend on memory, and its style can depend on the size of the
- * job. That is taken for the task's rows times the tasks, since rows are spread by a hash.
+ * job. That is taken for the task's rows times the tasks, where rows are spread by a hash of their
+ * ids.
  */
 final class TaskSegments<T extends Serializable> implements AutoCloseable {
+  /** Each buffer gets a graph of its own, so they wait only in case the style changes. */
+  private static final long MOST_WAITING_FOR_GRAPHS = 256 << 20;
+
   private final CollectionSpec spec;
   private final SegmentJob.Writers<T> job;
   private final BufferAllocator allocator;
@@ -51,7 +55,11 @@ final class TaskSegments<T extends Serializable> implements AutoCloseable {
 
   /** Builds segments if enough rows are waiting. */
   void buildIfDue() {
-    if (waiting.stream().mapToLong(SpilledRows::bytes).sum() >= job.sizes().segmentBytes()
+    long most = job.sizes().segmentBytes();
+    if (style().buildsGraph(spec.schema())) {
+      most = Math.min(most, MOST_WAITING_FOR_GRAPHS);
+    }
+    if (waiting.stream().mapToLong(SpilledRows::bytes).sum() >= most
         || rows(waiting) + SegmentSizes.MOST_GRAPH_ROWS > StreamedSegments.MOST_ROWS) {
       build();
     }
@@ -63,8 +71,14 @@ final class TaskSegments<T extends Serializable> implements AutoCloseable {
     return List.copyOf(kept);
   }
 
+  /** One value of a partition key may have most rows, so its task says nothing of the others. */
+  private SegmentStyle style() {
+    int alike = SegmentJob.shuffledPartitionKey(spec.schema()).isPresent() ? 1 : job.tasks();
+    return job.sizes().style(spec.schema(), bytes * alike);
+  }
+
   private void build() {
-    SegmentStyle style = job.sizes().style(spec.schema(), bytes * job.tasks());
+    SegmentStyle style = style();
     StreamedSegments segments =
         new StreamedSegments(
             spec.schema(), style, job.settings().bulk().threadsOfThisTask(), allocator);

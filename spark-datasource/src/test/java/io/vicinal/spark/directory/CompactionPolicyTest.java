@@ -39,6 +39,12 @@ final class CompactionPolicyTest {
 
   private static ShippedSegment segment(String folder, long rows, long deleted) {
     return new ShippedSegment(
-        folder, rows, rows, 0, 0, deleted == 0 ? null : new DeletionVector("file", deleted, 0, 0));
+        folder,
+        rows,
+        rows,
+        0,
+        0,
+        deleted == 0 ? null : new DeletionVector("file", deleted, 0, 0),
+        false);
   }
 }

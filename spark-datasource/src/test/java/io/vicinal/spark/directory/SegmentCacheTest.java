@@ -84,6 +84,17 @@ final class SegmentCacheTest {
     assertThat(opened).containsExactly("a", "a");
   }
 
+  @Test
+  void opensADiscardedSegmentAgainAndClosesTheOldOneAfterItsUsers() {
+    try (SegmentCache.Lease first = use("a", 9)) {
+      first.discard();
+      use("a", 9).close();
+    }
+    use("a", 9).close();
+
+    assertThat(opened).containsExactly("a", "a");
+  }
+
   private SegmentCache.Lease use(String key, long limit) {
     SegmentCache.Lease lease = cache.lease(key, limit);
     lease.open(
