@@ -54,7 +54,7 @@ final class LakeStorage implements AutoCloseable {
     if (!options.locations().isEmpty() && needed > budget.limits().heap() / HEAP_PARTS) {
       throw new VicinalException(
           ErrorCode.INVALID_CONFIGURATION,
-          "%s is %s, which takes %s of heap; expected a quarter of the heap at most. Lower it, or %s"
+          "%s is %s, which takes %s of heap; expected a quarter at most. Lower it, or %s"
               .formatted(
                   Options.LAKE_CACHE_SIZE.key(),
                   MemoryBudget.describe(options.cacheBytes()),
