@@ -103,10 +103,13 @@ def main() -> None:
     for distribution in ("pyarrow", "lancedb", "pyspark"):
         environment.install(distribution)
     words, lines = _growth(settings) if settings.growth else _beside_lance(settings)
+    switches = ("no_peers", "no_store", "growth")
+    command = commandline.command(parser(), settings, {"out", *switches})
+    command += "".join(f" --{name.replace('_', '-')}" for name in switches if vars(settings)[name])
     facts = [
         *machine.facts(),
         ("Java", machine.java_version(os.environ["BENCH_JAVA"])),
-        ("Command", f"`{commandline.command(parser(), settings, {'out'})}`"),
+        ("Command", f"`{command}`"),
     ]
     title = "Ten times the rows" if settings.growth else "Beyond memory"
     page = tables.page(title, words, lines, facts, "beyond-memory-binbench-scale")

@@ -4,21 +4,34 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.io.DamagedFileException;
 import io.vicinal.core.io.FileSystemDirectory;
-import io.vicinal.core.io.ReadableFile;
 import io.vicinal.core.io.StorageDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Reads the files of a shared file system without keeping them open, as others delete them. It
  * follows no link out of its root, since whoever writes there may not be allowed to read elsewhere.
  */
-record MountedFiles(Path root) implements RemoteFiles {
+final class MountedFiles implements RemoteFiles {
+  private static final int PIECE_BYTES = 32 << 10;
+
+  private final Path root;
+
+  /** Of the files that were read: resolving a path takes several times as long as a read. */
+  private final Map<String, Path> resolved = new ConcurrentHashMap<>();
+
+  MountedFiles(Path root) {
+    this.root = root;
+  }
+
   @Override
   public String location(String path) {
     return root.resolve(path).toString();
@@ -27,10 +40,14 @@ record MountedFiles(Path root) implements RemoteFiles {
   @Override
   public Map<String, Long> list(String folder) {
     Map<String, Long> lengths = new TreeMap<>();
-    if (!exists(folder)) {
+    StorageDirectory directory;
+    try {
+      directory = FileSystemDirectory.openReadOnly(resolve(folder));
+    } catch (NoSuchFileException e) {
       return lengths;
+    } catch (IOException e) {
+      throw failure(folder, e);
     }
-    StorageDirectory directory = FileSystemDirectory.openReadOnly(root.resolve(folder));
     for (String name : directory.list()) {
       try {
         if (StorageDirectory.isName(name)) {
@@ -45,31 +62,49 @@ record MountedFiles(Path root) implements RemoteFiles {
 
   @Override
   public void read(String path, long position, byte[] into) {
-    Path file = root.resolve(path);
-    if (!exists(path)) {
+    try (FileChannel file =
+        FileChannel.open(known(path), StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
+      ByteBuffer target = ByteBuffer.wrap(into);
+      while (target.hasRemaining()) {
+        // The JDK keeps a direct buffer as large as a thread's largest read.
+        ByteBuffer piece =
+            target.slice(target.position(), Math.min(target.remaining(), PIECE_BYTES));
+        int count = file.read(piece, position + target.position());
+        if (count < 0) {
+          throw new DamagedFileException(
+              location(path), position, into.length + " more bytes", "the end of the file");
+        }
+        target.position(target.position() + count);
+      }
+    } catch (NoSuchFileException e) {
       throw missing(path);
-    }
-    StorageDirectory folder =
-        FileSystemDirectory.openReadOnly(Objects.requireNonNull(file.getParent()));
-    try (ReadableFile open = folder.open(file.getFileName().toString())) {
-      open.read(position, ByteBuffer.wrap(into));
+    } catch (IOException e) {
+      throw failure(path, e);
     }
   }
 
-  private boolean exists(String path) {
-    try {
-      if (!root.resolve(path).toRealPath().startsWith(root.toRealPath())) {
-        throw new VicinalException(
-            ErrorCode.STORAGE_FAILURE,
-            "%s links to a place outside %s; expected the files themselves"
-                .formatted(location(path), root));
-      }
-      return true;
-    } catch (NoSuchFileException e) {
-      return false;
-    } catch (IOException e) {
-      throw new VicinalException(
-          ErrorCode.STORAGE_FAILURE, "cannot read " + location(path) + ": " + e, e);
+  private Path known(String path) throws IOException {
+    Path real = resolved.get(path);
+    if (real == null) {
+      real = resolve(path);
+      resolved.put(path, real);
     }
+    return real;
+  }
+
+  private Path resolve(String path) throws IOException {
+    Path real = root.resolve(path).toRealPath();
+    if (!real.startsWith(root.toRealPath())) {
+      throw new VicinalException(
+          ErrorCode.STORAGE_FAILURE,
+          "%s links to a place outside %s; expected the files themselves"
+              .formatted(location(path), root));
+    }
+    return real;
+  }
+
+  private VicinalException failure(String path, IOException cause) {
+    return new VicinalException(
+        ErrorCode.STORAGE_FAILURE, "cannot read " + location(path) + ": " + cause, cause);
   }
 }
