@@ -72,7 +72,7 @@ def compare(
     """The column of each engine, which is searched with the effort that it has locally."""
     directory = s3.folder / "directory"
     with directories.session(s3.folder) as spark:
-        directories.build(spark, blends.record_batches(), directory)
+        seconds = directories.build(spark, blends.record_batches(), directory)
     location = s3.upload(directory)
     shutil.rmtree(directory)
     attached = Vicinal(local.node, "auto", "attached")
@@ -85,8 +85,9 @@ def compare(
     effort = efforts[local.name]
     column = _cold(s3, attached, attach_again, blends.cold_queries, effort)
     attach_again()
-    columns = {local.name: column | _warm(attached, local, blends, effort)}
-    say(f"{attached.segments()} segments: {columns}")
+    built = {"CPU of Spark to build": f"{seconds:.0f} s, {attached.segments()} segments"}
+    columns = {local.name: built | column | _warm(attached, local, blends, effort)}
+    say(f"{columns}")
     attached.drop()
     if lance:
         table = s3.upload(lance.folder)
