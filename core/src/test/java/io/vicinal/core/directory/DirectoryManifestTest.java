@@ -42,7 +42,7 @@ final class DirectoryManifestTest {
   private static final DirectoryManifest SYNCED =
       new DirectoryManifest(
           APPENDED.spec(),
-          APPENDED.segments(),
+          List.of(APPENDED.segments().get(0).asSearchedByRange()),
           720,
           2,
           Map.of("source", "lake.db.docs", "source-commit-id", "7"));
