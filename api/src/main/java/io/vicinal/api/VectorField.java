@@ -3,6 +3,7 @@ package io.vicinal.api;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,98 +146,32 @@ public record VectorField(
 
   /** This field under another name. */
   public VectorField named(String other) {
-    return new VectorField(
-        other,
-        dimension,
-        metric,
-        hnsw,
-        quantization,
-        storage,
-        recallTarget,
-        elementType,
-        nullable,
-        index,
-        precision);
+    return changed(copy -> copy.name = other);
   }
 
   /** This field with the given quantization. */
   public VectorField with(Quantization other) {
-    return new VectorField(
-        name,
-        dimension,
-        metric,
-        hnsw,
-        other,
-        storage,
-        recallTarget,
-        elementType,
-        nullable,
-        index,
-        precision);
+    return changed(copy -> copy.quantization = other);
   }
 
   /** This field with the given storage. */
   public VectorField with(Storage other) {
-    return new VectorField(
-        name,
-        dimension,
-        metric,
-        hnsw,
-        quantization,
-        other,
-        recallTarget,
-        elementType,
-        nullable,
-        index,
-        precision);
+    return changed(copy -> copy.storage = other);
   }
 
   /** This field with the given declared type of components. */
   public VectorField with(ElementType other) {
-    return new VectorField(
-        name,
-        dimension,
-        metric,
-        hnsw,
-        quantization,
-        storage,
-        recallTarget,
-        other,
-        nullable,
-        index,
-        precision);
+    return changed(copy -> copy.elementType = other);
   }
 
   /** This field with the given kind of index. */
   public VectorField with(IndexType other) {
-    return new VectorField(
-        name,
-        dimension,
-        metric,
-        hnsw,
-        quantization,
-        storage,
-        recallTarget,
-        elementType,
-        nullable,
-        other,
-        precision);
+    return changed(copy -> copy.index = other);
   }
 
   /** This field with the given precision of stored components. */
   public VectorField with(Precision other) {
-    return new VectorField(
-        name,
-        dimension,
-        metric,
-        hnsw,
-        quantization,
-        storage,
-        recallTarget,
-        elementType,
-        nullable,
-        index,
-        other);
+    return changed(copy -> copy.precision = other);
   }
 
   /** Whether its metric, dimension and storage allow {@link IndexType#IVF}. */
@@ -250,18 +185,7 @@ public record VectorField(
 
   /** This field for records that may lack the vector. */
   public VectorField asNullable() {
-    return new VectorField(
-        name,
-        dimension,
-        metric,
-        hnsw,
-        quantization,
-        storage,
-        recallTarget,
-        elementType,
-        true,
-        index,
-        precision);
+    return changed(copy -> copy.nullable = true);
   }
 
   /**
@@ -270,18 +194,7 @@ public record VectorField(
    * @param recall see {@link SearchEffort.RecallTarget}
    */
   public VectorField withRecallTarget(double recall) {
-    return new VectorField(
-        name,
-        dimension,
-        metric,
-        hnsw,
-        quantization,
-        storage,
-        Optional.of(new SearchEffort.RecallTarget(recall)),
-        elementType,
-        nullable,
-        index,
-        precision);
+    return changed(copy -> copy.recallTarget = Optional.of(new SearchEffort.RecallTarget(recall)));
   }
 
   /**
@@ -289,18 +202,11 @@ public record VectorField(
    * can {@linkplain VectorDatabase#alterCollection change} them.
    */
   public VectorField withSearchDefaults(int efSearch, Optional<SearchEffort.RecallTarget> target) {
-    return new VectorField(
-        name,
-        dimension,
-        metric,
-        hnsw.withEfSearch(efSearch),
-        quantization,
-        storage,
-        target,
-        elementType,
-        nullable,
-        index,
-        precision);
+    return changed(
+        copy -> {
+          copy.hnsw = hnsw.withEfSearch(efSearch);
+          copy.recallTarget = target;
+        });
   }
 
   /**
@@ -465,5 +371,35 @@ public record VectorField(
 
   private String place(String owner) {
     return owner + ", vector field '" + name + "': ";
+  }
+
+  private VectorField changed(Consumer<Copy> change) {
+    Copy copy = new Copy();
+    change.accept(copy);
+    return new VectorField(
+        copy.name,
+        dimension,
+        metric,
+        copy.hnsw,
+        copy.quantization,
+        copy.storage,
+        copy.recallTarget,
+        copy.elementType,
+        copy.nullable,
+        copy.index,
+        copy.precision);
+  }
+
+  /** The components that a copy of this field may change. */
+  private final class Copy {
+    String name = name();
+    HnswParameters hnsw = hnsw();
+    Quantization quantization = quantization();
+    Storage storage = storage();
+    Optional<SearchEffort.RecallTarget> recallTarget = recallTarget();
+    ElementType elementType = elementType();
+    boolean nullable = nullable();
+    IndexType index = index();
+    Precision precision = precision();
   }
 }
