@@ -150,7 +150,8 @@ public final class BlockChecksums {
     return isStored() ? 0 : (long) blocks(length) * Integer.BYTES;
   }
 
-  static int crc32c(byte[] bytes, int from, int count) {
+  /** The checksum of a block that is part of an array. */
+  public static int crc32c(byte[] bytes, int from, int count) {
     CRC32C crc = new CRC32C();
     crc.update(bytes, from, count);
     return (int) crc.getValue();

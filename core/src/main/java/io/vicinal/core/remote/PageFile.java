@@ -1,5 +1,6 @@
 package io.vicinal.core.remote;
 
+import io.vicinal.core.io.BlockChecksums;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -8,7 +9,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.IvParameterSpec;
@@ -59,7 +59,7 @@ final class PageFile {
       file.seek(slots.position(slot));
       file.readFully(into, 0, length);
       crypt(key, into, length);
-      if (checksum(into, length) != slots.checksum(slot)) {
+      if (BlockChecksums.crc32c(into, 0, length) != slots.checksum(slot)) {
         throw new IOException(path + " has changed at offset " + slots.position(slot));
       }
       return true;
@@ -74,7 +74,7 @@ final class PageFile {
       return;
     }
     byte[] page = Arrays.copyOfRange(bytes, offset, offset + length);
-    int checksum = checksum(page, length);
+    int checksum = BlockChecksums.crc32c(page, 0, length);
     crypt(key, page, length);
     int slot = slots.evictFor(key);
     file.seek(slots.position(slot));
@@ -87,12 +87,6 @@ final class PageFile {
     if (slot != PageSlots.NONE) {
       slots.clear(slot);
     }
-  }
-
-  private static int checksum(byte[] page, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(page, 0, length);
-    return (int) crc.getValue();
   }
 
   /** Encrypts or decrypts. A page's key can be its nonce, since it always names the same bytes. */

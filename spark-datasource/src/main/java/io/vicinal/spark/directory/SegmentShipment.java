@@ -27,9 +27,6 @@ public final class SegmentShipment implements Serializable {
 
   private static final int PARTS_OF_HEAP = 4;
 
-  /** What the reader of a segment keeps of filters at most. */
-  private static final int FILTER_BYTES_PER_ROW = 8;
-
   private final SegmentSource source;
   private final ShippedSegment[] segments;
   private final @Nullable Integer cacheMegabytes;
@@ -84,7 +81,7 @@ public final class SegmentShipment implements Serializable {
     heap.accept(
         ranged.demand(ranged.rows().count()).heap()
             + deleted.getLongSizeInBytes()
-            + segment.liveRows() * FILTER_BYTES_PER_ROW);
+            + segment.liveRows() * SegmentReader.FILTER_BYTES_PER_ROW);
     return SegmentReader.of(ranged, deleted);
   }
 

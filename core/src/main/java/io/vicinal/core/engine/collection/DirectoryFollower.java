@@ -101,11 +101,6 @@ public final class DirectoryFollower implements AutoCloseable {
             new SharedWork("opening " + location, pool, OPENERS));
   }
 
-  /** Where the directory is. */
-  public String location() {
-    return location;
-  }
-
   /** Why the last check has failed, if it has. */
   public Optional<VicinalException> failure() {
     return Optional.ofNullable(failure);

@@ -2,14 +2,12 @@ package io.vicinal.core.engine.collection;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
-import io.vicinal.api.Snapshot;
 import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.Edition;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.core.engine.memory.DatabaseMemory;
 import io.vicinal.core.engine.search.FilterCache;
 import io.vicinal.core.engine.search.RecallMonitor;
-import io.vicinal.core.engine.search.SearchObserver;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.io.StorageDirectory;
@@ -26,9 +24,6 @@ import org.apache.arrow.memory.BufferAllocator;
  * counted, and the last one closes what no other version shares. Thread safe.
  */
 public final class DirectoryVersion implements AutoCloseable {
-  /** Room for the rows that passed about sixty filters. */
-  private static final long FILTER_BYTES_PER_ROW = 8;
-
   private final Edition edition;
   private final DirectoryManifest manifest;
   private final EngineView view;
@@ -45,19 +40,7 @@ public final class DirectoryVersion implements AutoCloseable {
     this.edition = edition;
     this.manifest = manifest;
     this.view = view;
-    this.reader =
-        new CollectionReader(
-            view.schema(),
-            view::shared,
-            DirectoryVersion::noSnapshot,
-            SearchObserver.of(recall),
-            filters,
-            budget,
-            each -> 0);
-  }
-
-  private static EngineView noSnapshot(Snapshot wanted) {
-    throw new IllegalStateException("a directory has no snapshot " + wanted.name());
+    this.reader = SegmentReader.readerOf(view, recall, filters, budget);
   }
 
   /**
@@ -81,7 +64,7 @@ public final class DirectoryVersion implements AutoCloseable {
       allocator.close();
       throw e;
     }
-    FilterCache filters = new FilterCache(view.liveRows() * FILTER_BYTES_PER_ROW);
+    FilterCache filters = new FilterCache(view.liveRows() * SegmentReader.FILTER_BYTES_PER_ROW);
     return new DirectoryVersion(
         edition, manifest, view, RecallMonitor.idle(), filters.open(), MemoryBudget.shared());
   }

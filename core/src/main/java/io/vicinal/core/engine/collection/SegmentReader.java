@@ -40,7 +40,7 @@ import org.roaringbitmap.RoaringBitmap;
  */
 public final class SegmentReader implements AutoCloseable {
   /** Room for the rows that passed about sixty filters. */
-  private static final long FILTER_BYTES_PER_ROW = 8;
+  public static final long FILTER_BYTES_PER_ROW = 8;
 
   private final EngineView view;
   private final CollectionReader reader;
@@ -48,15 +48,20 @@ public final class SegmentReader implements AutoCloseable {
   private SegmentReader(List<SegmentView> segments, SchemaVersion schema) {
     this.view = EngineView.of(LogPosition.START, TransactionState.NONE, schema, segments, () -> {});
     FilterCache filters = new FilterCache(view.liveRows() * FILTER_BYTES_PER_ROW);
-    this.reader =
-        new CollectionReader(
-            schema,
-            view::shared,
-            SegmentReader::noSnapshot,
-            SearchObserver.of(RecallMonitor.idle()),
-            filters.open(),
-            MemoryBudget.shared(),
-            each -> 0);
+    this.reader = readerOf(view, RecallMonitor.idle(), filters.open(), MemoryBudget.shared());
+  }
+
+  /** Reads a view that never changes, and has no snapshots. */
+  static CollectionReader readerOf(
+      EngineView view, RecallMonitor recall, FilterCache.RowSets filters, MemoryBudget budget) {
+    return new CollectionReader(
+        view.schema(),
+        view::shared,
+        SegmentReader::noSnapshot,
+        SearchObserver.of(recall),
+        filters,
+        budget,
+        each -> 0);
   }
 
   private static EngineView noSnapshot(Snapshot wanted) {
