@@ -3,7 +3,6 @@ package io.vicinal.core.segment;
 import io.vicinal.core.vector.MarkedRows;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.stream.IntStream;
 import org.roaringbitmap.BitSetUtil;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -44,11 +43,6 @@ public abstract sealed class RowSet extends MarkedRows {
 
   /** Those of these rows that are among some others. */
   abstract RowSet within(RoaringBitmap others);
-
-  /** The rows in ascending order. */
-  public IntStream stream() {
-    return IntStream.iterate(next(0), row -> row != Integer.MAX_VALUE, row -> next(row + 1));
-  }
 
   /** What it takes of the heap. */
   public abstract long memoryBytes();
