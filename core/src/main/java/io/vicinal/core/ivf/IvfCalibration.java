@@ -57,8 +57,9 @@ final class IvfCalibration {
     float[] ranks = table.ranks(file.space().ofQuery(query), file.space().metric().metric());
     int[] before = new int[table.lists()];
     int rows = 0;
-    for (ProbeOrder order = new ProbeOrder(ranks, before.length); order.hasNext(); ) {
-      int list = order.next();
+    ProbeOrder order = new ProbeOrder(ranks, before.length);
+    for (int place = 0; place < order.size(); place++) {
+      int list = order.list(place);
       before[list] = rows;
       rows += table.size(list);
     }

@@ -71,7 +71,7 @@ final class IvfSearch implements StagedSearch {
   }
 
   /** The most vectors that such a search reads. */
-  static int mostRescored(int width, int k) {
+  private static int mostRescored(int width, int k) {
     return 4 * width + 8 * k + 64;
   }
 
@@ -80,7 +80,7 @@ final class IvfSearch implements StagedSearch {
    * last are at risk, so two lose far fewer than a normal tail holds. A wide search is after those
    * too.
    */
-  static double deviations(int width) {
+  private static double deviations(int width) {
     double doublings = Math.log(width / 256.0) / Math.log(2);
     return 2 + Math.max(0, Math.min(1, doublings / 4));
   }
@@ -104,12 +104,13 @@ final class IvfSearch implements StagedSearch {
     bytes =
         CANDIDATE_BYTES * candidates
             + LIST_BYTES * file.table().lists()
-            + (long) ListFilter.RUN * file.codeLongs() * Long.BYTES
+            + (long) ListScan.RUN * file.codeLongs() * Long.BYTES
             + (accepted <= rows / ListFilter.SELECTIVE ? rows / Byte.SIZE : 0);
     meter.take(bytes);
     ListFilter filter = ListFilter.of(file, rows, accept, accepted);
-    ListScan scan = new ListScan(file, prepared, filter, k, width, limit);
-    probe = new ListProbe(file, scan, filter, width, rows, accepted);
+    RankEstimates estimates = new RankEstimates(file, prepared, deviations(width));
+    ListScan scan = new ListScan(file, estimates, filter, k, candidates, limit);
+    probe = new ListProbe(file, estimates, scan, filter, width, accepted);
   }
 
   private Rescoring rescoring(long[] candidates) {
@@ -134,7 +135,7 @@ final class IvfSearch implements StagedSearch {
     if (probe == null) {
       return new float[0];
     }
-    ListScan scan = probe.run(limit == Float.POSITIVE_INFINITY ? k : 0);
+    ListScan scan = probe.run();
     codes = scan.scanned();
     rescoring = rescoring(scan.finish());
     float[] ranks = scan.likelyRanks();

@@ -1,126 +1,149 @@
 package io.vicinal.core.ivf;
 
 import io.vicinal.api.internal.RequestMeter;
-import io.vicinal.core.vector.Candidates;
-import java.util.Arrays;
 
-/** Chooses the lists of one query, and scans them until they have had enough accepted rows. */
+/**
+ * Chooses the lists of one query, and scans them.
+ *
+ * <p>The width says how many rows that are. A filter moves the neighbors away from the query, and
+ * so into lists that are farther. The search measures how far the last neighbor has moved, and goes
+ * on to the centroids that are farther in proportion.
+ */
 final class ListProbe {
+
   /** Lists that are loaded together at most, so that they are still cached for their scan. */
   private static final int MOST_LOADED = 128;
 
   /** The same of a remote file, whose lists wait on the local disk. */
   private static final int MOST_FETCHED = 2048;
 
-  /** Accepted rows that are so many times rarer near the query than at large widen a search. */
-  private static final double LEAST_RARITY = 1.25;
+  /** So small a part of the usual rows shows where the neighbors would be without the filter. */
+  private static final int SAMPLED_PART = 4;
 
-  private static final double MOST_RARITY = 4;
+  /** A search that has enough candidates ends after so many times the usual rows. */
+  private static final int MOST_WIDENING = 64;
 
-  /** The nearest rows of a sample are so many that this many of them should be accepted. */
-  private static final int EXPECTED_IN_SAMPLE = 16;
-
-  /** The sample is of so small a part of the lists. */
-  private static final int SAMPLED_PART = 8;
-
-  /** A filter that accepts more, as one of deleted rows does, is not sampled. */
-  private static final double MOST_SAMPLED_SHARE = 0.9;
-
-  /** Less can be chance. */
-  private static final double LEAST_SAMPLED_RARITY = 1.5;
-
-  private static final double MOST_WIDENING = 16;
+  /** The search goes farther by so many times what the filter has moved the last neighbor. */
+  private static final float STRETCH = 2;
 
   private final IvfFile file;
+  private final RankEstimates estimates;
   private final ListScan scan;
   private final ListFilter filter;
   private final ProbeOrder order;
-  private final double share;
+
+  /** The rows of a search without a filter, and the accepted ones of this search at least. */
   private final double usual;
+
+  private final double least;
+
+  /** How many of the first lists are sampled. */
+  private final int sampled;
+
+  /** The places in the order of the lists that are scanned next. */
   private final int[] chosen;
+
   private int count;
 
-  /** The rows of the lists so far, accepted or not. */
-  private long covered;
+  /** How many lists were chosen or passed over, and the accepted rows that they should have. */
+  private int passed;
+
+  private double expected;
 
   /**
    * Chooses the first lists, and announces them.
    *
    * @param accepted about how many of the rows are
    */
-  ListProbe(IvfFile file, ListScan scan, ListFilter filter, int width, int rows, int accepted) {
+  ListProbe(
+      IvfFile file,
+      RankEstimates estimates,
+      ListScan scan,
+      ListFilter filter,
+      int width,
+      int accepted) {
+    int lists = file.table().lists();
+    int rows = file.table().firstSlot(lists);
     this.file = file;
+    this.estimates = estimates;
     this.scan = scan;
     this.filter = filter;
-    this.order = new ProbeOrder(scan.listRanks(), file.table().lists());
-    this.share = accepted / (double) rows;
-    this.usual = IvfSearch.scannedRows(width, rows, accepted);
-    this.chosen =
-        new int[Math.min(file.table().lists(), file.isRemote() ? MOST_FETCHED : MOST_LOADED)];
-    choose(usual);
+    this.order = new ProbeOrder(estimates.listRanks(), lists);
+    this.usual = IvfSearch.scannedRows(width, rows);
+    this.least = IvfSearch.scannedRows(width, rows, accepted);
+    this.sampled = filter.acceptsAll() ? 0 : listsOf(usual / SAMPLED_PART);
+    this.chosen = new int[Math.min(lists, file.isRemote() ? MOST_FETCHED : MOST_LOADED)];
+    choose(least, Float.POSITIVE_INFINITY);
   }
 
-  /** Scans; it goes on for as long as the scan has fewer candidates than are needed. */
-  ListScan run(int needed) {
+  /** Scans until the rule above is met, and the scan has enough candidates. */
+  ListScan run() {
     RequestMeter meter = RequestMeter.current();
-    load();
-    double least = usual * sampledWidening();
-    while (true) {
+    do {
       meter.requireWanted();
+      if (!file.isRemote()) {
+        ParallelReads.each(count, i -> file.load(order.list(chosen[i])));
+      }
       for (int i = 0; i < count; i++) {
-        scan.scan(chosen[i]);
+        if (chosen[i] < sampled) {
+          scan.sample(order.list(chosen[i]));
+        } else {
+          scan.scan(order.list(chosen[i]));
+        }
       }
-      // Where a filter rejects the rows around the query, its neighbors are in many far lists.
-      double rarity = share * covered / Math.max(1, filter.passed);
-      double wanted =
-          Math.max(least, usual * (rarity < LEAST_RARITY ? 1 : Math.min(MOST_RARITY, rarity)));
-      if (!order.hasNext() || (filter.passed >= wanted && scan.kept() >= needed)) {
-        return scan;
-      }
-      choose(Math.max(1, wanted - filter.passed));
-      load();
-    }
+    } while (chooseMore());
+    return scan;
   }
 
-  private void load() {
-    if (!file.isRemote()) {
-      ParallelReads.each(count, i -> file.load(chosen[i]));
+  private boolean chooseMore() {
+    if (expected < least) {
+      return choose(least - expected, Float.POSITIVE_INFINITY);
     }
+    if (!scan.hasEnough()) {
+      return choose(expected, Float.POSITIVE_INFINITY);
+    }
+    return !filter.acceptsAll()
+        && scan.scanned() < MOST_WIDENING * usual
+        && choose(expected, reach());
   }
 
-  /**
-   * A filter may accept its usual share of the nearest lists, and still reject the very nearest
-   * rows. The neighbors are then far from the query, where lists say little about distances. This
-   * measures how rare accepted rows are among the nearest, and returns how many times more rows to
-   * scan.
-   */
-  private double sampledWidening() {
-    if (share > MOST_SAMPLED_SHARE || share * ListFilter.SELECTIVE <= 1) {
-      return 1;
-    }
-    ListScan sample = scan.unfiltered((int) (EXPECTED_IN_SAMPLE / share));
-    for (int i = 0; i < count && sample.scanned() < usual / SAMPLED_PART; i++) {
-      sample.scan(chosen[i]);
-    }
-    long[] nearest = sample.finish();
-    long accepted =
-        Arrays.stream(nearest).mapToInt(Candidates::node).filter(filter::accepts).count();
-    double rarity = (share * nearest.length + 1) / (accepted + 1);
-    return rarity < LEAST_SAMPLED_RARITY ? 1 : Math.min(MOST_WIDENING, rarity * rarity);
+  /** The rank of the farthest centroid whose list is wanted. */
+  private float reach() {
+    // Neighbors that are nearer than any centroid lie in the first lists, however near they are.
+    float unfiltered = Math.max(scan.lastUnfilteredRank(), rankAt(0));
+    return rankAt(listsOf(usual) - 1) + STRETCH * (scan.lastRank() - unfiltered);
   }
 
-  /** Chooses the next lists, which are expected to have so many accepted rows. */
-  private void choose(double rows) {
+  private float rankAt(int place) {
+    return estimates.ofCentroid(order.list(place));
+  }
+
+  /** How many of the first lists have so many rows. */
+  private int listsOf(double rows) {
+    int lists = 0;
+    for (long covered = 0; covered < rows && lists < order.size(); lists++) {
+      covered += file.table().size(order.list(lists));
+    }
+    return lists;
+  }
+
+  /** Chooses the next lists within a rank, for so many accepted rows; says whether there is any. */
+  private boolean choose(double rows, float rank) {
+    double wanted = expected + rows;
     count = 0;
-    for (double missing = rows; missing > 0 && count < chosen.length && order.hasNext(); ) {
-      int list = order.next();
-      double expected = filter.expected(list);
-      covered += file.table().size(list);
-      missing -= expected;
-      if (expected > 0) {
+    while (expected < wanted
+        && count < chosen.length
+        && passed < order.size()
+        && !(rankAt(passed) > rank)) {
+      int list = order.list(passed);
+      double accepted = filter.expected(list);
+      expected += accepted;
+      if (accepted > 0 || (passed < sampled && file.table().size(list) > 0)) {
         file.prefetch(list);
-        chosen[count++] = list;
+        chosen[count++] = passed;
       }
+      passed++;
     }
+    return count > 0;
   }
 }

@@ -1,109 +1,67 @@
 package io.vicinal.core.ivf;
 
-import io.vicinal.api.Metric;
-import io.vicinal.core.distance.Kernels;
-import io.vicinal.core.distance.MetricDistance;
 import io.vicinal.core.exact.TopCandidates;
 import io.vicinal.core.vector.Candidates;
 import java.util.Arrays;
 
 /**
- * Scans lists for one query, and keeps the accepted rows whose rank may be least. A row's bound is
- * its estimated rank less some standard deviations. For one thread.
+ * Scans lists for one query, and keeps the accepted rows whose rank may be least. For one thread.
  */
 final class ListScan {
+
+  /** Rows that are read together. */
+  static final int RUN = 256;
 
   /** So far above its estimate lies the rank that a near row probably does not exceed. */
   private static final double LIKELY_DEVIATIONS = 0.75;
 
-  /** The error of the query's planes may be this share of that of a row's code. */
-  private static final double QUERY_ERROR = 0.5;
-
   private final IvfFile file;
-  private final Metric metric;
-  private final float[] listRanks;
-  private final QueryPlanes planes;
+  private final RankEstimates estimates;
   private final ListFilter filter;
-  private final TopCandidates top = new TopCandidates();
-
-  private final TopCandidates likely = new TopCandidates();
+  private final int k;
   private final long[] codes;
-  private final int[] distances = new int[ListFilter.RUN];
+  private final int[] selected = new int[RUN];
 
-  private final double queryLength;
-  private final double deviations;
+  /** By their lower bounds. */
+  private final TopCandidates candidates = new TopCandidates();
 
-  /** Under dot, the rank of the centre. */
-  private final float origin;
+  /** The nearest k by their upper bounds. No row beyond the last of them is a candidate. */
+  private final TopCandidates certain = new TopCandidates();
 
+  /** The nearest k by their likely ranks. */
+  private final TopCandidates likely = new TopCandidates();
+
+  /** The same of the lists that were sampled, whatever the filter says. */
+  private final TopCandidates unfiltered = new TopCandidates();
+
+  private final float given;
   private float limit;
   private int kept;
   private long scanned;
 
-  // Of the present list: a bound is base + weight · offset − factor · (greatest − slope ·
-  // distance).
-  private int planeCount;
-  private float base;
-  private float weight;
-  private float greatest;
-  private float slope;
-
-  /** A row's likely rank is its bound plus this times its factor. */
-  private float spread;
-
   /**
    * A scan that has seen no row.
    *
-   * @param prepared the query as a row of the column's vectors
-   * @param width which says how many rows it keeps, and how close its bounds are
+   * @param most how many rows it keeps
    * @param limit a rank beyond which no row is wanted
    */
-  ListScan(IvfFile file, float[] prepared, ListFilter filter, int k, int width, float limit) {
-    CodeSpace space = file.space();
-    float[] query = space.ofQuery(prepared);
-    float[] centre = space.centre();
+  ListScan(IvfFile file, RankEstimates estimates, ListFilter filter, int k, int most, float limit) {
     this.file = file;
-    this.metric = space.metric().metric();
-    this.listRanks = file.table().ranks(query, metric);
-    this.planes = new QueryPlanes(query);
+    this.estimates = estimates;
     this.filter = filter;
-    this.codes = new long[ListFilter.RUN * file.codeLongs()];
-    this.queryLength = Math.sqrt(MetricDistance.squaredLength(query, 0, query.length));
-    this.origin = -Kernels.best().dot(prepared, 0, centre, 0, centre.length);
+    this.k = k;
+    this.codes = new long[RUN * file.codeLongs()];
+    this.given = limit;
     this.limit = limit;
-    this.deviations = IvfSearch.deviations(width);
-    top.reset(IvfSearch.mostRescored(width, k));
+    candidates.reset(most);
+    certain.reset(k);
     likely.reset(k);
+    unfiltered.reset(k);
   }
 
-  private ListScan(ListScan same, int k) {
-    this.file = same.file;
-    this.metric = same.metric;
-    this.listRanks = same.listRanks;
-    this.planes = same.planes;
-    this.filter = ListFilter.none(file);
-    this.codes = same.codes;
-    this.queryLength = same.queryLength;
-    this.origin = same.origin;
-    this.limit = Float.POSITIVE_INFINITY;
-    this.deviations = same.deviations;
-    top.reset(k);
-    likely.reset(k);
-  }
-
-  /** Another scan for the same query and thread, which keeps k rows whatever the filter says. */
-  ListScan unfiltered(int k) {
-    return new ListScan(this, k);
-  }
-
-  /** See {@link ListTable#ranks}. */
-  float[] listRanks() {
-    return listRanks;
-  }
-
-  /** How many rows it has taken for candidates, also if it has dropped them since. */
-  int kept() {
-    return kept;
+  /** Whether it has found k candidates, or has been told of nearer rows elsewhere. */
+  boolean hasEnough() {
+    return kept >= k || given != Float.POSITIVE_INFINITY;
   }
 
   /** How many codes it has compared. */
@@ -111,64 +69,91 @@ final class ListScan {
     return scanned;
   }
 
-  /** The ranks that the nearest k rows probably do not exceed, ascending; ends the scan. */
+  /** The ranks that the nearest k rows so far probably do not exceed, ascending. */
   float[] likelyRanks() {
-    int count = likely.finish();
-    return Candidates.ranks(likely.sorted(), count);
+    return ranks(likely);
+  }
+
+  /** The rank of the last row that is wanted, as far as it knows. */
+  float lastRank() {
+    return last(likely);
+  }
+
+  /** The same without the filter, by the lists that were {@linkplain #sample sampled}. */
+  float lastUnfilteredRank() {
+    return last(unfiltered);
+  }
+
+  private float last(TopCandidates nearest) {
+    float[] ranks = ranks(nearest);
+    return ranks.length == k && ranks[k - 1] < given ? ranks[k - 1] : given;
+  }
+
+  private static float[] ranks(TopCandidates nearest) {
+    int count = nearest.finish();
+    return Candidates.ranks(nearest.sorted(), count);
   }
 
   /** The {@link Candidates} by ascending bound; ends the scan. */
   long[] finish() {
-    int count = top.finish();
-    return Arrays.copyOf(top.sorted(), count);
+    int count = candidates.finish();
+    return Arrays.copyOf(candidates.sorted(), count);
   }
 
   void scan(int list) {
-    begin(list);
+    scan(list, false);
+  }
+
+  /** Scans a list, and also estimates the rows that the filter rejects. */
+  void sample(int list) {
+    scan(list, true);
+  }
+
+  private void scan(int list, boolean isSampled) {
+    estimates.begin(list);
     int end = file.table().firstSlot(list + 1);
-    for (int slot = file.table().firstSlot(list); slot < end; slot += ListFilter.RUN) {
-      scanRun(filter.read(slot, Math.min(ListFilter.RUN, end - slot), codes));
-    }
-  }
-
-  private void begin(int list) {
-    boolean isDot = metric == Metric.DOT;
-    double length = isDot ? queryLength : Math.sqrt(Math.max(0, listRanks[list]));
-    double ofCodes = RowCode.DEVIATION * length;
-    planeCount = planes.countFor(QUERY_ERROR * ofCodes);
-    double ofQuery = planes.deviation(planeCount);
-    double margin = deviations * Math.sqrt(ofCodes * ofCodes + ofQuery * ofQuery);
-    // Under cosine a rank is half the squared distance of the unit vectors.
-    weight = isDot ? 0 : metric == Metric.COSINE ? 0.5f : 1;
-    double ofProduct = isDot ? 1 : 2 * weight;
-    base = isDot ? origin + listRanks[list] : weight * listRanks[list];
-    greatest = (float) (ofProduct * (planes.greatestProduct(planeCount) + margin));
-    slope = (float) (ofProduct * planes.slope(planeCount));
-    spread = (float) (ofProduct * margin * (1 + LIKELY_DEVIATIONS / deviations));
-  }
-
-  private void scanRun(int rows) {
-    int longs = file.codeLongs();
-    scanned += rows;
-    planes.distances(codes, rows, planeCount, distances);
-    for (int row = 0; row < rows; row++) {
-      int end = (row + 1) * longs;
-      float product = greatest - slope * distances[row];
-      float bound =
-          base + weight * RowCode.offset(codes, end) - RowCode.factor(codes, end) * product;
-      if (!(bound > limit)) {
-        offer(RowCode.ordinal(codes, end), bound, RowCode.factor(codes, end));
+    for (int slot = file.table().firstSlot(list); slot < end; slot += RUN) {
+      int rows = Math.min(RUN, end - slot);
+      if (isSampled) {
+        file.readCodes(slot, rows, codes, 0);
+      } else {
+        rows = filter.read(slot, rows, codes);
+      }
+      scanned += rows;
+      int count = estimates.select(codes, rows, limit, selected);
+      for (int i = 0; i < count; i++) {
+        consider((selected[i] + 1) * file.codeLongs(), isSampled);
       }
     }
   }
 
-  private void offer(int ordinal, float bound, float factor) {
-    if (filter.accepts(ordinal)) {
+  /** Of the code that ends before a place. */
+  private void consider(int end, boolean isSampled) {
+    int ordinal = RowCode.ordinal(codes, end);
+    boolean isAccepted = filter.accepts(ordinal);
+    if (!isAccepted && !isSampled) {
+      return;
+    }
+    float bound = estimates.bound(codes, end);
+    if (bound > limit) {
+      return;
+    }
+    long likelyRank = Candidates.of(bound + estimates.lift(codes, end, LIKELY_DEVIATIONS), ordinal);
+    if (isSampled) {
+      unfiltered.offer(likelyRank);
+    }
+    if (isAccepted) {
       kept++;
-      likely.offer(Candidates.of(bound + spread * factor, ordinal));
-      // An estimate that overflowed says nothing against its row.
-      top.offer(Candidates.of(Float.isNaN(bound) ? Float.NEGATIVE_INFINITY : bound, ordinal));
-      limit = top.farthest() < limit ? top.farthest() : limit;
+      likely.offer(likelyRank);
+      // An estimate that overflowed says nothing, neither against its row nor against others.
+      candidates.offer(
+          Candidates.of(Float.isNaN(bound) ? Float.NEGATIVE_INFINITY : bound, ordinal));
+      float upper = bound + estimates.span(codes, end);
+      if (Float.isFinite(upper)) {
+        certain.offer(Candidates.of(upper, ordinal));
+      }
+      limit = candidates.farthest() < limit ? candidates.farthest() : limit;
+      limit = certain.farthest() < limit ? certain.farthest() : limit;
     }
   }
 }

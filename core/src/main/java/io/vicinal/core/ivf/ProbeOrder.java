@@ -4,13 +4,12 @@ import io.vicinal.core.distance.FloatOrder;
 import io.vicinal.core.distance.Quickselect;
 import java.util.Arrays;
 
-/** Hands out lists by ascending rank, and sorts only as many as are asked for. For one thread. */
+/** Orders lists by ascending rank, and sorts only as many as are asked for. For one thread. */
 final class ProbeOrder {
   private static final int FIRST_SORTED = 64;
 
   private final long[] lists;
   private int sorted;
-  private int taken;
 
   ProbeOrder(float[] ranks, int count) {
     lists = new long[count];
@@ -19,16 +18,18 @@ final class ProbeOrder {
         lists, list -> (long) FloatOrder.sortable(ranks[list]) << (Integer.SIZE - 1) | list);
   }
 
-  boolean hasNext() {
-    return taken < lists.length;
+  int size() {
+    return lists.length;
   }
 
-  int next() {
-    if (taken == sorted) {
-      sorted = Math.min(lists.length, Math.max(FIRST_SORTED, 4 * sorted));
-      Quickselect.select(lists, taken, lists.length, sorted - 1);
-      Arrays.sort(lists, taken, sorted);
+  /** The list at a place. Other threads may ask for places that were asked for before. */
+  int list(int place) {
+    if (place >= sorted) {
+      int end = Math.min(lists.length, Math.max(FIRST_SORTED, 4 * place));
+      Quickselect.select(lists, sorted, lists.length, end - 1);
+      Arrays.sort(lists, sorted, end);
+      sorted = end;
     }
-    return (int) lists[taken++] & Integer.MAX_VALUE;
+    return (int) lists[place] & Integer.MAX_VALUE;
   }
 }

@@ -1,59 +1,101 @@
 package io.vicinal.core.ivf;
 
+import io.vicinal.core.distance.MetricDistance;
 import java.util.Arrays;
 
 /**
  * Quantizes a query so that its inner product with the signs of a row is a sum of Hamming
  * distances. A component is {@code step · Σ 2^p · t_p}, where each digit t is 1 or −1, and a plane
- * has the same digit of all components. A scan uses as many of the leading planes as it needs, four
- * at a time. Immutable.
+ * has the same digit of all components. The first plane has the signs, and gives a rough product. A
+ * closer one uses as many of the leading planes as it needs, four at a time. For one thread.
  */
 final class QueryPlanes {
+
   private static final int TOGETHER = 4;
   private static final int MOST = 3 * TOGETHER;
 
-  /** For each four planes, their first words side by side, then their second ones, and so on. */
-  private final long[][] planes;
+  /** The standard deviation of a rough product with a query of length 1: {@code √(π/2 − 1)}. */
+  private static final double ROUGH_DEVIATION = 0.756;
 
-  private final int bits;
+  /** The ratio of the second to the first is about 2/π. */
+  private static final int STEEP = 11;
+
+  private static final int FLAT = 7;
+
+  /** For each four planes, their first words side by side, then their second ones, and so on. */
+  private final long[] planes;
+
+  private final int[] digits;
+  private final int words;
   private final double largest;
+  private final double length;
+  private final double roughUnit;
+
+  /** The planes that were made so far. */
+  private int made;
 
   QueryPlanes(float[] query) {
-    this.bits = query.length;
-    this.planes = new long[MOST / TOGETHER][TOGETHER * bits / Long.SIZE];
-    float most = Float.MIN_NORMAL;
+    double most = Float.MIN_NORMAL;
+    double magnitudes = Float.MIN_NORMAL;
     for (float component : query) {
-      most = Math.max(most, Math.abs(component));
+      double magnitude = Math.abs(component);
+      most = magnitude > most ? magnitude : most;
+      magnitudes += magnitude;
     }
+    double squares = MetricDistance.squaredLength(query, 0, query.length);
     this.largest = most;
+    this.length = Math.sqrt(squares);
+    this.roughUnit = squares / magnitudes / STEEP;
+    this.words = query.length / Long.SIZE;
+    this.planes = new long[MOST * words];
+    this.digits = new int[query.length];
     int half = 1 << (MOST - 1);
     double scale = half / largest;
-    for (int i = 0; i < bits; i++) {
-      long code = Math.min(2 * half - 1, (int) (query[i] * scale + half));
-      for (int plane = 0; plane < MOST; plane++) {
-        long digit = code >>> (MOST - 1 - plane) & 1;
-        planes[plane / TOGETHER][i / Long.SIZE * TOGETHER + plane % TOGETHER] |= digit << i;
-      }
+    for (int i = 0; i < digits.length; i++) {
+      digits[i] = Math.min(2 * half - 1, (int) (query[i] * scale + half));
     }
+    makeNext();
   }
 
-  /** The fewest planes whose {@link #deviation} is at most that; all if none is. */
-  int countFor(double deviation) {
+  private void makeNext() {
+    for (int word = 0; word < words; word++) {
+      for (int plane = 0; plane < TOGETHER; plane++) {
+        int shift = MOST - 1 - made - plane;
+        long bits = 0;
+        for (int bit = 0; bit < Long.SIZE; bit++) {
+          bits |= (long) (digits[word * Long.SIZE + bit] >>> shift & 1) << bit;
+        }
+        planes[made * words + word * TOGETHER + plane] = bits;
+      }
+    }
+    made += TOGETHER;
+  }
+
+  /** The query's. */
+  double length() {
+    return length;
+  }
+
+  /** Makes the fewest planes whose {@link #deviation} is at most that, or all; says how many. */
+  int makeFor(double deviation) {
     int count = TOGETHER;
     while (count < MOST && deviation(count) > deviation) {
       count += TOGETHER;
+    }
+    while (made < count) {
+      makeNext();
     }
     return count;
   }
 
   /** The standard deviation that rounding to so many planes gives a product. */
   double deviation(int count) {
-    return step(count) * Math.sqrt(bits / 3.0);
+    return step(count) * Math.sqrt(digits.length / 3.0);
   }
 
   /** The product with a row whose distance is 0. */
   double greatestProduct(int count) {
-    return step(count) * bits * ((1 << count) - 1);
+    return step(count) * digits.length * ((1 << count) - 1);
   }
 
   /** What the product loses for each unit of distance. */
@@ -65,34 +107,74 @@ final class QueryPlanes {
     return largest / (1 << count);
   }
 
-  /** The weighted Hamming distances between so many planes and the first rows of some codes. */
-  void distances(long[] codes, int rows, int count, int[] into) {
-    int longs = RowCode.longs(bits);
+  /** The weighted Hamming distance between so many planes and the code that starts at a place. */
+  int distance(long[] codes, int start, int count) {
+    int sum = 0;
+    for (int first = 0; first < count * words; first += TOGETHER * words) {
+      sum <<= TOGETHER;
+      for (int word = 0; word < words; word++) {
+        long signs = codes[start + word];
+        int at = first + word * TOGETHER;
+        sum +=
+            8 * Long.bitCount(signs ^ planes[at])
+                + 4 * Long.bitCount(signs ^ planes[at + 1])
+                + 2 * Long.bitCount(signs ^ planes[at + 2])
+                + Long.bitCount(signs ^ planes[at + 3]);
+      }
+    }
+    return sum;
+  }
+
+  /** The standard deviation of a {@link #roughProduct}, as a product. */
+  double roughDeviation() {
+    return ROUGH_DEVIATION * length;
+  }
+
+  /** The product for each unit of a {@link #roughProduct}. */
+  double roughUnit() {
+    return roughUnit;
+  }
+
+  /**
+   * Estimates a product from a {@linkplain #signDistances distance of signs}. The product is a sine
+   * of that distance. Its tangent and its chord lie above it, so an estimate errs towards nearness.
+   */
+  int roughProduct(int signDistance) {
+    int agreement = digits.length - 2 * signDistance;
+    return Math.max(STEEP * agreement, FLAT * agreement);
+  }
+
+  /** The Hamming distances between the first plane and the first rows of some codes. */
+  void signDistances(long[] codes, int rows, int[] into) {
     Arrays.fill(into, 0, rows, 0);
-    for (int group = 0; group < count / TOGETHER; group++) {
-      for (int word = 0; word < bits / Long.SIZE; word++) {
-        addWord(codes, word, longs, rows, planes[group], into);
-      }
-      for (int row = 0; row < rows && (group + 1) * TOGETHER < count; row++) {
-        into[row] <<= TOGETHER;
-      }
+    int word = 0;
+    for (; word + 3 <= words; word += 3) {
+      addThreeWords(codes, word, rows, into);
+    }
+    for (; word < words; word++) {
+      addWord(codes, word, rows, into);
     }
   }
 
-  /** Word by word, since a loop over the few words of a row takes longer to begin than to run. */
-  private static void addWord(
-      long[] codes, int word, int longs, int rows, long[] four, int[] sums) {
-    long first = four[word * TOGETHER];
-    long second = four[word * TOGETHER + 1];
-    long third = four[word * TOGETHER + 2];
-    long fourth = four[word * TOGETHER + 3];
-    for (int row = 0; row < rows; row++) {
-      long signs = codes[row * longs + word];
+  /** Row after row, since a loop over the few words of a row takes longer to begin than to run. */
+  private void addThreeWords(long[] codes, int word, int rows, int[] sums) {
+    long first = planes[word * TOGETHER];
+    long second = planes[(word + 1) * TOGETHER];
+    long third = planes[(word + 2) * TOGETHER];
+    int longs = RowCode.longs(digits.length);
+    for (int row = 0, at = word; row < rows; row++, at += longs) {
       sums[row] +=
-          8 * Long.bitCount(signs ^ first)
-              + 4 * Long.bitCount(signs ^ second)
-              + 2 * Long.bitCount(signs ^ third)
-              + Long.bitCount(signs ^ fourth);
+          Long.bitCount(codes[at] ^ first)
+              + Long.bitCount(codes[at + 1] ^ second)
+              + Long.bitCount(codes[at + 2] ^ third);
+    }
+  }
+
+  private void addWord(long[] codes, int word, int rows, int[] sums) {
+    long signs = planes[word * TOGETHER];
+    int longs = RowCode.longs(digits.length);
+    for (int row = 0, at = word; row < rows; row++, at += longs) {
+      sums[row] += Long.bitCount(codes[at] ^ signs);
     }
   }
 }

@@ -31,11 +31,13 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares searches of inverted files with a scan in float64. */
 class IvfIndexTest {
@@ -197,20 +199,81 @@ class IvfIndexTest {
     assertThat(search(index, queries[0], DEFAULT, row -> false).size()).isZero();
   }
 
+  /** A row's neighbors share a part with it, and most of them lie in the list of another part. */
+  @ParameterizedTest
+  @ValueSource(ints = {3, 10})
+  void keepsItsRecallWhereAFilterLeavesOnlyNeighborsInFarLists(int oneIn) {
+    float[][] parts = new float[150][128];
+    for (float[] part : parts) {
+      for (int i = 0; i < part.length; i++) {
+        part[i] = (float) random.nextGaussian();
+      }
+    }
+    float[][] rows = blends(parts, 2 * ROWS);
+    float[][] queries = blends(parts, QUERIES);
+    VectorIndex index = index(Metric.COSINE, rows);
+    IndexEffort narrow = IndexEffort.of(new SearchEffort.Width(K));
+    double sum = 0;
+    for (float[] query : queries) {
+      IntPredicate accept =
+          row -> row % oneIn == 0 && distance(Metric.COSINE, query, rows[row]) > 0.5;
+      sum += recall(Metric.COSINE, rows, new float[][] {query}, index, narrow, accept);
+    }
+
+    assertThat(sum / QUERIES).isGreaterThan(0.9);
+  }
+
+  /** Each is a sum of three parts with random weights. */
+  private float[][] blends(float[][] parts, int count) {
+    float[][] blends = new float[count][parts[0].length];
+    for (float[] blend : blends) {
+      for (int n = 0; n < 3; n++) {
+        float[] part = parts[random.nextInt(parts.length)];
+        float weight = (float) random.nextExponential();
+        for (int i = 0; i < blend.length; i++) {
+          blend[i] += weight * part[i];
+        }
+      }
+    }
+    return blends;
+  }
+
+  /** Rows and queries then point along or against each other, where signs say the least. */
+  @ParameterizedTest
+  @EnumSource(names = {"EUCLIDEAN", "DOT"})
+  void keepsItsRecallOnAPlaneInManyDimensions(Metric metric) {
+    float[][] axes = new float[2][448];
+    for (int i = 0; i < axes[0].length; i++) {
+      axes[0][i] = (float) random.nextGaussian();
+      axes[1][i] = (float) random.nextGaussian();
+    }
+    float[][] rows = blends(axes, ROWS / 2);
+    float[][] queries = blends(axes, QUERIES);
+    for (float[] vector : Stream.of(rows, queries).flatMap(Stream::of).toList()) {
+      float along = (float) random.nextGaussian();
+      for (int i = 0; i < vector.length; i++) {
+        vector[i] += along * axes[0][i];
+      }
+    }
+
+    assertThat(recall(metric, rows, queries, index(metric, rows), DEFAULT, null))
+        .isGreaterThan(0.95);
+  }
+
   @Test
-  void scansFarMoreWhereAFilterRejectsOnlyTheVeryNearestRows() {
+  void scansLittleMoreWhereAFilterRejectsAFewRows() {
     float[][] rows = clustered(ROWS, 0.7f, 0);
     VectorIndex index = index(Metric.EUCLIDEAN, rows);
     IndexEffort narrow = IndexEffort.of(new SearchEffort.Width(K));
-    BitSet nearest = new BitSet();
-    IntStream.of(index.exact().nearest(rows[5], 40, RowOrder.BY_ORDINAL, null).ordinals())
-        .forEach(nearest::set);
-    IntPredicate half = row -> Integer.bitCount(row) % 2 == 0;
+    long whole = 0;
+    long filtered = 0;
 
-    IndexResult usual = search(index, rows[5], narrow, half);
-    IndexResult widened = search(index, rows[5], narrow, half.and(row -> !nearest.get(row)));
+    for (float[] query : clustered(QUERIES, 0.7f, 0)) {
+      whole += search(index, query, narrow, null).distanceComputations();
+      filtered += search(index, query, narrow, row -> row % 97 != 0).distanceComputations();
+    }
 
-    assertThat(widened.distanceComputations()).isGreaterThan(4 * usual.distanceComputations());
+    assertThat(filtered).isLessThan(whole * 5 / 4);
   }
 
   @Test

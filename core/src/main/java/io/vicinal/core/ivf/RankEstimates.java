@@ -1,0 +1,127 @@
+package io.vicinal.core.ivf;
+
+import io.vicinal.api.Metric;
+import io.vicinal.core.distance.Kernels;
+
+/**
+ * Estimates the ranks of an index's lists and codes for one query. A row's <em>bound</em> is its
+ * estimated rank less some standard deviations. For one thread.
+ */
+final class RankEstimates {
+
+  /** The error of the query's planes may be this share of that of a row's code. */
+  private static final double QUERY_ERROR = 0.5;
+
+  /** A rough bound lies so many deviations lower, so that it hardly adds to what bounds lose. */
+  private static final double ROUGH_CAUTION = 1;
+
+  private final boolean isDot;
+  private final float[] listRanks;
+  private final QueryPlanes planes;
+  private final int longs;
+  private final double deviations;
+
+  /** Under dot, the rank of the centre. */
+  private final float origin;
+
+  /** Of a squared distance in a rank. Under cosine that is half of it, and under dot none. */
+  private final float weight;
+
+  // Of the present list. A bound is base + weight · offset − factor · (greatest − slope ·
+  // distance).
+  private int planeCount;
+  private float base;
+  private float greatest;
+  private float slope;
+  private float deviation;
+  private float roughMargin;
+  private float roughUnit;
+
+  /**
+   * Ranks the lists.
+   *
+   * @param prepared the query as a row of the column's vectors
+   * @param deviations by which a bound lies below its estimate
+   */
+  RankEstimates(IvfFile file, float[] prepared, double deviations) {
+    CodeSpace space = file.space();
+    Metric metric = space.metric().metric();
+    float[] query = space.ofQuery(prepared);
+    float[] centre = space.centre();
+    this.isDot = metric == Metric.DOT;
+    this.listRanks = file.table().ranks(query, metric);
+    this.planes = new QueryPlanes(query);
+    this.longs = file.codeLongs();
+    this.deviations = deviations;
+    this.origin = -Kernels.best().dot(prepared, 0, centre, 0, centre.length);
+    this.weight = isDot ? 0 : metric == Metric.COSINE ? 0.5f : 1;
+  }
+
+  /** See {@link ListTable#ranks}. */
+  float[] listRanks() {
+    return listRanks;
+  }
+
+  /** The rank that a row at the centroid of a list would have. */
+  float ofCentroid(int list) {
+    return isDot ? origin + listRanks[list] : weight * listRanks[list];
+  }
+
+  /** Makes a list the present one, whose codes the following methods take. */
+  void begin(int list) {
+    double length = isDot ? planes.length() : Math.sqrt(Math.max(0, listRanks[list]));
+    double ofCodes = RowCode.DEVIATION * length;
+    double ofProduct = isDot ? 1 : 2 * weight;
+    planeCount = planes.makeFor(QUERY_ERROR * ofCodes);
+    double close = ofProduct * together(ofCodes, planes.deviation(planeCount));
+    double rough = ofProduct * together(ofCodes, planes.roughDeviation());
+    base = ofCentroid(list);
+    greatest = (float) (ofProduct * planes.greatestProduct(planeCount) + deviations * close);
+    slope = (float) (ofProduct * planes.slope(planeCount));
+    deviation = (float) close;
+    roughMargin = (float) ((deviations + ROUGH_CAUTION) * rough);
+    roughUnit = (float) (ofProduct * planes.roughUnit());
+  }
+
+  private static double together(double deviation, double other) {
+    return Math.sqrt(deviation * deviation + other * other);
+  }
+
+  /**
+   * Finds those of the first rows of some codes that may be within a rank, by the query's signs
+   * alone. That takes a quarter of the work of their bounds.
+   *
+   * @param into receives their numbers, and has room for all
+   * @return how many they are
+   */
+  int select(long[] codes, int rows, float rank, int[] into) {
+    planes.signDistances(codes, rows, into);
+    int count = 0;
+    for (int row = 0, end = longs; row < rows; row++, end += longs) {
+      float product = roughMargin + roughUnit * planes.roughProduct(into[row]);
+      if (!(rank(codes, end, product) > rank)) {
+        into[count++] = row;
+      }
+    }
+    return count;
+  }
+
+  /** The bound of the code that ends before a place. */
+  float bound(long[] codes, int end) {
+    return rank(codes, end, greatest - slope * planes.distance(codes, end - longs, planeCount));
+  }
+
+  /** What lifts the bound of that code to so many standard deviations above its estimate. */
+  float lift(long[] codes, int end, double above) {
+    return (float) (deviations + above) * deviation * RowCode.factor(codes, end);
+  }
+
+  /** What lifts it as far above its estimate as it lies below. */
+  float span(long[] codes, int end) {
+    return lift(codes, end, deviations);
+  }
+
+  private float rank(long[] codes, int end, float product) {
+    return base + weight * RowCode.offset(codes, end) - RowCode.factor(codes, end) * product;
+  }
+}
