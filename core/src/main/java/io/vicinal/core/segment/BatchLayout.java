@@ -18,9 +18,15 @@ final class BatchLayout {
   /** A {@link PartialCopy} reads whole pages, which do not begin where the file's blocks do. */
   private static final int PAGE_BYTES = PartialCopy.PAGE_BYTES;
 
+  /** The place of the ids among the columns. */
+  private static final int IDS = 1;
+
   private final BlockFile file;
   private final ArrowBlock block;
   private final List<Field> columns;
+
+  /** The first buffer of each column, and the number of all. */
+  private final int[] firsts;
 
   // Of each buffer. A column has its validity, its offsets and its values, then its children's.
   private final long[] starts;
@@ -30,6 +36,10 @@ final class BatchLayout {
     this.file = file;
     this.block = block;
     this.columns = stored.getFields();
+    this.firsts = new int[columns.size() + 1];
+    for (int i = 0; i < columns.size(); i++) {
+      firsts[i + 1] = firsts[i] + bufferCount(columns.get(i));
+    }
     this.starts = new long[header.buffersLength()];
     this.ends = new long[starts.length];
     long body = block.getOffset() + block.getMetadataLength();
@@ -41,27 +51,32 @@ final class BatchLayout {
 
   /** Finds the buffers of the ids. */
   CachedColumn locateIds() {
-    return locate(ids().getName());
+    return locate(IDS);
   }
 
-  private Field ids() {
-    return columns.get(1);
-  }
-
-  /** The same of a stored column of ids or vectors. */
+  /** The same of a stored column of vectors. */
   CachedColumn locate(String name) {
-    int first = 0;
-    for (Field column : columns) {
-      int end = first + bufferCount(column);
-      if (column.getName().equals(name)) {
-        long offsets = hasOffsets(column) ? starts[first + 1] : -1;
-        int width =
-            column.getChildren().isEmpty() ? 0 : bits(column.getChildren().get(0)) / Byte.SIZE;
-        return new CachedColumn(file, offsets, starts[end - 1], width);
-      }
-      first = end;
+    int place = placeOf(name);
+    if (place < 0) {
+      throw new IllegalStateException("no column '" + name + "' in " + columns);
     }
-    throw new IllegalStateException("no column '" + name + "' in " + columns);
+    return locate(place);
+  }
+
+  private CachedColumn locate(int place) {
+    Field column = columns.get(place);
+    long offsets = hasOffsets(column) ? starts[firsts[place] + 1] : -1;
+    int width = column.getChildren().isEmpty() ? 0 : bits(column.getChildren().get(0)) / Byte.SIZE;
+    return new CachedColumn(file, offsets, starts[firsts[place + 1] - 1], width);
+  }
+
+  /** −1 of a column that the collection has got since the batch was written. */
+  private int placeOf(String name) {
+    int place = columns.size() - 1;
+    while (place >= 0 && !columns.get(place).getName().equals(name)) {
+      place--;
+    }
+    return place;
   }
 
   /** Where each buffer of offsets ends. Arrow reads the last offset when it loads a column. */
@@ -86,18 +101,16 @@ final class BatchLayout {
   void prefetchLoad() {
     prefetch(block.getOffset(), block.getOffset() + block.getMetadataLength());
     offsetEnds().forEach(end -> prefetch(end - 1, end));
-    int first = bufferCount(columns.get(0));
-    prefetch(starts[first], ends[first + bufferCount(ids()) - 1]);
+    prefetch(starts[firsts[IDS]], ends[firsts[IDS + 1] - 1]);
   }
 
   /** See {@link RowChunk#prefetch}. */
   void prefetch(List<Field> wanted, int from, int to, int step) {
-    int first = 0;
-    for (Field column : columns) {
-      if (wanted.stream().anyMatch(each -> each.getName().equals(column.getName()))) {
-        prefetch(column, first, from, to, step);
+    for (Field column : wanted) {
+      int place = placeOf(column.getName());
+      if (place >= 0) {
+        prefetch(columns.get(place), firsts[place], from, to, step);
       }
-      first += bufferCount(column);
     }
   }
 
@@ -165,7 +178,10 @@ final class BatchLayout {
   }
 
   private static int bufferCount(Field field) {
-    return ownBuffers(field)
-        + field.getChildren().stream().mapToInt(BatchLayout::bufferCount).sum();
+    int count = ownBuffers(field);
+    for (Field child : field.getChildren()) {
+      count += bufferCount(child);
+    }
+    return count;
   }
 }
