@@ -46,8 +46,11 @@ final class Fetcher implements AutoCloseable {
   /** So often a reader that waits asks whether its client has gone. */
   private static final long PATIENCE_MILLIS = 200;
 
-  private static final ThreadLocal<byte[]> PAGE =
-      ThreadLocal.withInitial(() -> new byte[PagedFile.PAGE_BYTES]);
+  /** So many pages are read from the disk at once: a block of the block cache. */
+  private static final int RUN_PAGES = 4;
+
+  private static final ThreadLocal<byte[]> RUN =
+      ThreadLocal.withInitial(() -> new byte[RUN_PAGES * PagedFile.PAGE_BYTES]);
 
   private final PageStore cache;
   private final ThreadPoolExecutor pool;
@@ -114,25 +117,32 @@ final class Fetcher implements AutoCloseable {
   }
 
   /**
-   * The bytes of a page, which are valid until this thread reads another.
+   * The bytes of a page and perhaps of the next ones, which are valid until this thread reads
+   * others.
    *
    * @param end the page after the last that the caller is going to read
    */
   ByteBuffer read(PagedFile file, int page, int end, ReadAhead readAhead) {
-    int length = file.bytes(page, page + 1);
-    byte[] copy = PAGE.get();
-    while (!cache.read(file.key(page), copy, length)) {
-      Optional<Request> request = request(file, page, end, readAhead);
-      if (request.isPresent()) {
-        int offset = file.bytes(request.get().from(), page);
-        return ByteBuffer.wrap(await(request.get())).slice(offset, length);
+    byte[] copy = RUN.get();
+    while (true) {
+      int length =
+          cache.read(file.key(page), copy, file.bytes(page, Math.min(end, page + RUN_PAGES)));
+      if (length > 0) {
+        hits.add(PagedFile.covering(length));
+        return ByteBuffer.wrap(copy, 0, length);
+      }
+      Request request = request(file, page, end, readAhead).orElse(null);
+      if (request != null) {
+        return ByteBuffer.wrap(await(request))
+            .slice(file.bytes(request.from(), page), file.bytes(page, Math.min(end, request.to())));
       }
     }
-    hits.increment();
-    return ByteBuffer.wrap(copy, 0, length);
   }
 
-  /** Sends for a page and all announced ones; empty if the page has been cached meanwhile. */
+  /**
+   * Sends for a page and all announced ones, unless it is on its way. Empty if it has been cached
+   * meanwhile.
+   */
   private synchronized Optional<Request> request(
       PagedFile file, int page, int end, ReadAhead readAhead) {
     long key = file.key(page);
@@ -142,13 +152,13 @@ final class Fetcher implements AutoCloseable {
       }
       announced.put(key, file);
       announce(file, page, Math.min(readAhead.end(page, end), PagedFile.covering(file.length())));
+      sendAnnounced();
     }
-    sendAnnounced();
     return Optional.of(Objects.requireNonNull(inFlight.get(key)));
   }
 
   private void sendAnnounced() {
-    rounds.add(announced.isEmpty() ? 0 : 1);
+    rounds.increment();
     while (!announced.isEmpty()) {
       long first = announced.firstKey();
       PagedFile file = Objects.requireNonNull(announced.get(first));
@@ -195,10 +205,7 @@ final class Fetcher implements AutoCloseable {
       file.store().read(file.path(), PagedFile.start(request.from()), bytes);
       fetchedBytes.add(length);
       request.answer().complete(bytes);
-      for (int page = request.from(); page < request.to(); page++) {
-        int offset = file.bytes(request.from(), page);
-        cache.write(file.key(page), bytes, offset, file.bytes(page, page + 1));
-      }
+      cache.write(file.key(request.from()), bytes);
       end(request);
     } catch (RuntimeException | Error e) {
       logger.debug("a read of {} failed", file.store().location(file.path()), e);

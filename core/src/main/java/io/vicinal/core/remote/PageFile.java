@@ -1,5 +1,7 @@
 package io.vicinal.core.remote;
 
+import static io.vicinal.core.remote.PagedFile.PAGE_BYTES;
+
 import io.vicinal.core.io.BlockChecksums;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -9,6 +11,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.IvParameterSpec;
@@ -33,9 +36,9 @@ final class PageFile {
   private boolean closed;
 
   /** An empty file, whose pages are encrypted if there is a key. */
-  PageFile(Path path, int sets, Optional<SecretKey> secret) throws IOException {
+  PageFile(Path path, int pages, Optional<SecretKey> secret) throws IOException {
     this.path = path;
-    this.slots = new PageSlots(sets);
+    this.slots = new PageSlots(pages);
     this.secret = secret;
     Files.deleteIfExists(path);
     this.file = new RandomAccessFile(path.toFile(), "rw");
@@ -46,40 +49,72 @@ final class PageFile {
   }
 
   /**
-   * Copies a page to the beginning of an array; says whether it has the page.
+   * Copies pages with consecutive keys to the beginning of an array, as far as they lie side by
+   * side.
    *
-   * @throws IOException if the page is damaged. It is then forgotten
+   * @param length of all that are wanted; only the last may be short
+   * @return the bytes that were copied; 0 if it lacks the first page
+   * @throws IOException if one is damaged. They are then forgotten
    */
-  synchronized boolean read(long key, byte[] into, int length) throws IOException {
+  synchronized int read(long key, byte[] into, int length) throws IOException {
     int slot = closed ? PageSlots.NONE : slots.find(key);
     if (slot == PageSlots.NONE) {
-      return false;
+      return 0;
     }
+    int pages = 1;
+    while (pages * PAGE_BYTES < length && slots.find(key + pages) == slot + pages) {
+      pages++;
+    }
+    int bytes = Math.min(length, pages * PAGE_BYTES);
     try {
-      file.seek(slots.position(slot));
-      file.readFully(into, 0, length);
-      crypt(key, into, length);
-      if (BlockChecksums.crc32c(into, 0, length) != slots.checksum(slot)) {
-        throw new IOException(path + " has changed at offset " + slots.position(slot));
+      file.seek(PagedFile.start(slot));
+      file.readFully(into, 0, bytes);
+      for (int page = 0; page < pages; page++) {
+        crypt(key, into, page, bytes);
+        if (checksum(into, page, bytes) != slots.checksum(slot + page)) {
+          throw new IOException(path + " has changed at offset " + PagedFile.start(slot + page));
+        }
       }
-      return true;
+      return bytes;
     } catch (IOException e) {
-      slots.clear(slot);
+      IntStream.range(slot, slot + pages).forEach(slots::clear);
       throw e;
     }
   }
 
+  /** Stores those of some pages with consecutive keys that it lacks; only the last may be short. */
   synchronized void write(long key, byte[] bytes, int offset, int length) throws IOException {
-    if (closed || contains(key)) {
-      return;
+    int end = closed ? 0 : PagedFile.covering(length);
+    for (int first = 0, last = 0; first < end; first = ++last) {
+      if (!contains(key + first)) {
+        int slot = slots.evict();
+        while (last + 1 < end && !contains(key + last + 1) && slots.evictFollowing()) {
+          last++;
+        }
+        int to = Math.min(length, (last + 1) * PAGE_BYTES);
+        put(slot, key + first, Arrays.copyOfRange(bytes, offset + first * PAGE_BYTES, offset + to));
+      }
     }
-    byte[] page = Arrays.copyOfRange(bytes, offset, offset + length);
-    int checksum = BlockChecksums.crc32c(page, 0, length);
-    crypt(key, page, length);
-    int slot = slots.evictFor(key);
-    file.seek(slots.position(slot));
-    file.write(page);
-    slots.put(slot, key, checksum);
+  }
+
+  /** Takes over pages, and writes them to consecutive empty slots. */
+  private void put(int slot, long key, byte[] pages) throws IOException {
+    int[] checksums = new int[PagedFile.covering(pages.length)];
+    for (int page = 0; page < checksums.length; page++) {
+      checksums[page] = checksum(pages, page, pages.length);
+      crypt(key, pages, page, pages.length);
+    }
+    file.seek(PagedFile.start(slot));
+    file.write(pages);
+    for (int page = 0; page < checksums.length; page++) {
+      slots.put(slot + page, key + page, checksums[page]);
+    }
+  }
+
+  /** Of one of the pages in the first bytes of an array. */
+  private static int checksum(byte[] pages, int page, int length) {
+    int offset = page * PAGE_BYTES;
+    return BlockChecksums.crc32c(pages, offset, Math.min(PAGE_BYTES, length - offset));
   }
 
   synchronized void forget(long key) {
@@ -89,8 +124,8 @@ final class PageFile {
     }
   }
 
-  /** Encrypts or decrypts. A page's key can be its nonce, since it always names the same bytes. */
-  private void crypt(long key, byte[] page, int length) {
+  /** Encrypts or decrypts one. Its key can be its nonce, since that always names the same bytes. */
+  private void crypt(long firstKey, byte[] pages, int page, int length) {
     if (secret.isEmpty()) {
       return;
     }
@@ -98,9 +133,10 @@ final class PageFile {
       if (cipher == null) {
         cipher = Cipher.getInstance(AES_CTR);
       }
-      byte[] nonce = ByteBuffer.allocate(NONCE_BYTES).putLong(key).array();
+      byte[] nonce = ByteBuffer.allocate(NONCE_BYTES).putLong(firstKey + page).array();
       cipher.init(Cipher.ENCRYPT_MODE, secret.get(), new IvParameterSpec(nonce));
-      cipher.doFinal(page, 0, length, page);
+      int offset = page * PAGE_BYTES;
+      cipher.doFinal(pages, offset, Math.min(PAGE_BYTES, length - offset), pages, offset);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this Java has no " + AES_CTR, e);
     }

@@ -1,13 +1,16 @@
 package io.vicinal.core.remote;
 
+import java.util.Arrays;
+
 /**
- * Decides where pages are, as a set-associative cache does: a page can only be in one of the
- * {@value #WAYS} slots of its set, and each set evicts by the CLOCK algorithm. So a page takes
- * {@value #SLOT_BYTES} bytes of heap, and no object. For one thread at a time.
+ * Decides where pages are. New pages take the slots in turn, so the pages of one request lie side
+ * by side on the disk. The turn passes over a page that was used since the last, as in the CLOCK
+ * algorithm. A page takes {@value #SLOT_BYTES} bytes of heap, and no object. For one thread at a
+ * time.
  */
 final class PageSlots {
-  static final int WAYS = 16;
-  static final int SLOT_BYTES = 13;
+
+  static final int SLOT_BYTES = 19;
   static final int NONE = -1;
 
   private static final long EMPTY = 0;
@@ -15,30 +18,36 @@ final class PageSlots {
   private final long[] keys;
   private final int[] checksums;
   private final boolean[] referenced;
-  private final byte[] hands;
 
-  PageSlots(int sets) {
-    this.keys = new long[Math.multiplyExact(sets, WAYS)];
-    this.checksums = new int[keys.length];
-    this.referenced = new boolean[keys.length];
-    this.hands = new byte[sets];
+  // A hash table with chaining: the first slot of each bucket, and the next of each slot.
+  private final int[] firsts;
+  private final int[] nexts;
+
+  private int hand;
+
+  PageSlots(int slots) {
+    this.keys = new long[slots];
+    this.checksums = new int[slots];
+    this.referenced = new boolean[slots];
+    this.firsts = new int[(slots + 1) / 2];
+    this.nexts = new int[slots];
+    Arrays.fill(firsts, NONE);
   }
 
-  /** The finalizer of SplitMix64. The upper half chooses the set. */
+  /** The finalizer of SplitMix64, without its sign. */
   static long hash(long key) {
     long mixed = (key ^ (key >>> 30)) * 0xBF58476D1CE4E5B9L;
     mixed = (mixed ^ (mixed >>> 27)) * 0x94D049BB133111EBL;
-    return mixed ^ (mixed >>> 31);
+    return (mixed ^ (mixed >>> 31)) & Long.MAX_VALUE;
   }
 
-  private int set(long key) {
-    return (int) ((hash(key) >>> Integer.SIZE) % hands.length);
+  private int bucket(long key) {
+    return (int) (hash(key) % firsts.length);
   }
 
-  /** The slot of a page, or {@link #NONE}. A page that is found is spared by the next eviction. */
+  /** The slot of a page, or {@link #NONE}. A page that is found is spared by the next turn. */
   int find(long key) {
-    int first = set(key) * WAYS;
-    for (int slot = first; slot < first + WAYS; slot++) {
+    for (int slot = firsts[bucket(key)]; slot != NONE; slot = nexts[slot]) {
       if (keys[slot] == key) {
         referenced[slot] = true;
         return slot;
@@ -47,23 +56,37 @@ final class PageSlots {
     return NONE;
   }
 
-  /** Empties a slot in which a page may be put. */
-  int evictFor(long key) {
-    int set = set(key);
-    while (true) {
-      int slot = set * WAYS + hands[set];
-      hands[set] = (byte) ((hands[set] + 1) % WAYS);
-      if (!referenced[slot]) {
-        clear(slot);
-        return slot;
-      }
-      referenced[slot] = false;
+  /** Empties the next slot, in which a page may be put. */
+  int evict() {
+    while (referenced[hand]) {
+      referenced[hand] = false;
+      hand = (hand + 1) % keys.length;
     }
+    return evictAtHand();
   }
 
+  /** Empties the slot after that which was emptied last, if that has its turn; says whether. */
+  boolean evictFollowing() {
+    if (hand == 0 || referenced[hand]) {
+      return false;
+    }
+    evictAtHand();
+    return true;
+  }
+
+  private int evictAtHand() {
+    int slot = hand;
+    hand = (hand + 1) % keys.length;
+    clear(slot);
+    return slot;
+  }
+
+  /** Puts a page that it does not have into an empty slot. */
   void put(int slot, long key, int checksum) {
     keys[slot] = key;
     checksums[slot] = checksum;
+    nexts[slot] = firsts[bucket(key)];
+    firsts[bucket(key)] = slot;
   }
 
   int checksum(int slot) {
@@ -71,11 +94,20 @@ final class PageSlots {
   }
 
   void clear(int slot) {
+    if (keys[slot] == EMPTY) {
+      return;
+    }
+    int bucket = bucket(keys[slot]);
+    if (firsts[bucket] == slot) {
+      firsts[bucket] = nexts[slot];
+    } else {
+      int before = firsts[bucket];
+      while (nexts[before] != slot) {
+        before = nexts[before];
+      }
+      nexts[before] = nexts[slot];
+    }
     keys[slot] = EMPTY;
-  }
-
-  /** Where a slot is in its file. The first slots of all sets come first, as they fill first. */
-  long position(int slot) {
-    return ((long) (slot % WAYS) * hands.length + slot / WAYS) * PagedFile.PAGE_BYTES;
+    referenced[slot] = false;
   }
 }

@@ -20,24 +20,32 @@ import org.slf4j.LoggerFactory;
 final class PageStore implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(PageStore.class);
 
-  private static final int FILES = 16;
+  private static final int MOST_FILES = 16;
+
+  /** Smaller files would fill too unevenly. */
+  private static final int LEAST_FILE_PAGES = 1024;
+
+  /** So many consecutive pages are in the same file. */
+  private static final int EXTENT_PAGES = 16;
 
   /** The smallest store. */
-  static final long LEAST_BYTES = (long) FILES * PageSlots.WAYS * PagedFile.PAGE_BYTES;
+  static final long LEAST_BYTES = 1 << 20;
 
   private final Path directory;
-  private final int sets;
+  private final int filePages;
   private final List<PageFile> files = new ArrayList<>();
   private final AtomicLong faults = new AtomicLong();
 
   /** Replaces the files that an earlier store has left in a directory. */
   PageStore(Path directory, long bytes, Optional<SecretKey> key) {
     this.directory = directory;
-    this.sets = Math.toIntExact(bytes / LEAST_BYTES);
+    long pages = bytes / PagedFile.PAGE_BYTES;
+    long count = Math.max(1, Math.min(MOST_FILES, pages / LEAST_FILE_PAGES));
+    this.filePages = Math.toIntExact(pages / count);
     try {
       Files.createDirectories(directory);
-      while (files.size() < FILES) {
-        files.add(new PageFile(directory.resolve("pages-" + files.size()), sets, key));
+      while (files.size() < count) {
+        files.add(new PageFile(directory.resolve("pages-" + files.size()), filePages, key));
       }
     } catch (IOException e) {
       close();
@@ -50,38 +58,49 @@ final class PageStore implements AutoCloseable {
 
   /** How many pages it has room for. */
   long capacity() {
-    return (long) FILES * sets * PageSlots.WAYS;
+    return (long) files.size() * filePages;
   }
 
-  /** How often a page could not be written or read back. */
+  /** How often pages could not be written or read back. */
   long faults() {
     return faults.get();
   }
 
   private PageFile file(long key) {
-    return files.get((int) (PageSlots.hash(key) & (FILES - 1)));
+    return files.get((int) (PageSlots.hash(key / EXTENT_PAGES) % files.size()));
   }
 
   boolean contains(long key) {
     return file(key).contains(key);
   }
 
-  /** Copies a page to the beginning of an array; says whether it has a sound one. */
-  boolean read(long key, byte[] into, int length) {
+  /** As {@link PageFile#read}; 0 too if a page is damaged. */
+  int read(long key, byte[] into, int length) {
     try {
-      return file(key).read(key, into, length);
+      return file(key).read(key, into, inExtent(key, length));
     } catch (IOException e) {
       report("read", e);
-      return false;
+      return 0;
     }
   }
 
-  void write(long key, byte[] bytes, int offset, int length) {
-    try {
-      file(key).write(key, bytes, offset, length);
-    } catch (IOException e) {
-      report("write", e);
+  /** Stores pages with consecutive keys. */
+  void write(long firstKey, byte[] pages) {
+    for (int done = 0; done < pages.length; ) {
+      long key = firstKey + PagedFile.at(done);
+      int length = inExtent(key, pages.length - done);
+      try {
+        file(key).write(key, pages, done, length);
+      } catch (IOException e) {
+        report("write", e);
+      }
+      done += length;
     }
+  }
+
+  /** How many of so many bytes from a page on are in its extent. */
+  private static int inExtent(long key, int length) {
+    return (int) Math.min(length, (EXTENT_PAGES - key % EXTENT_PAGES) * PagedFile.PAGE_BYTES);
   }
 
   void forget(long key) {

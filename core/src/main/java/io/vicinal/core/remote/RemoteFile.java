@@ -6,7 +6,7 @@ import io.vicinal.core.io.ReadableFile;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Reads a remote file page by page through the cache. It holds nothing open. Thread safe. */
+/** Reads a remote file through the cache. It holds nothing open. Thread safe. */
 final class RemoteFile implements ReadableFile {
   private static final AtomicInteger NUMBERS = new AtomicInteger();
 
@@ -54,8 +54,9 @@ final class RemoteFile implements ReadableFile {
     for (long next = position; target.hasRemaining(); ) {
       int page = PagedFile.at(next);
       int skipped = (int) (next - PagedFile.start(page));
-      int count = Math.min(target.remaining(), PagedFile.PAGE_BYTES - skipped);
-      target.put(fetcher.read(pages, page, end, readAhead).slice(skipped, count));
+      ByteBuffer run = fetcher.read(pages, page, end, readAhead);
+      int count = Math.min(target.remaining(), run.remaining() - skipped);
+      target.put(run.slice(skipped, count));
       next += count;
     }
   }

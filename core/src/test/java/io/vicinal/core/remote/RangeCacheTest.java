@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -145,6 +146,22 @@ class RangeCacheTest {
 
       assertReads(file, 0, 1 << 20);
       assertThat(cache.statistics().faults()).isPositive();
+    }
+  }
+
+  @Test
+  void thePagesOfARequestLieSideBySideAndOneThatIsUsedStays() throws IOException {
+    int page = PagedFile.PAGE_BYTES;
+    byte[] read = new byte[4 * page];
+    try (PageStore pages = new PageStore(disk, RangeCache.LEAST_BYTES, Optional.empty())) {
+      pages.write(16, Arrays.copyOf(content, 3 * page + 10));
+      for (int key = 32; key < 2000; key += 16) {
+        assertThat(pages.read(16, read, 3 * page + 10)).isEqualTo(3 * page + 10);
+        pages.write(key, new byte[16 * page]);
+      }
+
+      assertThat(read).startsWith(Arrays.copyOf(content, 3 * page + 10));
+      assertThat(pages.contains(32)).isFalse();
     }
   }
 
