@@ -184,6 +184,17 @@ final class DirectorySyncTest {
         .hasMessageContaining("source 'absent' is not a table");
   }
 
+  @Test
+  void aReloadKeepsTheStyleOfTheDirectory() throws IOException {
+    commit("id, v, text", "(1, V, repeat('x', 300000))");
+    sync(Map.of("large-directory-megabytes", "0"));
+
+    sync(Map.of("reload", "true"));
+
+    assertThat(directory.resolve(decoded(2).segments().get(0).folder()).resolve("rows.arrow.crc"))
+        .exists();
+  }
+
   private void commit(String columns, String values) {
     lake.commit(columns, values.replace("V", V));
   }

@@ -10,12 +10,14 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.IndexDirectory;
+import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.spark.directory.DirectoryScan;
 import io.vicinal.spark.directory.SegmentSet;
 import io.vicinal.spark.directory.SegmentShipment;
 import io.vicinal.spark.interop.Seqs;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.spark.sql.DataFrameWriter;
 import org.apache.spark.sql.Dataset;
@@ -576,6 +579,60 @@ final class DirectoryTest {
         .hasStackTraceContaining("damaged file file:" + file);
     Files.delete(file);
     assertThatThrownBy(() -> read().count()).hasStackTraceContaining("load it again");
+  }
+
+  @Test
+  void aCompactionKeepsADirectoryWholeHoweverLargeUnlessItHasTheOption() throws IOException {
+    writer(longText()).save(directory.toString());
+    describeSegmentAs(
+        segment -> ShippedSegment.of(segment.folder(), 1, 1L << 30, segment.descriptor()));
+    DirectoryCompaction job = DirectoryCompaction.of(spark.session(), directory.toString());
+
+    assertThat(job.run().<Integer>getAs("rewritten_segments")).isZero();
+    assertThat(newestHasBlockChecksums()).isFalse();
+    job.option("large-directory-megabytes", "256").run();
+    assertThat(newestHasBlockChecksums()).isTrue();
+  }
+
+  @Test
+  void appendsAndOverwritesKeepTheStyleUnlessTheyHaveTheOption() throws IOException {
+    String path = directory.toString();
+    writer(longText()).option("large-directory-megabytes", 0).save(path);
+
+    append(longText());
+    assertThat(newestHasBlockChecksums()).isTrue();
+    writer(longText()).mode("overwrite").save(path);
+    assertThat(newestHasBlockChecksums()).isTrue();
+    writer(longText()).mode("overwrite").option("large-directory-megabytes", 1).save(path);
+    assertThat(newestHasBlockChecksums()).isFalse();
+
+    flipBit(directory.resolve(scan(read()).segments().get(0).folder()).resolve("segment.json"));
+    writer(longText()).mode("overwrite").save(path);
+    assertThat(newestHasBlockChecksums()).isFalse();
+  }
+
+  /** One row that is large enough for block checksums. */
+  private Dataset<Row> longText() {
+    return points(1).selectExpr("*", "repeat('x', 300000) AS text");
+  }
+
+  private boolean newestHasBlockChecksums() {
+    List<ShippedSegment> segments = scan(read()).segments();
+    String newest = segments.get(segments.size() - 1).folder();
+    return Files.exists(directory.resolve(newest).resolve("rows.arrow.crc"));
+  }
+
+  /** Changes what the only manifest says of its only segment, and leaves the segment's files. */
+  private void describeSegmentAs(UnaryOperator<ShippedSegment> change) throws IOException {
+    Path file = directory.resolve(names(directory).get(0));
+    DirectoryManifest found =
+        DirectoryManifest.decode(ByteBuffer.wrap(Files.readAllBytes(file)), "test");
+    ByteBuffer changed =
+        new DirectoryManifest(found.spec(), List.of(change.apply(found.segments().get(0))))
+            .encode();
+    byte[] bytes = new byte[changed.remaining()];
+    changed.get(bytes);
+    Files.write(file, bytes);
   }
 
   private static List<RecordId> ids(SearchResult result) {

@@ -104,12 +104,12 @@ public final class Compaction {
   private List<Rewrite> rewrite(SegmentSizes sizes, WriteSettings settings) {
     List<ShippedSegment> segments = base.manifest().segments();
     Set<String> ranged = base.source().ranged(segments);
+    long bytes = segments.stream().mapToLong(CompactionPolicy::liveBytes).sum();
+    DirectoryStyle choice =
+        DirectoryStyle.of(sizes, base.schema(), () -> DirectoryStyle.in(base.manifest(), ranged));
+    choice.warnIfOutgrown(base.files(), bytes);
     // The rows of a segment with IVF may be too many for a graph.
-    SegmentStyle style =
-        ranged.isEmpty()
-            ? sizes.style(
-                base.schema(), segments.stream().mapToLong(CompactionPolicy::liveBytes).sum())
-            : SegmentStyle.RANGED;
+    SegmentStyle style = ranged.isEmpty() ? choice.sizes().style(bytes) : SegmentStyle.RANGED;
     Set<String> outdated =
         segments.stream()
             .filter(each -> style == SegmentStyle.RANGED && each.bytes() >= LEAST_OUTDATED_BYTES)

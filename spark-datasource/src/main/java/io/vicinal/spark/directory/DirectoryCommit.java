@@ -113,9 +113,9 @@ final class DirectoryCommit {
                         Edition.greatest(editions).map(last -> DirectoryHandle.of(files, last))));
   }
 
-  /** The definition that an overwrite found when it began. */
-  Optional<CollectionSpec> overwrittenSpec() {
-    return atStart.map(DirectoryManifest::spec);
+  /** The version that an overwrite found when it began. */
+  Optional<DirectoryManifest> atStart() {
+    return atStart;
   }
 
   /** Publishes the segments of a write, as its save mode says. */

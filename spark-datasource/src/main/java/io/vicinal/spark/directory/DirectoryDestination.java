@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 record DirectoryDestination(
     HadoopDirectory files,
     DirectoryCommit job,
-    SegmentSizes sizes,
+    DirectoryStyle style,
     Consumer<SegmentJob.Built<ShippedSegment>> publication)
     implements SegmentJob.Destination<ShippedSegment> {
   @Override
@@ -22,8 +22,14 @@ record DirectoryDestination(
   }
 
   @Override
+  public SegmentSizes sizes() {
+    return style.sizes();
+  }
+
+  @Override
   public void commit(SegmentJob.Built<ShippedSegment> built) {
     publication.accept(built);
+    style.warnIfOutgrown(files, built.segments().stream().mapToLong(ShippedSegment::bytes).sum());
   }
 
   @Override

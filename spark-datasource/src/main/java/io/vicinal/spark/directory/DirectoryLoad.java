@@ -193,9 +193,10 @@ public final class DirectoryLoad {
 
   private record Rebuild(CollectionHandle collection, Stage keeper)
       implements SegmentJob.Destination<UUID> {
+    /** A node takes only whole segments. Each buffer is uploaded as soon as it is full. */
     @Override
     public SegmentSizes sizes() {
-      return SegmentSizes.OF_UPLOADS;
+      return new SegmentSizes(Long.MAX_VALUE, 0, true);
     }
 
     @Override

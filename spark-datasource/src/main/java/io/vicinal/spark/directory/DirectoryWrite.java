@@ -4,6 +4,7 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
+import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.Edition;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.SparkTypes;
@@ -48,14 +49,22 @@ public final class DirectoryWrite {
   private final HadoopDirectory files;
   private final CollectionSpec spec;
   private final DirectoryCommit commit;
-  private final SegmentSizes sizes;
+  private final DirectoryStyle style;
 
   private DirectoryWrite(
-      HadoopDirectory files, CollectionSpec spec, DirectoryCommit commit, SegmentSizes sizes) {
+      HadoopDirectory files,
+      CollectionSpec spec,
+      DirectoryCommit commit,
+      SegmentSizes sizes,
+      Optional<DirectoryManifest> before) {
     this.files = files;
     this.spec = spec;
     this.commit = commit;
-    this.sizes = sizes;
+    this.style =
+        DirectoryStyle.of(
+            sizes,
+            spec.schema(),
+            () -> before.flatMap(manifest -> DirectoryStyle.in(files, manifest)));
   }
 
   /**
@@ -91,7 +100,8 @@ public final class DirectoryWrite {
       if (!present.manifest().sync().isEmpty() && !Dimensions.unobserved(rows).isEmpty()) {
         throw commit.refusalOfAppend();
       }
-      new DirectoryWrite(files, present.manifest().spec(), commit, sizes)
+      new DirectoryWrite(
+              files, present.manifest().spec(), commit, sizes, Optional.of(present.manifest()))
           .write(AppendedRows.fit(rows, present, properties), settings);
       return;
     }
@@ -99,9 +109,10 @@ public final class DirectoryWrite {
       requireColumns(SparkTypes.table(DirectoryHandle.find(files).schema()), rows.schema());
     }
     CollectionSpec spec =
-        new DirectoryDefinition(path, rows, properties).replacing(commit.overwrittenSpec());
+        new DirectoryDefinition(path, rows, properties)
+            .replacing(commit.atStart().map(DirectoryManifest::spec));
     spec.checkNew();
-    new DirectoryWrite(files, spec, commit, sizes).write(rows, settings);
+    new DirectoryWrite(files, spec, commit, sizes, commit.atStart()).write(rows, settings);
   }
 
   private void write(Dataset<Row> rows, WriteSettings settings) {
@@ -110,7 +121,7 @@ public final class DirectoryWrite {
         spec,
         settings,
         new DirectoryDestination(
-            files, commit, sizes, built -> commit.run(spec, built.segments())));
+            files, commit, style, built -> commit.run(spec, built.segments())));
   }
 
   private static void checkOptions(CaseInsensitiveStringMap options, String path) {

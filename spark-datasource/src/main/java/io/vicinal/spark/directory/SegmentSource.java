@@ -24,6 +24,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.roaringbitmap.RoaringBitmap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Opens the segments of a directory on an executor. Files with block checksums can be read by
@@ -31,6 +33,7 @@ import org.roaringbitmap.RoaringBitmap;
  */
 record SegmentSource(HadoopDirectory files, SerialSpec spec) implements Serializable {
   private static final long serialVersionUID = 1L;
+  private static final Logger logger = LoggerFactory.getLogger(SegmentSource.class);
 
   /**
    * A segment on the local disk, whose descriptor is verified.
@@ -70,8 +73,14 @@ record SegmentSource(HadoopDirectory files, SerialSpec spec) implements Serializ
   }
 
   private boolean isRanged(ShippedSegment segment) {
-    SegmentFiles found = remote(segment);
-    return hasBlockChecksums(found) || !found.fieldsOnDisk().isEmpty();
+    try {
+      SegmentFiles found = remote(segment);
+      return hasBlockChecksums(found) || !found.fieldsOnDisk().isEmpty();
+    } catch (VicinalException e) {
+      // An overwrite repairs a damaged segment, and an append outlives another job's clean-up.
+      logger.warn("taking the style of segment {} from the manifest", segment.folder(), e);
+      return segment.searchedByRange();
+    }
   }
 
   /** Has the rows of a segment opened, by a reader that may want only some of them. */

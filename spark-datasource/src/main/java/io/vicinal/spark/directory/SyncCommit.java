@@ -97,7 +97,10 @@ public final class SyncCommit {
     return new DirectoryDestination(
         files,
         commit,
-        wanted,
+        DirectoryStyle.of(
+            wanted,
+            spec.schema(),
+            () -> base().flatMap(manifest -> DirectoryStyle.in(files, manifest))),
         ofTasks -> {
           built = ofTasks;
           commit.revise(

@@ -1,7 +1,5 @@
 package io.vicinal.spark.write;
 
-import io.vicinal.api.CollectionSchema;
-import io.vicinal.api.IndexType;
 import io.vicinal.core.bulk.SegmentStyle;
 import io.vicinal.spark.connection.TableOption;
 import java.io.Serializable;
@@ -10,16 +8,13 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 /**
  * Chooses the style and the size of a job's segments.
  *
- * @param largeBytes from which on a directory is read by range
+ * @param largeBytes of a job, from which on its segments are read by range
  * @param segmentBytes of a segment whose build holds no graph in memory
- * @param keptBytes that count beside the rows of the job
+ * @param isChosen whether {@code largeBytes} is more than a default
  */
-public record SegmentSizes(long largeBytes, long segmentBytes, long keptBytes)
+public record SegmentSizes(long largeBytes, long segmentBytes, boolean isChosen)
     implements Serializable {
   private static final long serialVersionUID = 1L;
-
-  /** For segments that a node is to take. They are uploaded as soon as a buffer is full. */
-  public static final SegmentSizes OF_UPLOADS = new SegmentSizes(Long.MAX_VALUE, 0, 0);
 
   /** Of a buffer, however short they are: the graph of their segment is on the heap. */
   public static final int MOST_GRAPH_ROWS = 1 << 20;
@@ -32,20 +27,24 @@ public record SegmentSizes(long largeBytes, long segmentBytes, long keptBytes)
         TableOption.LARGE_DIRECTORY.findBetween(options, 0, Integer.MAX_VALUE).orElseThrow();
     long segment =
         TableOption.SEGMENT_SIZE.findPositive(options, MAX_SEGMENT_MEGABYTES).orElseThrow();
-    return new SegmentSizes(large << 20, segment << 20, 0);
+    return new SegmentSizes(
+        large << 20,
+        segment << 20,
+        options.keySet().stream().anyMatch(TableOption.LARGE_DIRECTORY::isNamed));
   }
 
   /** The same for a job that adds to so many bytes. */
   public SegmentSizes beside(long bytes) {
-    return new SegmentSizes(largeBytes, segmentBytes, bytes);
+    return new SegmentSizes(largeBytes - bytes, segmentBytes, isChosen);
+  }
+
+  /** The same for a job whose style does not depend on its size. */
+  public SegmentSizes always(SegmentStyle style) {
+    return new SegmentSizes(style == SegmentStyle.RANGED ? 0 : Long.MAX_VALUE, segmentBytes, true);
   }
 
   /** The style for a job that writes so many bytes. */
-  public SegmentStyle style(CollectionSchema schema, long bytes) {
-    boolean asksForLists =
-        schema.vectorFields().stream().anyMatch(field -> field.index() == IndexType.IVF);
-    return !equals(OF_UPLOADS) && (asksForLists || keptBytes + bytes >= largeBytes)
-        ? SegmentStyle.RANGED
-        : SegmentStyle.WHOLE;
+  public SegmentStyle style(long bytes) {
+    return bytes >= largeBytes ? SegmentStyle.RANGED : SegmentStyle.WHOLE;
   }
 }

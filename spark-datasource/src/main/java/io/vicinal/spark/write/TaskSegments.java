@@ -74,7 +74,7 @@ final class TaskSegments<T extends Serializable> implements AutoCloseable {
   /** One value of a partition key may have most rows, so its task says nothing of the others. */
   private SegmentStyle style() {
     int alike = SegmentJob.shuffledPartitionKey(spec.schema()).isPresent() ? 1 : job.tasks();
-    return job.sizes().style(spec.schema(), bytes * alike);
+    return job.sizes().style(bytes * alike);
   }
 
   private void build() {

@@ -1,0 +1,76 @@
+package io.vicinal.spark.directory;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.IndexType;
+import io.vicinal.core.bulk.SegmentStyle;
+import io.vicinal.core.directory.DirectoryManifest;
+import io.vicinal.spark.connection.SerialSpec;
+import io.vicinal.spark.write.SegmentSizes;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Chooses the style of the segments that a job adds to a directory. Size decides for the first
+ * segments, and wherever the job sets {@code large-directory-megabytes}. Otherwise the directory
+ * keeps its style, so that its readers and its index change only on request.
+ *
+ * @param sizes what the job goes by
+ * @param bySize what it would go by if the directory kept no style
+ */
+record DirectoryStyle(SegmentSizes sizes, SegmentSizes bySize) {
+  private static final Logger logger = LoggerFactory.getLogger(DirectoryStyle.class);
+
+  /**
+   * The choice for a job.
+   *
+   * @param schema of the job's segments
+   * @param present the directory's style, if it has segments; asked only if it matters
+   */
+  static DirectoryStyle of(
+      SegmentSizes bySize, CollectionSchema schema, Supplier<Optional<SegmentStyle>> present) {
+    Optional<SegmentStyle> fixed;
+    if (asksForIvf(schema)) {
+      fixed = Optional.of(SegmentStyle.RANGED);
+    } else if (bySize.isChosen()) {
+      fixed = Optional.empty();
+    } else {
+      fixed = present.get();
+    }
+    return new DirectoryStyle(fixed.map(bySize::always).orElse(bySize), bySize);
+  }
+
+  /** The style of a version, if it has segments. Runs a job. */
+  static Optional<SegmentStyle> in(HadoopDirectory files, DirectoryManifest manifest) {
+    SegmentSource source = new SegmentSource(files, SerialSpec.of(manifest.spec()));
+    return in(manifest, source.ranged(manifest.segments()));
+  }
+
+  /** The same, given the folders of its {@linkplain SegmentSource#ranged ranged segments}. */
+  static Optional<SegmentStyle> in(DirectoryManifest manifest, Set<String> ranged) {
+    if (manifest.segments().isEmpty()) {
+      return Optional.empty();
+    }
+    // A small segment has no block checksums, even with IVF.
+    boolean isRanged = !ranged.isEmpty() || asksForIvf(manifest.spec().schema());
+    return Optional.of(isRanged ? SegmentStyle.RANGED : SegmentStyle.WHOLE);
+  }
+
+  private static boolean asksForIvf(CollectionSchema schema) {
+    return schema.vectorFields().stream().anyMatch(field -> field.index() == IndexType.IVF);
+  }
+
+  /** Warns if only the directory's style keeps a job of so many bytes from being large. */
+  void warnIfOutgrown(HadoopDirectory files, long bytes) {
+    if (sizes.style(bytes) == SegmentStyle.WHOLE && bySize.style(bytes) == SegmentStyle.RANGED) {
+      logger.warn(
+          "Directory {} is large, but keeps segments that readers fetch whole. To have it read by"
+              + " range, which releases before 0.3.0 refuse, compact it once with the option"
+              + " 'large-directory-megabytes' = 0. To keep it without this warning, set that option"
+              + " above its size",
+          files);
+    }
+  }
+}
