@@ -11,6 +11,7 @@ import io.vicinal.api.Staging;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.ArrowSchemas;
+import io.vicinal.core.bulk.SegmentStyle;
 import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.protocol.json.TypeNames;
 import io.vicinal.spark.columns.SparkTypes;
@@ -58,7 +59,7 @@ public final class DirectoryLoad {
     List<ShippedSegment> segments = directory.manifest().segments();
     try {
       Stage stage = new Stage(parts, settings.keepFor());
-      if (!directory.manifest().hasRemovals() && directory.source().ranged(segments).isEmpty()) {
+      if (!directory.manifest().hasRemovals() && isWhole(directory)) {
         commit(collection, Tasks.oneEach(segments, new Upload(directory.source(), stage)));
       } else {
         SegmentJob.run(
@@ -71,6 +72,11 @@ public final class DirectoryLoad {
     }
     parts.discard();
     return directory.manifest().rows();
+  }
+
+  private static boolean isWhole(DirectoryHandle directory) {
+    return DirectoryStyle.in(directory.files(), directory.manifest()).orElse(SegmentStyle.WHOLE)
+        == SegmentStyle.WHOLE;
   }
 
   private static void commit(CollectionHandle collection, List<UUID> staged) {

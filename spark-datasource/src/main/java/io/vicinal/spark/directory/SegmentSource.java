@@ -52,30 +52,28 @@ record SegmentSource(HadoopDirectory files, SerialSpec spec) implements Serializ
         SchemaHistory.of(spec.read().schema()));
   }
 
-  /** Whether the files of a segment have block checksums, as far as they are large. */
-  static boolean hasBlockChecksums(SegmentFiles segment) {
+  /** Whether a segment can be read by range: its large files have block checksums. */
+  static boolean isRanged(SegmentFiles segment) {
     return segment.descriptor().layout().isPresent();
   }
 
   /** A search of a graph makes hundreds of dependent reads, so a graph is fetched whole. */
   static boolean isSearchedByRange(SegmentFiles segment) {
-    return hasBlockChecksums(segment)
-        && segment.fieldsOnDisk().equals(segment.schema().vectorFields());
+    return isRanged(segment) && segment.fieldsOnDisk().equals(segment.schema().vectorFields());
   }
 
-  /** The folders of the segments that were built to be read by range. Runs a job. */
+  /** The folders of the segments that can be read by range. Runs a job. */
   Set<String> ranged(List<ShippedSegment> segments) {
-    List<Boolean> found = Tasks.spread(segments, this::isRanged);
+    List<Boolean> found = Tasks.spread(segments, this::readsAsRanged);
     return IntStream.range(0, segments.size())
         .filter(found::get)
         .mapToObj(i -> segments.get(i).folder())
         .collect(Collectors.toSet());
   }
 
-  private boolean isRanged(ShippedSegment segment) {
+  private boolean readsAsRanged(ShippedSegment segment) {
     try {
-      SegmentFiles found = remote(segment);
-      return hasBlockChecksums(found) || !found.fieldsOnDisk().isEmpty();
+      return isRanged(remote(segment));
     } catch (VicinalException e) {
       // An overwrite repairs a damaged segment, and an append outlives another job's clean-up.
       logger.warn("taking the style of segment {} from the manifest", segment.folder(), e);
@@ -86,7 +84,7 @@ record SegmentSource(HadoopDirectory files, SerialSpec spec) implements Serializ
   /** Has the rows of a segment opened, by a reader that may want only some of them. */
   <T> T withRows(ShippedSegment segment, Function<SegmentFiles, T> reading) {
     SegmentFiles found = remote(segment);
-    return hasBlockChecksums(found)
+    return isRanged(found)
         ? reading.apply(found)
         : fetch(segment, SegmentFiles.ROWS::equals, copy -> reading.apply(copy.files()));
   }
