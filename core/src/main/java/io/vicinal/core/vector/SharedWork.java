@@ -29,7 +29,10 @@ public record SharedWork(String name, Executor executor, int threads, BooleanSup
     this(name, executor, threads, () -> false);
   }
 
-  /** Calls {@code each} with the numbers {@code from..to − 1}, and returns when all are done. */
+  /**
+   * Calls {@code each} with the numbers {@code from..to − 1}, and returns when all are done. After
+   * a failure, no thread begins another number.
+   */
   public void each(int from, int to, IntConsumer each) {
     eachWith(to - from, () -> i -> each.accept(from + i));
   }
@@ -48,7 +51,12 @@ public record SharedWork(String name, Executor executor, int threads, BooleanSup
             if (number >= to) {
               return;
             }
-            each.accept(number);
+            try {
+              each.accept(number);
+            } catch (RuntimeException | Error e) {
+              next.set(to);
+              throw e;
+            }
           }
         });
   }

@@ -74,6 +74,24 @@ class SharedWorkTest {
         .isSameAs(known);
   }
 
+  @Test
+  void beginsNoPartAfterAFailure() {
+    OutOfMemoryError memory = new OutOfMemoryError("heap");
+    Set<Integer> begun = ConcurrentHashMap.newKeySet();
+    SharedWork inTurn = new SharedWork("counting", Runnable::run, 2);
+    assertThatThrownBy(
+            () ->
+                inTurn.each(
+                    0,
+                    500,
+                    part -> {
+                      begun.add(part);
+                      fail(part, memory);
+                    }))
+        .isSameAs(memory);
+    assertThat(begun).containsExactlyInAnyOrder(0, 1, 2, 3);
+  }
+
   private static void fail(int part, Error failure) {
     if (part == 3) {
       throw failure;

@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.IntConsumer;
@@ -78,7 +77,7 @@ final class DirectorySegments {
           views[i] = new SegmentView(segment, segment.rows(), deleted);
         };
     try {
-      work.each(0, views.length, untilFailure(openOne));
+      work.each(0, views.length, openOne);
       return EngineView.of(
           LogPosition.of(edition.number()),
           TransactionState.NONE,
@@ -89,21 +88,6 @@ final class DirectorySegments {
       // The view uses their rows, if there is one.
       opened.forEach(Segment::release);
     }
-  }
-
-  /** The other threads would otherwise fetch all remaining segments for nothing. */
-  private static IntConsumer untilFailure(IntConsumer step) {
-    AtomicBoolean failed = new AtomicBoolean();
-    return number -> {
-      try {
-        if (!failed.get()) {
-          step.accept(number);
-        }
-      } catch (RuntimeException | Error e) {
-        failed.set(true);
-        throw e;
-      }
-    };
   }
 
   private static SegmentFiles files(
