@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.spark.sql.DataFrameWriter;
@@ -609,6 +610,20 @@ final class DirectoryTest {
     flipBit(directory.resolve(scan(read()).segments().get(0).folder()).resolve("segment.json"));
     writer(longText()).mode("overwrite").save(path);
     assertThat(newestHasBlockChecksums()).isFalse();
+  }
+
+  @Test
+  void aFewQueriesSearchALargeSegmentOnlyIfItIsSearchedByRange() throws IOException {
+    writer(points(1)).save(directory.toString());
+    Dataset<Row> queries = points(3).selectExpr("v AS q");
+    Supplier<String> plan =
+        () -> SparkFixture.plan(KnnJoin.of(queries, "q").with(read(), "v").k(1).join());
+
+    describeSegmentAs(
+        segment -> ShippedSegment.of(segment.folder(), 1_000_000, 10L << 30, segment.descriptor()));
+    assertThat(plan.get()).contains("strategy: partitioned scan (by cost");
+    describeSegmentAs(ShippedSegment::asSearchedByRange);
+    assertThat(plan.get()).contains("strategy: partitioned segments (by cost");
   }
 
   /** One row that is large enough for block checksums. */
