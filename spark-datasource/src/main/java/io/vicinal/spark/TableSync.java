@@ -5,13 +5,13 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.interop.Seqs;
+import io.vicinal.spark.sync.CollectionSync;
 import io.vicinal.spark.sync.DirectorySync;
 import io.vicinal.spark.sync.LakeTable;
 import io.vicinal.spark.sync.LakeTables;
 import io.vicinal.spark.sync.SyncMetrics;
 import io.vicinal.spark.sync.SyncOptions;
 import io.vicinal.spark.sync.SyncOutcome;
-import io.vicinal.spark.sync.SyncRun;
 import io.vicinal.spark.table.SyncedFields;
 import io.vicinal.spark.table.SystemProcedure;
 import io.vicinal.spark.table.TableProperties;
@@ -96,7 +96,8 @@ public final class TableSync {
       if (options.reloads()) {
         catalog.names().requireExact(label);
       }
-      return SyncRun.run(source, catalog.connection(), catalog.names().resolve(label), options);
+      return CollectionSync.run(
+          source, catalog.connection(), catalog.names().resolve(label), options);
     }
 
     @Override

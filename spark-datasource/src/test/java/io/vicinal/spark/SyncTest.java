@@ -12,11 +12,11 @@ import io.vicinal.api.WriterClaim;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.core.segment.Keys;
 import io.vicinal.spark.connection.ConnectionSettings;
+import io.vicinal.spark.sync.CollectionSync;
 import io.vicinal.spark.sync.LakeTable;
 import io.vicinal.spark.sync.SyncMetrics;
 import io.vicinal.spark.sync.SyncOptions;
 import io.vicinal.spark.sync.SyncOutcome;
-import io.vicinal.spark.sync.SyncRun;
 import io.vicinal.spark.table.SystemProcedures;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -381,7 +381,7 @@ final class SyncTest {
   }
 
   private SyncOutcome run(Supplier<LakeTable> source, Map<String, String> options) {
-    return SyncRun.run(
+    return CollectionSync.run(
         source,
         new ConnectionSettings(spark.uri(), null, 30, 10),
         name,

@@ -1,12 +1,14 @@
 package io.vicinal.spark.sync;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.table.Dimensions;
+import io.vicinal.spark.table.WantedTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -91,6 +93,15 @@ interface SyncTarget {
   default ColumnMapping mappingIn(LakeTable source) {
     Map<String, String> names = sourceNames(source);
     return names.isEmpty() ? mapping() : mapping().following(names, source.columns());
+  }
+
+  /** Refuses an update of a target that differs from what the source and the options ask for. */
+  default void requireNoConflicts(WantedTable wanted, CollectionSpec present) {
+    List<String> conflicts = wanted.conflicts(present);
+    if (!conflicts.isEmpty()) {
+      throw refusal(
+          "differs in " + conflicts + "; to rebuild it, set the option 'reload' to true once");
+    }
   }
 
   /** Settings go by the names of columns, so a new table would silently get the defaults. */

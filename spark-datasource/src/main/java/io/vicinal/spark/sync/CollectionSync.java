@@ -1,0 +1,294 @@
+package io.vicinal.spark.sync;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.CommitMode;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Existing;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.WriteResult;
+import io.vicinal.client.RemoteDatabase;
+import io.vicinal.spark.connection.CachedReads;
+import io.vicinal.spark.connection.CollectionHandle;
+import io.vicinal.spark.connection.ConnectionSettings;
+import io.vicinal.spark.connection.Connections;
+import io.vicinal.spark.table.SchemaPlan;
+import io.vicinal.spark.table.WantedTable;
+import io.vicinal.spark.write.NumberedJob;
+import io.vicinal.spark.write.OnError;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings a collection to the latest version of its source, in one commit. After a failure or a
+ * crash at any step, the collection equals the source at the old version or the new one.
+ */
+public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
+
+  /** Such a refusal has no code of its own. */
+  private static final Pattern OLDER_NODE =
+      Pattern.compile("the node is older than|change of columns needs format version");
+
+  private final ConnectionSettings connection;
+  private final String collection;
+  private final SyncOptions options;
+  private final SourceRows source;
+  private final LakeTable table;
+  private final SyncRun run;
+
+  /** The drops, renames and widenings that come before the rows; a reload has others. */
+  private BiFunction<SyncedCollection, SourceRows, SchemaPlan> planner =
+      (target, rows) -> ColumnChanges.of(target, rows).plan();
+
+  private CollectionSync(
+      ConnectionSettings connection, String collection, SyncOptions options, SyncRun run) {
+    this.connection = connection;
+    this.collection = collection;
+    this.options = options;
+    this.run = run;
+    this.source = run.source();
+    this.table = source.table();
+  }
+
+  /**
+   * Syncs once. On the driver.
+   *
+   * @param latest opens the source. It is called after the collection's position is read, so that
+   *     it is never the older of the two
+   */
+  public static SyncOutcome run(
+      Supplier<LakeTable> latest,
+      ConnectionSettings connection,
+      String collection,
+      SyncOptions options) {
+    Optional<SyncedCollection> target = SyncedCollection.find(connection, collection);
+    String realName = target.map(found -> found.collection().name()).orElse(collection);
+    return SyncRun.run(
+        latest,
+        target,
+        "collection '" + collection + "'",
+        options,
+        run -> {
+          CollectionSync sync = new CollectionSync(connection, realName, options, run);
+          SyncOutcome outcome =
+              target.isPresent() ? sync.followOnAnyNode(target.get()) : sync.create();
+          if (!outcome.action().equals("none")) {
+            CachedReads.refresh(connection, collection);
+          }
+          return outcome;
+        });
+  }
+
+  private SyncOutcome create() {
+    CollectionSpec spec = source.wanted(collection, options).create();
+    source.warnOfArrays(collection, spec.schema(), List.of());
+    source.warnOfRounding(collection, spec.schema());
+    source.requireUniqueKeys();
+    return run.loaded(null, loadBeside(spec, Optional.empty(), tasks(null)).upserted());
+  }
+
+  /** Nodes of 0.2.0 can only add columns, so other changes replace the collection there. */
+  private SyncOutcome followOnAnyNode(SyncedCollection target) {
+    try {
+      return run.follow(target, this);
+    } catch (VicinalException e) {
+      String message = String.valueOf(e.getMessage());
+      if (e.code() != ErrorCode.INVALID_ARGUMENT || !OLDER_NODE.matcher(message).find()) {
+        throw e;
+      }
+      planner = (found, rows) -> SchemaPlan.of(found.collection().schema());
+      return replaceAll(target, "the columns cannot be changed: " + message);
+    }
+  }
+
+  /** The update may have added columns. */
+  @Override
+  public SyncedCollection afterFailedUpdate(SyncedCollection target) {
+    return SyncedCollection.find(connection, collection)
+        .filter(found -> found.position().equals(target.position()))
+        .orElse(target);
+  }
+
+  @Override
+  public SyncOutcome replace(SyncedCollection target, @Nullable String reason) {
+    if (reason != null) {
+      planner = ColumnChanges::forReload;
+    }
+    return replaceAll(target, reason);
+  }
+
+  /** The drops, renames and widenings of the source since the last sync. */
+  private SchemaPlan followed(SyncedCollection target) {
+    return planner.apply(target, source);
+  }
+
+  @Override
+  public SyncOutcome update(SyncedCollection target, long since) {
+    SyncState state = target.state();
+    CollectionSchema schema =
+        source.describedIn(extended(target), state.writer(), state.firstCommit());
+    if (since == table.version()) {
+      boolean isSame = followed(target).continuedAs(schema).changesNothing();
+      if (!isSame) {
+        claim(target, schema);
+      }
+      return new SyncOutcome(isSame ? "none" : "update", null, since, 0, 0, 0, 0);
+    }
+    if (!(options.write().onError() instanceof OnError.Fail)) {
+      // The collection cannot reveal the duplicate of a row that was left out.
+      source.requireUniqueKeys();
+    }
+    Dataset<Row> changes = source.changes(since);
+    RecordBatches.Settings tasks = tasks(collection);
+    SyncPosition next = next(target, target.position().commit() + 1);
+    WriteResult result =
+        claim(target, schema)
+            .run(
+                changes,
+                output -> new NetChanges(new RecordBatches(tasks, output)),
+                next.number(),
+                next.properties(),
+                CommitMode.APPEND,
+                rows -> run.skipInUpdate(rows, target, schema));
+    return run.updated(result.upserted(), result.deleted());
+  }
+
+  /** The collection's schema with the source's columns, in the source's order. */
+  private CollectionSchema extended(SyncedCollection target) {
+    WantedTable wanted = source.wanted(collection, options);
+    CollectionSpec present = target.collection().spec().withSchema(followed(target).result());
+    target.requireNoConflicts(wanted, present);
+    CollectionSchema schema = wanted.extend(present);
+    List<String> order =
+        Stream.concat(Stream.of(source.stored().fieldNames()), schema.layout().order().stream())
+            .distinct()
+            .toList();
+    source.warnOfArrays(collection, schema, present.schema().layout().order());
+    return schema.withLayout(schema.layout().withOrder(order));
+  }
+
+  /** Keeps the collection, with its snapshots and change streams, unless its schema has to go. */
+  private SyncOutcome replaceAll(SyncedCollection target, @Nullable String reason) {
+    WantedTable wanted = source.wanted(collection, options);
+    CollectionSpec present = target.collection().spec().withSchema(followed(target).result());
+    boolean mayGrow =
+        List.of(source.stored().fieldNames()).containsAll(present.schema().layout().order())
+            && wanted.conflicts(present).isEmpty();
+    CollectionSpec kept = mayGrow ? present.withSchema(extended(target)) : present;
+    CollectionSpec spec = wanted.replace(kept);
+    if (!options.reloads()) {
+      target.requireSettingsIn(present.schema(), spec.schema());
+    }
+    source.warnOfRounding(collection, spec.schema());
+    source.requireUniqueKeys();
+    RecordBatches.Settings tasks = tasks(hasEmbeddings(target, spec.schema()) ? collection : null);
+    if (spec.equals(kept)
+        && spec.schema().isIdenticalTo(kept.schema())
+        && !target.position().isExhausted()) {
+      return run.loaded(reason, loadInPlace(target, kept.schema(), tasks).upserted());
+    }
+    List<String> snapshots = target.warnOfSnapshots();
+    WriteResult result = loadBeside(spec, Optional.of(target), tasks);
+    String replaced =
+        "; the collection was replaced" + (snapshots.isEmpty() ? "" : ", without its snapshots");
+    return run.loaded(reason == null ? null : reason + replaced, result.upserted());
+  }
+
+  private WriteResult loadInPlace(
+      SyncedCollection target, CollectionSchema columns, RecordBatches.Settings tasks) {
+    SyncState state = target.state();
+    long commit = Math.max(target.position().commit() + 1, state.firstCommit());
+    CollectionSchema schema = source.describedIn(columns, state.writer(), state.firstCommit());
+    if (!schema.isIdenticalTo(target.collection().schema())) {
+      // A concurrent sync may yet take the next commit, for what the old properties describe.
+      commit++;
+      schema = source.describedIn(columns, state.writer(), commit);
+    }
+    SyncPosition next = next(target, commit);
+    if (target.follows(table) || !options.reloads()) {
+      return load(claim(target, schema), Optional.of(target), next, tasks);
+    }
+    // A takeover names its source only once it has succeeded.
+    CollectionSchema meanwhile = SyncState.invalidBefore(commit + 1, columns);
+    WriteResult result = load(claim(target, meanwhile), Optional.of(target), next, tasks);
+    claim(target.after(meanwhile, next), schema);
+    return result;
+  }
+
+  private SyncPosition next(SyncedCollection target, long commit) {
+    return target.position().next(commit, table.commitId(), target.collection().open());
+  }
+
+  private NumberedJob claim(SyncedCollection target, CollectionSchema schema) {
+    return target.claim(followed(target).continuedAs(schema), source.stored(), options.write());
+  }
+
+  /** Whether a reload can take the vectors of unchanged texts from the collection. */
+  private boolean hasEmbeddings(SyncedCollection target, CollectionSchema next) {
+    ColumnMapping mapping = source.mapping();
+    CollectionSchema present = target.collection().schema();
+    return mapping.embedsLike(target.mapping())
+        && ColumnChanges.of(target, source).keepsEmbeddings(target.mapping())
+        && !options.reloads()
+        && target.state().holdsAt(target.position())
+        && present.layout().order().contains(mapping.textColumn(source.copied()).name())
+        && present.key().equals(next.key());
+  }
+
+  /** Loads a staged collection, which then takes the name. */
+  private WriteResult loadBeside(
+      CollectionSpec spec, Optional<SyncedCollection> replaced, RecordBatches.Settings tasks) {
+    RemoteDatabase database = Connections.to(connection);
+    // No claim on the collection that it replaces is valid for this writer.
+    String writer = "spark-sync-" + UUID.randomUUID();
+    CollectionSpec described = spec.withSchema(source.describedIn(spec.schema(), writer, 1));
+    String staged = database.stageCollection(described, options.write().keepFor()).name();
+    try {
+      CollectionHandle handle = CollectionHandle.find(connection, staged);
+      NumberedJob job = NumberedJob.claim(handle, options.write(), source.stored(), writer);
+      WriteResult result =
+          load(job, replaced, SyncPosition.NONE.next(1, table.commitId(), handle.open()), tasks);
+      // Fails if another sync has committed meanwhile, and fences those that have not.
+      replaced.ifPresent(
+          target ->
+              target.claim(
+                  SchemaPlan.of(target.collection().schema()), source.stored(), options.write()));
+      database.publishCollection(
+          staged, collection, replaced.isPresent() ? Existing.REPLACED : Existing.KEPT);
+      return result;
+    } catch (Exception e) {
+      try {
+        database.dropCollection(staged);
+      } catch (VicinalException second) {
+        e.addSuppressed(second);
+      }
+      throw e;
+    }
+  }
+
+  private WriteResult load(
+      NumberedJob job,
+      Optional<SyncedCollection> replaced,
+      SyncPosition next,
+      RecordBatches.Settings tasks) {
+    return job.run(
+        job.distribute(source.all()),
+        output -> new RecordBatches(tasks, output),
+        next.number(),
+        next.properties(),
+        CommitMode.REPLACE,
+        rows -> run.skipInLoad(rows, replaced, job.collection().schema()));
+  }
+
+  private RecordBatches.Settings tasks(@Nullable String earlier) {
+    return run.tasks(earlier == null ? null : new RecordBatches.Earlier(connection, earlier), null);
+  }
+}
