@@ -4,6 +4,7 @@ import os
 import shlex
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 import vicinal
@@ -61,6 +62,52 @@ def test_configure_keeps_the_settings_of_the_launch(arguments, theirs, tmp_path,
     assert options["spark.sql.extensions"] == "Delta,io.vicinal.spark.VicinalSparkExtensions"
     launched = shlex.split(os.environ["PYSPARK_SUBMIT_ARGS"])
     assert launched == [*arguments.replace(theirs, both).split(), "pyspark-shell"]
+
+
+@pytest.mark.parametrize("arguments", [{}, {"api_key": "vicinal_secret"}])
+def test_the_command_line_of_spark_submit_has_no_key(arguments, tmp_path, monkeypatch):
+    import pyspark.java_gateway
+    import pyspark.sql
+
+    def refuse(command, **_):
+        raise ChildProcessError(" ".join(command))
+
+    monkeypatch.setattr(pyspark.SparkContext, "_jvm", None)
+    monkeypatch.setattr(pyspark.SparkContext, "_gateway", None)
+    monkeypatch.setattr(pyspark.java_gateway, "Popen", refuse)
+    monkeypatch.setenv("PYSPARK_SUBMIT_ARGS", "pyspark-shell")
+    monkeypatch.delenv("PYSPARK_GATEWAY_PORT", raising=False)
+    monkeypatch.setenv("VICINAL_API_KEY", "vicinal_secret_2" if arguments else "vicinal_secret")
+    (tmp_path / "ours.jar").touch()
+    builder = configure(pyspark.sql.SparkSession.Builder(), jar=tmp_path / "ours.jar", **arguments)
+
+    with pytest.raises(ChildProcessError, match="spark-submit") as launch:
+        pyspark.java_gateway.launch_gateway(
+            pyspark.SparkConf(loadDefaults=False).setAll(list(builder._options.items()))
+        )
+
+    file = Path(builder._options["spark.sql.catalog.vec.api-key-file"])
+    assert f"api-key-file={file}" in str(launch.value)
+    assert "vicinal_secret" not in str(launch.value)
+    assert file.read_text() == "vicinal_secret"
+    assert os.name == "nt" or file.stat().st_mode & 0o077 == 0
+
+
+@pytest.mark.parametrize(
+    ("jar", "remote"), [("vicinal-spark-0.2.0.jar", ""), ("ours.jar", "sc://127.0.0.1")]
+)
+def test_who_cannot_read_a_key_file_gets_the_key(jar, remote, tmp_path, monkeypatch):
+    import pyspark.sql
+
+    monkeypatch.setattr(pyspark.SparkContext, "_jvm", None)
+    monkeypatch.setenv("PYSPARK_SUBMIT_ARGS", "pyspark-shell")
+    monkeypatch.setenv("SPARK_REMOTE", remote)
+    (tmp_path / jar).touch()
+
+    builder = configure(pyspark.sql.SparkSession.Builder(), jar=tmp_path / jar, api_key="secret")
+
+    assert builder._options["spark.sql.catalog.vec.api-key"] == "secret"
+    assert "spark.sql.catalog.vec.api-key-file" not in builder._options
 
 
 @pytest.mark.slow

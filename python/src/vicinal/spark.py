@@ -5,8 +5,10 @@ spark.table("vec.films")
 import vicinal_spark  # knn_join and the applications, from the jar
 """
 
+import atexit
 import os
 import re
+import tempfile
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -78,15 +80,35 @@ def configure(
     prefix = f"spark.sql.catalog.{catalog}"
     builder.config(prefix, "io.vicinal.spark.VicinalCatalog")
     builder.config(f"{prefix}.uri", "?".join([str(address), *location.split("?", 1)[1:]]))
+    # PySpark puts the builder's settings on a command line, which other users can read.
     if isinstance(uri, LocalDatabase) and api_key is None:
-        # PySpark puts the builder's settings on a command line, which other users can read.
         builder.config(f"{prefix}.api-key-file", str(uri._node.process.key_file))
         _LOCAL_CATALOGS[catalog] = uri
     elif api_key is None and f"{prefix}.api-key-file" in builder._options:
         return builder
     elif secret := os.environ.get("VICINAL_API_KEY") if api_key is None else api_key:
-        builder.config(f"{prefix}.api-key", secret)
+        if _takes_key_file(builder, path):
+            builder.config(f"{prefix}.api-key-file", str(_private_file(secret)))
+            # Withdraws a key of spark-defaults.conf, which the connector refuses beside a file.
+            builder.config(f"{prefix}.api-key", "")
+        else:
+            builder.config(f"{prefix}.api-key", secret)
     return builder
+
+
+def _takes_key_file(builder: "SparkSession.Builder", jar: Path) -> bool:
+    """A Spark Connect server cannot read our files, and connectors before 0.3.0 lack the option."""
+    remote = builder._options.get("spark.remote") or os.environ.get("SPARK_REMOTE", "")
+    return not remote.startswith("sc://") and not re.search(r"-0\.[12]\.\d+\b", jar.name)
+
+
+def _private_file(secret: str) -> Path:
+    """Writes a file that only this user can read, and that goes when Python exits."""
+    descriptor, name = tempfile.mkstemp(prefix="vicinal-key-")
+    atexit.register(Path(name).unlink, missing_ok=True)
+    with os.fdopen(descriptor, "w", encoding="utf-8") as file:
+        file.write(secret)
+    return Path(name)
 
 
 def find_jar(spark_version: str, folder: str | os.PathLike[str] | None = None) -> Path:

@@ -70,6 +70,15 @@ final class ConnectionSettingsTest {
         .hasMessage("options 'api-key' and 'api-key-file' are both set; expected one of them");
   }
 
+  @Test
+  void anEmptyKeyGivesWayToAFile(@TempDir Path folder) throws IOException {
+    Path file = Files.writeString(folder.resolve("key"), "filed");
+    Map<String, String> both =
+        Map.of("uri", "grpc://node", "api-key", "", "api-key-file", file.toString());
+    assertThat(ConnectionSettings.of(new CaseInsensitiveStringMap(both)).apiKey())
+        .isEqualTo("filed");
+  }
+
   private static CaseInsensitiveStringMap options(String key, String value) {
     return new CaseInsensitiveStringMap(Map.of("uri", "grpc://node:8741", key, value));
   }
