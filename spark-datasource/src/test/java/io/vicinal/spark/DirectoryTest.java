@@ -304,7 +304,9 @@ final class DirectoryTest {
   @Test
   @Tag("slow")
   void ofTwoCompactionsOneDoesTheWorkAndAThirdFindsNone() throws IOException {
-    writer(points(6)).option("vector.v.precision", "float16").save(directory.toString());
+    writer(points(6))
+        .options(Map.of("vector.v.precision", "float16", "vector.v.index", "ivf"))
+        .save(directory.toString());
     append(points(1));
     String call = "CALL vec.system.compact_directory('%s', map('large-directory-megabytes', 0))";
     UnsteadyFiles.BEFORE_DRAFT.set(() -> spark.sql(call.formatted(directory)));
