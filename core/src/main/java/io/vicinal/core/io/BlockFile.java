@@ -260,20 +260,38 @@ public final class BlockFile implements ReadableFile {
     byte[] copy = RUN.get();
     try {
       copy(start, copy, length);
-      for (int i = 0; i < blocks; i++) {
-        int count = Math.min(BLOCK_BYTES, length - i * BLOCK_BYTES);
-        int found = BlockChecksums.crc32c(copy, i * BLOCK_BYTES, count);
-        if (found != expected[i]) {
-          long at = start + (long) i * BLOCK_BYTES;
-          throw damaged(at, expected[i], new FileChecksum(count, found).toString());
-        }
-        verified[(first + i) / Integer.SIZE] |= 1 << (first + i);
+      int wrong = firstWrong(copy, length, expected);
+      if (wrong >= 0 && isRemote) {
+        // The copy may be from before a repair, or have been spoiled on its way.
+        handles.get(0).dropCopies(start);
+        copy(start, copy, length);
+        wrong = firstWrong(copy, length, expected);
+      }
+      if (wrong >= 0) {
+        int count = Math.min(BLOCK_BYTES, length - wrong * BLOCK_BYTES);
+        int found = BlockChecksums.crc32c(copy, wrong * BLOCK_BYTES, count);
+        long at = start + (long) wrong * BLOCK_BYTES;
+        throw damaged(at, expected[wrong], new FileChecksum(count, found).toString());
+      }
+      for (int block = first; block < first + blocks; block++) {
+        verified[block / Integer.SIZE] |= 1 << block;
       }
     } catch (InternalError e) {
       // The JVM throws this some time after a page could not be read, perhaps during the report.
       throw damaged(start, expected[0], unreadable(e));
     }
     return copy;
+  }
+
+  /** The first block of a copy that lacks its checksum, or −1. */
+  private static int firstWrong(byte[] copy, int length, int[] expected) {
+    for (int i = 0; i < expected.length; i++) {
+      int count = Math.min(BLOCK_BYTES, length - i * BLOCK_BYTES);
+      if (BlockChecksums.crc32c(copy, i * BLOCK_BYTES, count) != expected[i]) {
+        return i;
+      }
+    }
+    return -1;
   }
 
   /** A copy, because the JVM survives an unreadable page here but not in its CRC32C routine. */

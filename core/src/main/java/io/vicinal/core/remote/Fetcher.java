@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -65,8 +66,13 @@ final class Fetcher implements AutoCloseable {
   private final SortedMap<Long, PagedFile> announced = new TreeMap<>();
   private final Map<Long, Request> inFlight = new HashMap<>();
 
-  /** A read of the pages {@code from} to {@code to − 1}. */
-  private record Request(PagedFile file, int from, int to, CompletableFuture<byte[]> answer) {}
+  /** A read of the pages {@code from} to {@code to − 1}. It has ended once they are on the disk. */
+  private record Request(
+      PagedFile file,
+      int from,
+      int to,
+      CompletableFuture<byte[]> answer,
+      CompletableFuture<Void> ended) {}
 
   Fetcher(PageStore cache) {
     this.cache = cache;
@@ -101,8 +107,14 @@ final class Fetcher implements AutoCloseable {
   /** Forgets every page that may have come in the same answer as one that is wrong. */
   void forget(PagedFile file, int wrong) {
     for (int page = Math.max(0, wrong - REQUEST_PAGES); page < wrong + REQUEST_PAGES; page++) {
+      // Readers get an answer before the disk does.
+      answered(file.key(page)).ifPresent(request -> request.ended().join());
       cache.forget(file.key(page));
     }
+  }
+
+  private synchronized Optional<Request> answered(long key) {
+    return Optional.ofNullable(inFlight.get(key)).filter(request -> request.answer().isDone());
   }
 
   /** Says whether there was room. */
@@ -175,6 +187,7 @@ final class Fetcher implements AutoCloseable {
               file,
               PagedFile.pageOf(first),
               PagedFile.pageOf(last) + 1,
+              new CompletableFuture<>(),
               new CompletableFuture<>()));
     }
   }
@@ -225,6 +238,7 @@ final class Fetcher implements AutoCloseable {
     for (int page = request.from(); page < request.to(); page++) {
       inFlight.remove(request.file().key(page), request);
     }
+    request.ended().complete(null);
   }
 
   private static byte[] await(Request request) {
@@ -272,6 +286,6 @@ final class Fetcher implements AutoCloseable {
   @Override
   public synchronized void close() {
     List<Runnable> unused = pool.shutdownNow();
-    inFlight.values().forEach(request -> request.answer().completeExceptionally(closed(request)));
+    Set.copyOf(inFlight.values()).forEach(request -> fail(request, closed(request)));
   }
 }

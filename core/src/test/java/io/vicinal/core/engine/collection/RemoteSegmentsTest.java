@@ -1,6 +1,7 @@
 package io.vicinal.core.engine.collection;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.vicinal.api.Attribute;
@@ -336,6 +337,30 @@ class RemoteSegmentsTest {
                   requests.forEach(
                       request ->
                           assertThat(remote.search(request)).isEqualTo(local.search(request))));
+    }
+  }
+
+  @Test
+  void pagesThatWereCachedBeforeARepairFailNoSearchAfterIt() {
+    FaultyFiles store = new FaultyFiles(books);
+    try (RangeCache cache = cache(64 << 20);
+        Opened remote = remote(cache, store);
+        Opened local = Opened.local(books, SCHEMA)) {
+      List<SearchRequest> requests =
+          IntStream.range(0, 8).mapToObj(RemoteSegmentsTest::nearest).toList();
+      remote.search(nearest(99));
+      store.afterEachRead(
+          (path, bytes) -> {
+            if (path.endsWith("rows.arrow")) {
+              Arrays.fill(bytes, (byte) 1);
+            }
+          });
+      assertThatThrownBy(() -> remote.reader.searchAll(requests)).hasMessageContaining("CRC32C");
+      store.afterEachRead((path, bytes) -> {});
+
+      for (SearchRequest request : requests) {
+        assertThat(remote.search(request)).isEqualTo(local.search(request));
+      }
     }
   }
 
