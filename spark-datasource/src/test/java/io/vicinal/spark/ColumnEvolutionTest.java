@@ -256,6 +256,31 @@ final class ColumnEvolutionTest {
   }
 
   @Test
+  void aReadFromBeforeAReplacementFailsWhereItNeedsTheFormerMetricOrType() {
+    String create =
+        "CREATE OR REPLACE TABLE vec.replaced_types TBLPROPERTIES ('vector.v.dimension' = '2',"
+            + " 'vector.v.metric' = '%s') AS SELECT 1L id, array(1f, 2f) v, 'same' t, %s";
+    session.sql(create.formatted("cosine", "1L n, 1.5 d, named_struct('x', array(1)) s"));
+    Dataset<Row> table = session.table("vec.replaced_types");
+    JavaRDD<Row> join =
+        session
+            .sql("SELECT id FROM vector_search('vec.replaced_types', array(1f, 0f), 1)")
+            .javaRDD();
+
+    session.sql(
+        create.formatted(
+            "euclidean", "TIMESTAMP'2001-02-03' n, 1.25 d, named_struct('x', array('a')) s"));
+
+    assertThat(table.select("t").collectAsList()).hasToString("[[same]]");
+    assertThatThrownBy(join::collect)
+        .hasStackTraceContaining("column 'v' had the metric COSINE when the query was planned");
+    for (String column : List.of("n", "d", "s")) {
+      assertThatThrownBy(table.select(column)::collectAsList)
+          .hasStackTraceContaining("Cannot read column '" + column + "': it had the type");
+    }
+  }
+
+  @Test
   void aPlannedScanFailsAtRowsOfAColumnThatWasAddedAgain() {
     createLetters("added_again");
     JavaRDD<Row> scan =

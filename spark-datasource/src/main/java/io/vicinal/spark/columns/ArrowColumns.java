@@ -1,13 +1,17 @@
 package io.vicinal.spark.columns;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Printable;
 import io.vicinal.api.Projection;
+import io.vicinal.api.VicinalException;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.vectorized.ColumnVector;
 import org.apache.spark.sql.vectorized.ColumnarBatch;
@@ -61,6 +65,15 @@ public record ArrowColumns(
           "a batch without column '%s': its columns are %s"
               .formatted(stored.get(ordinal), root.getSchema()));
     }
-    return ColumnVectors.of(columns.fields()[ordinal].dataType(), column);
+    StructField planned = columns.fields()[ordinal];
+    if (!BatchTypes.match(planned.dataType(), column)) {
+      throw new VicinalException(
+          ErrorCode.CONDITION_FAILED,
+          ("Cannot read column '%s': it had the type %s when the query was planned, and has been"
+                  + " retyped since. Make the DataFrame or the view again, or restart the stream")
+              .formatted(
+                  Printable.of(planned.name()), Printable.of(planned.dataType().catalogString())));
+    }
+    return ColumnVectors.of(planned.dataType(), column);
   }
 }

@@ -37,9 +37,7 @@ public record CollectionHandle(PinnedCollection pinned, CollectionSpec spec) {
   /** A collection that a node has described under a name. */
   public static CollectionHandle of(
       ConnectionSettings connection, String name, RemoteCollection found) {
-    return new CollectionHandle(
-        new PinnedCollection(connection, name, found.knownUuid().orElse(null), found.schemaId()),
-        found.spec());
+    return new CollectionHandle(PinnedCollection.of(connection, name, found), found.spec());
   }
 
   public ConnectionSettings connection() {

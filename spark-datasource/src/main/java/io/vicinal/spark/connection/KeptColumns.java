@@ -16,6 +16,9 @@ import java.util.stream.IntStream;
  * column ids, so it goes by the order of storage, which a drop, a rename and a swap all disturb.
  */
 public final class KeptColumns {
+  /** For a query that was planned before a column changed. */
+  public static final String REMEDY = "Make the DataFrame or the view again, or restart the stream";
+
   private KeptColumns() {}
 
   /** The first column of an earlier schema that a later one has dropped, renamed or retyped. */
@@ -30,9 +33,8 @@ public final class KeptColumns {
     return new VicinalException(
         ErrorCode.CONDITION_FAILED,
         ("Cannot run a query on collection '%s': column '%s' was dropped, renamed or retyped after"
-                + " the query was planned. Make the DataFrame or the view again, or restart the"
-                + " stream")
-            .formatted(collection, Printable.of(column)));
+                + " the query was planned. %s")
+            .formatted(collection, Printable.of(column), REMEDY));
   }
 
   private static Optional<String> firstChanged(

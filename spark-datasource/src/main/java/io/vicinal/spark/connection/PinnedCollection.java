@@ -1,7 +1,10 @@
 package io.vicinal.spark.connection;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Metric;
+import io.vicinal.api.Printable;
 import io.vicinal.api.SnapshotAddress;
+import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.PresentAddress;
 import io.vicinal.client.RemoteCollection;
@@ -11,8 +14,11 @@ import io.vicinal.protocol.collection.SchemaKey;
 import io.vicinal.protocol.json.Json;
 import java.io.Serializable;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,15 +28,36 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name of the collection or of the snapshot
  * @param uuid to which the schema id belongs; null for a federation, and from a node before 0.3.0
+ * @param metrics of its vector fields, by their names
  */
 public record PinnedCollection(
-    ConnectionSettings connection, String name, @Nullable UUID uuid, int schemaId)
+    ConnectionSettings connection,
+    String name,
+    @Nullable UUID uuid,
+    int schemaId,
+    Map<String, Metric> metrics)
     implements Serializable {
   private static final long serialVersionUID = 1L;
 
+  /** Copies the map. */
+  public PinnedCollection {
+    metrics = Map.copyOf(metrics);
+  }
+
+  /** A collection as a node has described it under a name. */
+  static PinnedCollection of(ConnectionSettings connection, String name, RemoteCollection found) {
+    return new PinnedCollection(
+        connection,
+        name,
+        found.knownUuid().orElse(null),
+        found.schemaId(),
+        found.schema().vectorFields().stream()
+            .collect(Collectors.toMap(VectorField::name, VectorField::metric)));
+  }
+
   /** The same through another node. */
   public PinnedCollection at(ConnectionSettings node) {
-    return new PinnedCollection(node, name, uuid, schemaId);
+    return new PinnedCollection(node, name, uuid, schemaId, metrics);
   }
 
   /** The collection in its present schema, over this JVM's connection. */
@@ -47,7 +74,7 @@ public record PinnedCollection(
   /**
    * The collection for reads by name.
    *
-   * @throws VicinalException as {@link #requireColumns} does
+   * @throws VicinalException {@link ErrorCode#CONDITION_FAILED} if a pinned column has changed
    */
   public RemoteCollection openToRead() {
     RemoteCollection present = open();
@@ -56,13 +83,20 @@ public record PinnedCollection(
   }
 
   /**
-   * Checks that the reads by name so far have read the columns of the pinned schema.
+   * Checks that the searches of a field so far have had the pinned columns and its pinned metric.
    *
    * @throws VicinalException {@link ErrorCode#CONDITION_FAILED} if one of these has changed
    */
-  public void requireColumns() {
-    if (!isReadByName()) {
-      requireColumns(open());
+  public void requireSearched(String field) {
+    Metric planned = Objects.requireNonNull(metrics.get(field));
+    Metric present =
+        openToRead().schema().findVectorField(field).map(VectorField::metric).orElse(planned);
+    if (present != planned) {
+      throw new VicinalException(
+          ErrorCode.CONDITION_FAILED,
+          ("Cannot search collection '%s': column '%s' had the metric %s when the query was"
+                  + " planned, and now has %s. %s")
+              .formatted(name, Printable.of(field), planned, present, KeptColumns.REMEDY));
     }
   }
 

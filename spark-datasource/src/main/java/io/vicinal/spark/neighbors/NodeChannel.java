@@ -44,6 +44,7 @@ final class NodeChannel implements SearchChannel {
   private final ArrayDeque<List<NearestQuery>> unanswered = new ArrayDeque<>();
   private @Nullable Supplier<NeighborStream> opening;
   private @Nullable NeighborStream stream;
+  private @Nullable String field;
   private boolean finished;
   private long answered;
 
@@ -66,6 +67,7 @@ final class NodeChannel implements SearchChannel {
 
   @Override
   public void begin(SearchOptions options, QueryConditions conditions) {
+    field = options.field();
     opening =
         conditions.hasFilters()
             ? () -> collection.nearestFiltered(options)
@@ -156,7 +158,7 @@ final class NodeChannel implements SearchChannel {
               + open.sent());
     }
     if (!isChecked) {
-      pinned.requireColumns();
+      pinned.requireSearched(Objects.requireNonNull(field));
       isChecked = true;
     }
     VectorSchemaRoot neighbors = open.root();
@@ -184,7 +186,7 @@ final class NodeChannel implements SearchChannel {
   @Override
   public SearchResult search(SearchRequest request) {
     SearchResult result = collection.search(request);
-    pinned.requireColumns();
+    pinned.requireSearched(request.vectorField());
     return result;
   }
 

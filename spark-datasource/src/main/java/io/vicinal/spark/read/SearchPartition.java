@@ -36,7 +36,7 @@ final class SearchPartition implements ScanPartition {
         Json.read(options, SearchOptions.class, "search")
             .toRequest(searched.schema(), DenseVector.of(query));
     SearchResult result = searched.search(search);
-    collection.requireColumns();
+    collection.requireSearched(search.vectorField());
     return new Found(
         result, RecordBatches.of(searched.schema(), search.projection()), searched.allocator());
   }
