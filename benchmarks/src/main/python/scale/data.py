@@ -20,7 +20,7 @@ QUERIES = 200
 TEXT_BYTES = 400
 # Both columns that filters test are spread evenly below this.
 BUCKETS = 10_000
-FILTERS = [(column, below) for column in ("random", "topic") for below in (5_000, 100, 1)]
+FILTERS = [(column, below) for column in ("random", "topic") for below in (5_000, 1_000, 100, 1)]
 # Foreign queries: so many come first, and the next QUERIES are measured.
 FOREIGN_LEAD = 500
 
@@ -69,7 +69,7 @@ class Blends:
         self._topics = numpy.sort(
             numpy.concatenate([self.vectors(n) @ self._direction for n in range(self.batches)])
         )
-        self.truth = self._truth(kernels.WORK / "scale" / f"truth-{self.rows}.npz")
+        self.truth = self._truth(kernels.WORK / "scale" / f"truth-{self.rows}-{len(FILTERS)}.npz")
 
     def vectors(self, batch: int) -> Any:
         return _blend(self._films, batch)

@@ -4,6 +4,7 @@ import contextlib
 import http.client
 import itertools
 import json
+import mmap
 import os
 import pathlib
 import re
@@ -13,6 +14,7 @@ from collections.abc import Iterator
 from typing import Any, Protocol
 
 import lancedb
+from ann.commandline import say
 from ann.errors import Refused
 from pyarrow import flight
 
@@ -21,6 +23,8 @@ from scale.data import DIMENSION, Blends, K
 
 IDLE_SECONDS = 4
 IDLE_SHARE = 0.05
+# Of Linux; Python has no name for it.
+MAP_LOCKED = 0x2000
 
 Effort = dict[str, Any]
 
@@ -61,12 +65,24 @@ def evict(engine: Engine) -> None:
         os.close(descriptor)
 
 
-def preload(engine: Engine) -> None:
-    """Brings the engine's files into the page cache."""
-    for file in filter(pathlib.Path.is_file, engine.folder.rglob("*")):
-        with file.open("rb") as content:
-            while content.read(1 << 24):
-                pass
+def _mapped(file: pathlib.Path) -> mmap.mmap:
+    with file.open("rb") as content:
+        try:
+            return mmap.mmap(content.fileno(), 0, mmap.MAP_SHARED | MAP_LOCKED, mmap.PROT_READ)
+        except (BlockingIOError, PermissionError):
+            say(f"{file.name} may leave the page cache; 'ulimit -l' is too low to lock it")
+            flags = mmap.MAP_SHARED | mmap.MAP_POPULATE
+            return mmap.mmap(content.fileno(), 0, flags, mmap.PROT_READ)
+
+
+@contextlib.contextmanager
+def resident(folder: pathlib.Path) -> Iterator[None]:
+    """Locks the files below a folder in the page cache, since some machines drop idle pages."""
+    with contextlib.ExitStack() as mappings:
+        for file in folder.rglob("*"):
+            if file.is_file() and file.stat().st_size:
+                mappings.enter_context(_mapped(file))
+        yield
 
 
 class Vicinal:
@@ -77,7 +93,7 @@ class Vicinal:
         self.path = f"/v1/collections/{collection}"
         self.fields = ["text"]
         self.folder: pathlib.Path = node.data
-        self.ladders = [[{"ef": ef} for ef in (16, 24, 32, 48, 64, 96, 128, 192, 256, 384)]]
+        self.ladders = [[{"ef": ef} for ef in (10, 13, 16, 24, 32, 48, 64, 96, 128, 256)]]
 
     def load(self, data: Blends) -> None:
         field = {"dimension": DIMENSION, "metric": "cosine", "index": self.index}
@@ -154,8 +170,8 @@ class Lance:
         shutil.rmtree(folder, ignore_errors=True)
         self.folder = folder
         self.ladders = [
-            [{"nprobes": probes, "refine": refine} for probes in (10, 20, 30, 50, 80, 120)]
-            for refine in (5, 10, 20)
+            [{"nprobes": probes, "refine": refine} for probes in (3, 5, 7, 10, 20, 40, 80)]
+            for refine in (3, 5, 10)
         ]
         self._table: Any = None
         self._making_seconds = 0.0

@@ -8,7 +8,7 @@ from ann.commandline import say
 
 from cluster import processes
 from scale import data, directories, trials
-from scale.engines import Vicinal, preload
+from scale.engines import Vicinal, resident
 
 HEAP_MIB = 512
 JOINED_QUERIES = 100
@@ -33,9 +33,9 @@ def _serve(directory: pathlib.Path, blends: data.ShortBlends) -> tuple[dict[str,
         vicinal.start()
         vicinal.search(blends.spare_queries[-1], {})
         start = time.perf_counter() - began
-        preload(vicinal)
-        effort, recall = trials.cheapest(vicinal, blends.queries, blends.truth)
-        millis = trials.warm_millis(vicinal, blends.spare_queries, effort)
+        with resident(directory):
+            effort, recall = trials.cheapest(vicinal, blends.queries, blends.truth)
+            millis = trials.warm_millis(vicinal, blends.spare_queries, effort)
         return {
             "segments": str(vicinal.segments()),
             "start to first answer": f"{start:.1f} s",

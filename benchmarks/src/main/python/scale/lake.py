@@ -10,7 +10,7 @@ from ann.commandline import say
 
 from scale import directories, store, trials
 from scale.data import Blends
-from scale.engines import Effort, Engine, Lance, Vicinal, preload
+from scale.engines import Effort, Engine, Lance, Vicinal, resident
 from scale.store import Store
 
 COLD_SEARCHES = 11
@@ -46,30 +46,33 @@ def _cold(
     return column
 
 
-def _warm(attached: Vicinal, local: Vicinal, blends: Blends, effort: Effort) -> dict[str, str]:
-    """The same queries in turns, once the cache has their pages."""
-    truth = blends.truth["all"]
+def _rounds(attached: Vicinal, blends: Blends, effort: Effort) -> float:
+    """The mean of searches that begin with an empty cache."""
     before = attached.node.metric("vicinal_lake_rounds_total")
-    recall, _ = trials.run(attached, blends.queries[:COLD_SEARCHES], effort, truth[:COLD_SEARCHES])
-    rounds = (attached.node.metric("vicinal_lake_rounds_total") - before) / COLD_SEARCHES
-    preload(local)
-    ratios = []
-    for _ in range(LEAD + WARM_ROUNDS):
-        recall, millis = trials.run(attached, blends.queries, effort, truth)
-        ratios.append(millis / trials.run(local, blends.queries, effort, truth)[1])
-    return {
-        "rounds of a cold search, by the node's count": f"{rounds:.1f}",
-        "recall@10": f"{recall:.3f}",
-        "CPU of a warm search, against the local collection": (
-            f"{statistics.median(ratios[LEAD:]):.2f}"
-        ),
-    }
+    for query in blends.queries[:COLD_SEARCHES]:
+        attached.search(query, effort)
+    return float(attached.node.metric("vicinal_lake_rounds_total") - before) / COLD_SEARCHES
+
+
+def _warm(
+    attached: Vicinal, effort: Effort, local: Vicinal, local_effort: Effort, blends: Blends
+) -> float:
+    """The ratio of their CPU for the same queries, once the cache has their pages."""
+    truth = blends.truth["all"]
+    trials.run(attached, blends.queries, effort, truth)
+    with resident(local.folder):
+        ratios = [
+            trials.run(attached, blends.queries, effort, truth)[1]
+            / trials.run(local, blends.queries, local_effort, truth)[1]
+            for _ in range(LEAD + WARM_ROUNDS)
+        ]
+    return statistics.median(ratios[LEAD:])
 
 
 def compare(
     s3: Store, local: Vicinal, lance: Lance | None, blends: Blends, efforts: dict[str, Effort]
 ) -> dict[str, dict[str, str]]:
-    """The column of each engine, which is searched with the effort that it has locally."""
+    """The column of each engine. LanceDB has the same index as locally, and so the same effort."""
     directory = s3.folder / "directory"
     with directories.session(s3.folder) as spark:
         seconds = directories.build(spark, blends.record_batches(), directory)
@@ -82,11 +85,18 @@ def compare(
         attached.drop()
         attached.attach(location)
 
-    effort = efforts[local.name]
-    column = _cold(s3, attached, attach_again, blends.cold_queries, effort)
+    effort, recall = trials.cheapest(attached, blends.queries, blends.truth["all"])
+    warm = _warm(attached, effort, local, efforts[local.name], blends)
+    column = {
+        "CPU of Spark to build": f"{seconds:.0f} s, {attached.segments()} segments",
+        "effort and recall@10": f"ef {effort['ef']}, {recall:.3f}",
+        **_cold(s3, attached, attach_again, blends.cold_queries, effort),
+    }
     attach_again()
-    built = {"CPU of Spark to build": f"{seconds:.0f} s, {attached.segments()} segments"}
-    columns = {local.name: built | column | _warm(attached, local, blends, effort)}
+    rounds = _rounds(attached, blends, effort)
+    column["rounds of a cold search, by the node's count"] = f"{rounds:.1f}"
+    column["CPU of a warm search, against the local collection"] = f"{warm:.2f}"
+    columns = {local.name: column}
     say(f"{columns}")
     attached.drop()
     if lance:

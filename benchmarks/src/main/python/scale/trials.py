@@ -9,7 +9,7 @@ from ann.errors import Refused
 
 from scale import data
 from scale.data import Blends
-from scale.engines import Effort, Engine, Vicinal, evict, io_bytes, preload
+from scale.engines import Effort, Engine, Vicinal, evict, io_bytes, resident
 
 LEAST_RECALL = 0.95
 TARGETS = (0.9, 0.95, 0.99)
@@ -82,9 +82,9 @@ def compare(engine: Engine, blends: Blends) -> tuple[dict[str, str], Effort]:
     engine.search(blends.cold_queries[-1], engine.ladders[0][0])
     start = time.perf_counter() - began
     read = io_bytes(engine, "read_bytes") - (read if pid == engine.pid() else 0)
-    preload(engine)
-    effort, recall = cheapest(engine, blends.queries, blends.truth["all"])
-    warm = warm_millis(engine, blends.spare_queries, effort)
+    with resident(engine.folder):
+        effort, recall = cheapest(engine, blends.queries, blends.truth["all"])
+        warm = warm_millis(engine, blends.spare_queries, effort)
     cold_millis, cold_read = _cold(engine, blends, effort)
     loaded = blends.rows * next(blends.record_batches()).nbytes / data.BATCH
     column = {
@@ -102,24 +102,27 @@ def compare(engine: Engine, blends: Blends) -> tuple[dict[str, str], Effort]:
 
 def filters(node: Vicinal, blends: Blends, effort: Effort) -> list[list[str]]:
     """Recall and CPU without a filter and under each."""
-    preload(node)
-    rows = []
-    for name in ["all", *(f"{column} < {below}" for column, below in data.FILTERS)]:
-        filtered = effort if name == "all" else {**effort, "filter": name}
-        recall, _ = run(node, blends.queries, filtered, blends.truth[name])
-        millis = warm_millis(node, blends.spare_queries[:1000], filtered)
-        rows.append(["none" if name == "all" else f"`{name}`", f"{recall:.3f}", f"{millis:.2f}"])
-        say(" ".join(rows[-1]))
-    return rows
+    names = ["all", *(f"{column} < {below}" for column, below in data.FILTERS)]
+    with resident(node.folder):
+        return [_filter(node, blends, effort, name) for name in names]
+
+
+def _filter(node: Vicinal, blends: Blends, effort: Effort, name: str) -> list[str]:
+    filtered = effort if name == "all" else {**effort, "filter": name}
+    recall, _ = run(node, blends.queries, filtered, blends.truth[name])
+    millis = warm_millis(node, blends.spare_queries[:1000], filtered)
+    row = ["none" if name == "all" else f"`{name}`", f"{recall:.3f}", f"{millis:.2f}"]
+    say(" ".join(row))
+    return row
 
 
 def churn(node: Vicinal, blends: Blends, effort: Effort) -> list[str]:
     """The same after three rows in ten were replaced by rows of another kind."""
     drift = data.Drift(blends)
     node.upsert(drift.record_batches())
-    preload(node)
-    recall, _ = run(node, drift.queries, effort, drift.truth)
-    millis = warm_millis(node, drift.spare_queries[:1000], effort)
+    with resident(node.folder):
+        recall, _ = run(node, drift.queries, effort, drift.truth)
+        millis = warm_millis(node, drift.spare_queries[:1000], effort)
     row = ["none, after 30 % churn with drift", f"{recall:.3f}", f"{millis:.2f}"]
     say(" ".join(row))
     return row
