@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param descriptorLength of its {@code segment.json}, which has the checksums of the other files
  * @param descriptorCrc32c of the same
  * @param deletes null if no row is deleted
- * @param searchedByRange whether a search fetches only parts of it; only planners go by this
+ * @param searchedByRange whether a search fetches only parts of it; a hint, since its descriptor
+ *     decides
  */
 public record ShippedSegment(
     String folder,

@@ -23,6 +23,9 @@ public final class DamageRemedy {
       "restore another backup, or put the file back from a copy of the backups. Keep"
           + " this backup until a newer one is verified";
 
+  /** For an index directory. */
+  public static final String DIRECTORY = "put the file back, or write a new version";
+
   private DamageRemedy() {}
 
   /** For a file without which a member of a cluster cannot start. */

@@ -9,6 +9,7 @@ import io.vicinal.core.directory.Edition;
 import io.vicinal.core.engine.CloseReason;
 import io.vicinal.core.engine.collection.DirectoryFollower;
 import io.vicinal.core.engine.collection.DirectoryVersion;
+import io.vicinal.core.io.DamageRemedy;
 import io.vicinal.core.io.DamagedFileException;
 import java.time.Duration;
 import java.util.Objects;
@@ -117,9 +118,8 @@ record AttachedDirectory(AttachmentEntry entry, DirectoryFollower follower) {
   private VicinalException damaged(Edition edition, DamagedFileException damage) {
     return new VicinalException(
         ErrorCode.DAMAGED_FILE,
-        ("Cannot read version %d of attached collection '%s': %s; put the file back, or write a"
-                + " new version")
-            .formatted(edition.number(), entry.name(), damage.getMessage()),
+        "Cannot read version %d of attached collection '%s': %s; %s"
+            .formatted(edition.number(), entry.name(), damage.getMessage(), DamageRemedy.DIRECTORY),
         damage);
   }
 
@@ -151,7 +151,10 @@ record AttachedDirectory(AttachmentEntry entry, DirectoryFollower follower) {
     } catch (ExecutionException e) {
       VicinalException cause = (VicinalException) Objects.requireNonNull(e.getCause());
       ErrorCode code = cause.code() == ErrorCode.INVALID_ARGUMENT ? ofLocation : cause.code();
-      throw new VicinalException(code, failed + cause.getMessage(), cause);
+      VicinalException error = new VicinalException(code, failed + cause.getMessage(), cause);
+      throw code == ErrorCode.DAMAGED_FILE
+          ? DamageRemedy.added(error, DamageRemedy.DIRECTORY)
+          : error;
     } catch (TimeoutException e) {
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,
