@@ -20,7 +20,7 @@ final class ListProbe {
   /** So small a part of the usual rows shows where the neighbors would be without the filter. */
   private static final int SAMPLED_PART = 4;
 
-  /** A search that has enough candidates ends after so many times the usual rows. */
+  /** A search that has enough candidates begins no round beyond so many times the usual rows. */
   private static final int MOST_WIDENING = 64;
 
   /** The search goes farther by so many times what the filter has moved the last neighbor. */
@@ -32,9 +32,10 @@ final class ListProbe {
   private final ListFilter filter;
   private final ProbeOrder order;
 
-  /** The rows of a search without a filter, and the accepted ones of this search at least. */
+  /** The rows that a search without a filter scans. */
   private final double usual;
 
+  /** The accepted rows that this search scans at least. */
   private final double least;
 
   /** How many of the first lists are sampled. */
@@ -45,15 +46,16 @@ final class ListProbe {
 
   private int count;
 
-  /** How many lists were chosen or passed over, and the accepted rows that they should have. */
+  /** How many lists were chosen or passed over. */
   private int passed;
 
+  /** About how many accepted rows these lists have. */
   private double expected;
 
   /**
    * Chooses the first lists, and announces them.
    *
-   * @param accepted about how many of the rows are
+   * @param accepted about how many rows pass the filter
    */
   ListProbe(
       IvfFile file,
@@ -109,8 +111,8 @@ final class ListProbe {
 
   /** The rank of the farthest centroid whose list is wanted. */
   private float reach() {
-    // Neighbors that are nearer than any centroid lie in the first lists, however near they are.
-    float unfiltered = Math.max(scan.lastUnfilteredRank(), rankAt(0));
+
+    float unfiltered = Math.max(scan.lastUnfilteredRank(), estimates.safeRank(order.list(0)));
     return rankAt(listsOf(usual) - 1) + STRETCH * (scan.lastRank() - unfiltered);
   }
 

@@ -127,7 +127,7 @@ final class ListScan {
     }
   }
 
-  /** Of the code that ends before a place. */
+  /** Keeps the row whose code ends before a place, if it may be among the nearest. */
   private void consider(int end, boolean isSampled) {
     int ordinal = RowCode.ordinal(codes, end);
     boolean isAccepted = filter.accepts(ordinal);

@@ -17,7 +17,7 @@ final class QueryPlanes {
   /** The standard deviation of a rough product with a query of length 1: {@code √(π/2 − 1)}. */
   private static final double ROUGH_DEVIATION = 0.756;
 
-  /** The ratio of the second to the first is about 2/π. */
+  /** The slopes of the tangent and the chord in {@link #roughProduct}, which are as π to 2. */
   private static final int STEEP = 11;
 
   private static final int FLAT = 7;
@@ -71,7 +71,7 @@ final class QueryPlanes {
     made += TOGETHER;
   }
 
-  /** The query's. */
+  /** The length of the query. */
   double length() {
     return length;
   }

@@ -67,6 +67,15 @@ final class RankEstimates {
     return isDot ? origin + listRanks[list] : weight * listRanks[list];
   }
 
+  /**
+   * The rank below which neighbors lie in the first lists, however near they are. That is the rank
+   * of the nearest centroid, which is nearer than most of its rows. Under dot it is just their
+   * mean, and says nothing.
+   */
+  float safeRank(int nearestList) {
+    return isDot ? Float.NEGATIVE_INFINITY : ofCentroid(nearestList);
+  }
+
   /** Makes a list the present one, whose codes the following methods take. */
   void begin(int list) {
     double length = isDot ? planes.length() : Math.sqrt(Math.max(0, listRanks[list]));

@@ -4,8 +4,8 @@ import java.util.Arrays;
 
 /**
  * Decides where pages are. New pages take the slots in turn, so the pages of one request lie side
- * by side on the disk. The turn passes over a page that was used since the last, as in the CLOCK
- * algorithm. A page takes {@value #SLOT_BYTES} bytes of heap, and no object. For one thread at a
+ * by side on the disk. As in the CLOCK algorithm, a page that was used since its last turn is
+ * spared once. A page takes {@value #SLOT_BYTES} bytes of heap, and no object. For one thread at a
  * time.
  */
 final class PageSlots {
@@ -65,7 +65,7 @@ final class PageSlots {
     return evictAtHand();
   }
 
-  /** Empties the slot after that which was emptied last, if that has its turn; says whether. */
+  /** Empties the next slot only if it directly follows the last one, and says whether it did. */
   boolean evictFollowing() {
     if (hand == 0 || referenced[hand]) {
       return false;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import io.vicinal.api.Metric;
 import io.vicinal.api.SearchEffort;
 import io.vicinal.api.VectorField;
+import io.vicinal.core.distance.MetricDistance;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.flat.FlatFormat;
 import io.vicinal.core.index.BuildMemory;
@@ -37,7 +38,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares searches of inverted files with a scan in float64. */
 class IvfIndexTest {
@@ -201,8 +201,8 @@ class IvfIndexTest {
 
   /** A row's neighbors share a part with it, and most of them lie in the list of another part. */
   @ParameterizedTest
-  @ValueSource(ints = {3, 10})
-  void keepsItsRecallWhereAFilterLeavesOnlyNeighborsInFarLists(int oneIn) {
+  @CsvSource({"COSINE, 3", "COSINE, 10", "DOT, 3"})
+  void keepsItsRecallWhereAFilterLeavesOnlyNeighborsInFarLists(Metric metric, int oneIn) {
     float[][] parts = new float[150][128];
     for (float[] part : parts) {
       for (int i = 0; i < part.length; i++) {
@@ -211,13 +211,16 @@ class IvfIndexTest {
     }
     float[][] rows = blends(parts, 2 * ROWS);
     float[][] queries = blends(parts, QUERIES);
-    VectorIndex index = index(Metric.COSINE, rows);
+    for (float[] row : rows) {
+      MetricDistance.of(Metric.COSINE).prepare(row, 0, row.length);
+    }
+    VectorIndex index = index(metric, rows);
     IndexEffort narrow = IndexEffort.of(new SearchEffort.Width(K));
     double sum = 0;
     for (float[] query : queries) {
       IntPredicate accept =
           row -> row % oneIn == 0 && distance(Metric.COSINE, query, rows[row]) > 0.5;
-      sum += recall(Metric.COSINE, rows, new float[][] {query}, index, narrow, accept);
+      sum += recall(metric, rows, new float[][] {query}, index, narrow, accept);
     }
 
     assertThat(sum / QUERIES).isGreaterThan(0.9);
