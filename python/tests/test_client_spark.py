@@ -64,50 +64,55 @@ def test_configure_keeps_the_settings_of_the_launch(arguments, theirs, tmp_path,
     assert launched == [*arguments.replace(theirs, both).split(), "pyspark-shell"]
 
 
-@pytest.mark.parametrize("arguments", [{}, {"api_key": "vicinal_secret"}])
-def test_the_command_line_of_spark_submit_has_no_key(arguments, tmp_path, monkeypatch):
+KEY = "spark.sql.catalog.vec.api-key"
+
+
+@pytest.mark.parametrize("source", ["environment", "argument", "later setting"])
+def test_the_command_line_of_spark_submit_has_no_key(source, tmp_path, monkeypatch):
     import pyspark.java_gateway
     import pyspark.sql
 
     def refuse(command, **_):
-        raise ChildProcessError(" ".join(command))
+        raise ChildProcessError(*command)
 
-    monkeypatch.setattr(pyspark.SparkContext, "_jvm", None)
-    monkeypatch.setattr(pyspark.SparkContext, "_gateway", None)
+    for name in ("_jvm", "_gateway", "_active_spark_context"):
+        monkeypatch.setattr(pyspark.SparkContext, name, None)
+    monkeypatch.setattr(pyspark.sql.SparkSession, "_instantiatedSession", None)
     monkeypatch.setattr(pyspark.java_gateway, "Popen", refuse)
     monkeypatch.setenv("PYSPARK_SUBMIT_ARGS", "pyspark-shell")
     monkeypatch.delenv("PYSPARK_GATEWAY_PORT", raising=False)
-    monkeypatch.setenv("VICINAL_API_KEY", "vicinal_secret_2" if arguments else "vicinal_secret")
+    monkeypatch.setenv("VICINAL_API_KEY", "vicinal_secret environment")
     (tmp_path / "ours.jar").touch()
-    builder = configure(pyspark.sql.SparkSession.Builder(), jar=tmp_path / "ours.jar", **arguments)
+    key = None if source == "environment" else "vicinal_secret argument"
+    builder = configure(pyspark.sql.SparkSession.Builder(), jar=tmp_path / "ours.jar", api_key=key)
+    if source == "later setting":
+        builder.config(KEY, "vicinal_secret later setting")
 
     with pytest.raises(ChildProcessError, match="spark-submit") as launch:
-        pyspark.java_gateway.launch_gateway(
-            pyspark.SparkConf(loadDefaults=False).setAll(list(builder._options.items()))
-        )
+        builder.getOrCreate()
 
-    file = Path(builder._options["spark.sql.catalog.vec.api-key-file"])
-    assert f"api-key-file={file}" in str(launch.value)
-    assert "vicinal_secret" not in str(launch.value)
-    assert file.read_text() == "vicinal_secret"
+    [file] = [Path(w.split("=", 1)[1]) for w in launch.value.args if w.startswith(f"{KEY}-file=")]
+    assert "vicinal_secret" not in " ".join(launch.value.args)
+    assert file.read_text() == f"vicinal_secret {source}"
     assert os.name == "nt" or file.stat().st_mode & 0o077 == 0
 
 
 @pytest.mark.parametrize(
-    ("jar", "remote"), [("vicinal-spark-0.2.0.jar", ""), ("ours.jar", "sc://127.0.0.1")]
+    ("jar", "remote"), [("vicinal-spark-0.2.0.jar", None), ("ours.jar", "sc://127.0.0.1")]
 )
 def test_who_cannot_read_a_key_file_gets_the_key(jar, remote, tmp_path, monkeypatch):
     import pyspark.sql
 
     monkeypatch.setattr(pyspark.SparkContext, "_jvm", None)
+    monkeypatch.setattr(pyspark.sql.SparkSession.Builder, "getOrCreate", lambda b: dict(b._options))
     monkeypatch.setenv("PYSPARK_SUBMIT_ARGS", "pyspark-shell")
-    monkeypatch.setenv("SPARK_REMOTE", remote)
     (tmp_path / jar).touch()
-
     builder = configure(pyspark.sql.SparkSession.Builder(), jar=tmp_path / jar, api_key="secret")
 
-    assert builder._options["spark.sql.catalog.vec.api-key"] == "secret"
-    assert "spark.sql.catalog.vec.api-key-file" not in builder._options
+    settings = (builder.remote(remote) if remote else builder).getOrCreate()
+
+    assert settings[KEY] == "secret"
+    assert f"{KEY}-file" not in settings
 
 
 @pytest.mark.slow

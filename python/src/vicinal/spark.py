@@ -83,27 +83,41 @@ def configure(
     # PySpark puts the builder's settings on a command line, which other users can read.
     if isinstance(uri, LocalDatabase) and api_key is None:
         builder.config(f"{prefix}.api-key-file", str(uri._node.process.key_file))
+        builder.config(f"{prefix}.api-key", "")
         _LOCAL_CATALOGS[catalog] = uri
     elif api_key is None and f"{prefix}.api-key-file" in builder._options:
         return builder
     elif secret := os.environ.get("VICINAL_API_KEY") if api_key is None else api_key:
-        if _takes_key_file(builder, path):
-            builder.config(f"{prefix}.api-key-file", str(_private_file(secret)))
-            # Withdraws a key of spark-defaults.conf, which the connector refuses beside a file.
-            builder.config(f"{prefix}.api-key", "")
-        else:
-            builder.config(f"{prefix}.api-key", secret)
+        builder.config(f"{prefix}.api-key", secret)
+        # Connectors before 0.3.0 cannot read a key from a file.
+        if not re.search(r"-0\.[12]\.\d+\b", path.name):
+            _start_with_key_file(builder, f"{prefix}.api-key")
     return builder
 
 
-def _takes_key_file(builder: "SparkSession.Builder", jar: Path) -> bool:
-    """A Spark Connect server cannot read our files, and connectors before 0.3.0 lack the option."""
-    remote = builder._options.get("spark.remote") or os.environ.get("SPARK_REMOTE", "")
-    return not remote.startswith("sc://") and not re.search(r"-0\.[12]\.\d+\b", jar.name)
+def _start_with_key_file(builder: "SparkSession.Builder", option: str) -> None:
+    """Moves a key to a file as Spark starts: until then, the key or the server may be changed."""
+    start = builder.getOrCreate
+
+    def get_or_create() -> "SparkSession":
+        settings = dict(builder._options)
+        remote = settings.get("spark.remote") or os.environ.get("SPARK_REMOTE", "")
+        # A Spark Connect server cannot read our files.
+        if settings.get(option) and not remote.startswith("sc://"):
+            builder.config(f"{option}-file", str(_private_file(settings[option])))
+            # Also withdraws a key of spark-defaults.conf, which would win over the file.
+            builder.config(option, "")
+        try:
+            return start()
+        finally:
+            builder._options.clear()
+            builder._options.update(settings)
+
+    builder.getOrCreate = get_or_create  # type: ignore[method-assign]
 
 
 def _private_file(secret: str) -> Path:
-    """Writes a file that only this user can read, and that goes when Python exits."""
+    """Writes a file that only this user can read, and that goes when Python exits normally."""
     descriptor, name = tempfile.mkstemp(prefix="vicinal-key-")
     atexit.register(Path(name).unlink, missing_ok=True)
     with os.fdopen(descriptor, "w", encoding="utf-8") as file:

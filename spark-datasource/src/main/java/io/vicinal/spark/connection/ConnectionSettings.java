@@ -42,14 +42,10 @@ public record ConnectionSettings(
 
   private static Optional<String> findApiKey(CaseInsensitiveStringMap options) {
     Optional<String> key = TableOption.API_KEY.find(options);
-    Optional<String> file = TableOption.API_KEY_FILE.find(options);
     // An empty key withdraws one that a configuration file has set.
-    if (key.filter(set -> !set.isEmpty()).isPresent() && file.isPresent()) {
-      throw new VicinalException(
-          ErrorCode.INVALID_CONFIGURATION,
-          "options 'api-key' and 'api-key-file' are both set; expected one of them");
-    }
-    return file.map(ConnectionSettings::readApiKey).or(() -> key);
+    return key.filter(set -> !set.isEmpty())
+        .or(() -> TableOption.API_KEY_FILE.find(options).map(ConnectionSettings::readApiKey))
+        .or(() -> key);
   }
 
   private static String readApiKey(String file) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import org.junit.jupiter.api.Test;
@@ -55,7 +56,7 @@ final class ConnectionSettingsTest {
   }
 
   @Test
-  void refusesAFileWithoutExactlyOneKeyAndAKeyBesideIt(@TempDir Path folder) throws IOException {
+  void refusesAFileWithoutExactlyOneKey(@TempDir Path folder) throws IOException {
     Path file = folder.resolve("key");
     CaseInsensitiveStringMap filed = options("api-key-file", file.toString());
     assertThatThrownBy(() -> ConnectionSettings.of(filed))
@@ -64,19 +65,17 @@ final class ConnectionSettingsTest {
     assertThatThrownBy(() -> ConnectionSettings.of(filed)).hasMessageContaining("has 0 lines");
     Files.writeString(file, "old\nnew\n");
     assertThatThrownBy(() -> ConnectionSettings.of(filed)).hasMessageContaining("has 2 lines");
-
-    Map<String, String> both = Map.of("uri", "grpc://node", "api-key", "k", "api-key-file", "f");
-    assertThatThrownBy(() -> ConnectionSettings.of(new CaseInsensitiveStringMap(both)))
-        .hasMessage("options 'api-key' and 'api-key-file' are both set; expected one of them");
   }
 
   @Test
-  void anEmptyKeyGivesWayToAFile(@TempDir Path folder) throws IOException {
+  void aKeyWinsOverAFileUnlessItIsEmpty(@TempDir Path folder) throws IOException {
     Path file = Files.writeString(folder.resolve("key"), "filed");
-    Map<String, String> both =
-        Map.of("uri", "grpc://node", "api-key", "", "api-key-file", file.toString());
-    assertThat(ConnectionSettings.of(new CaseInsensitiveStringMap(both)).apiKey())
-        .isEqualTo("filed");
+    for (String key : List.of("", "set")) {
+      Map<String, String> both =
+          Map.of("uri", "grpc://node", "api-key", key, "api-key-file", file.toString());
+      assertThat(ConnectionSettings.of(new CaseInsensitiveStringMap(both)).apiKey())
+          .isEqualTo(key.isEmpty() ? "filed" : key);
+    }
   }
 
   private static CaseInsensitiveStringMap options(String key, String value) {
