@@ -10,6 +10,7 @@ import org.apache.arrow.vector.Float4Vector;
 import org.apache.arrow.vector.Float8Vector;
 import org.apache.arrow.vector.IntVector;
 import org.apache.arrow.vector.SmallIntVector;
+import org.apache.arrow.vector.TimeMicroVector;
 import org.apache.arrow.vector.TimeStampMicroTZVector;
 import org.apache.arrow.vector.TimeStampMicroVector;
 import org.apache.arrow.vector.TinyIntVector;
@@ -47,7 +48,6 @@ final class BatchTypes {
           Map.entry(DataTypes.DateType, DateDayVector.class),
           Map.entry(DataTypes.TimestampType, TimeStampMicroTZVector.class),
           Map.entry(DataTypes.TimestampNTZType, TimeStampMicroVector.class),
-          Map.entry(DataTypes.StringType, VarCharVector.class),
           Map.entry(DataTypes.BinaryType, VarBinaryVector.class));
 
   private BatchTypes() {}
@@ -77,10 +77,19 @@ final class BatchTypes {
               .allMatch(field -> match(field.dataType(), structs.getChild(field.name())));
     }
     if (type instanceof DecimalType decimal) {
-      return vector instanceof DecimalVector decimals && decimals.getScale() <= decimal.scale();
+      return vector instanceof DecimalVector decimals
+          && decimals.getScale() <= decimal.scale()
+          && decimals.getPrecision() - decimals.getScale() <= decimal.precision() - decimal.scale();
     }
-    // The other types, such as collated strings, are not the same in all releases of Spark.
-    return SCALARS.getOrDefault(type, ValueVector.class).isInstance(vector);
+    return SCALARS.getOrDefault(type, ofOther(type)).isInstance(vector);
+  }
+
+  /** By their names, since not all releases of Spark have these types. The rest are texts. */
+  private static Class<? extends ValueVector> ofOther(DataType type) {
+    if (type.typeName().equals("variant")) {
+      return StructVector.class;
+    }
+    return type.typeName().startsWith("time") ? TimeMicroVector.class : VarCharVector.class;
   }
 
   private static boolean isFloat(DataType type) {

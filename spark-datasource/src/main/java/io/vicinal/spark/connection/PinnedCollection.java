@@ -88,6 +88,9 @@ public record PinnedCollection(
    * @throws VicinalException {@link ErrorCode#CONDITION_FAILED} if one of these has changed
    */
   public void requireSearched(String field) {
+    if (isSnapshot()) {
+      return;
+    }
     Metric planned = Objects.requireNonNull(metrics.get(field));
     Metric present =
         openToRead().schema().findVectorField(field).map(VectorField::metric).orElse(planned);
@@ -133,7 +136,11 @@ public record PinnedCollection(
 
   /** Without ids there is no other way, and a snapshot keeps its names. */
   private boolean isReadByName() {
-    return uuid == null || (SnapshotAddress.parse(name).isPresent() && !PresentAddress.isOne(name));
+    return uuid == null || isSnapshot();
+  }
+
+  private boolean isSnapshot() {
+    return SnapshotAddress.parse(name).isPresent() && !PresentAddress.isOne(name);
   }
 
   private boolean hasOtherSchema(RemoteCollection present) {

@@ -4,6 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.IndexType;
 import io.vicinal.core.bulk.SegmentStyle;
 import io.vicinal.core.directory.DirectoryManifest;
+import io.vicinal.core.directory.ShippedSegment;
 import io.vicinal.spark.connection.SerialSpec;
 import io.vicinal.spark.write.SegmentSizes;
 import java.util.Optional;
@@ -42,8 +43,11 @@ record DirectoryStyle(SegmentSizes sizes, SegmentSizes bySize) {
     return new DirectoryStyle(fixed.map(bySize::always).orElse(bySize), bySize);
   }
 
-  /** The style of a version, if it has segments. Runs a job. */
+  /** The style of a version, if it has segments. Runs a job unless the manifest shows it. */
   static Optional<SegmentStyle> in(HadoopDirectory files, DirectoryManifest manifest) {
+    if (manifest.segments().stream().anyMatch(ShippedSegment::searchedByRange)) {
+      return Optional.of(SegmentStyle.RANGED);
+    }
     SegmentSource source = new SegmentSource(files, SerialSpec.of(manifest.spec()));
     return in(manifest, source.ranged(manifest.segments()));
   }

@@ -75,6 +75,9 @@ record SegmentSource(HadoopDirectory files, SerialSpec spec) implements Serializ
     try {
       return isRanged(remote(segment));
     } catch (VicinalException e) {
+      if (e.code() != ErrorCode.DAMAGED_FILE) {
+        throw e;
+      }
       // An overwrite repairs a damaged segment, and an append outlives another job's clean-up.
       logger.warn("taking the style of segment {} from the manifest", segment.folder(), e);
       return segment.searchedByRange();
