@@ -101,7 +101,7 @@ record AttachedDirectory(AttachmentEntry entry, DirectoryFollower follower) {
         awaitLatest(Optional.empty());
       } catch (VicinalException e) {
         throw new VicinalException(
-            e.code(), damaged(edition, damage).getMessage() + ". " + e.getMessage(), e);
+            e.code(), cannotRead(edition, damage) + ". " + e.getMessage(), e);
       }
       if (serves(edition)) {
         throw damaged(edition, damage);
@@ -118,9 +118,13 @@ record AttachedDirectory(AttachmentEntry entry, DirectoryFollower follower) {
   private VicinalException damaged(Edition edition, DamagedFileException damage) {
     return new VicinalException(
         ErrorCode.DAMAGED_FILE,
-        "Cannot read version %d of attached collection '%s': %s; %s"
-            .formatted(edition.number(), entry.name(), damage.getMessage(), DamageRemedy.DIRECTORY),
+        cannotRead(edition, damage) + "; " + DamageRemedy.DIRECTORY,
         damage);
+  }
+
+  private String cannotRead(Edition edition, DamagedFileException damage) {
+    return "Cannot read version %d of attached collection '%s': %s"
+        .formatted(edition.number(), entry.name(), damage.getMessage());
   }
 
   private void await(ReadOptions options) {
