@@ -1,7 +1,9 @@
 package io.vicinal.cluster.replica;
 
+import io.vicinal.core.engine.CloseReason;
 import io.vicinal.core.engine.collection.CollectionEngine;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +32,8 @@ final class ShardReadiness {
   private final OnDiskFailure onDiskFailure;
   private final CompletableFuture<Void> replayed;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
-  private boolean hasWarned;
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
+  private boolean closed;
 
   /**
    * The readiness of a replica; {@link #start} comes next.
@@ -73,24 +76,36 @@ final class ShardReadiness {
   }
 
   /** Writes nothing more, since the directory may be deleted. */
-  void close() {
+  synchronized void close() {
+    closed = true;
     mark.close();
   }
 
-  private synchronized void becomeReady() {
+  /** Outside the monitor, since those who wait go on in this thread. */
+  private void becomeReady() {
     try {
-      engine.maintenance().deleteOrphans();
-      mark.begin(settled(), copiedState);
-      home.context().begun().add(home.group());
-      ready.complete(null);
+      if (recordIfOpen()) {
+        ready.complete(null);
+      } else {
+        ready.completeExceptionally(CloseReason.CLOSED.error(home.name()));
+      }
     } catch (RuntimeException | Error e) {
       if (onDiskFailure == OnDiskFailure.FAIL) {
         ready.completeExceptionally(e);
-      } else if (!hasWarned) {
-        hasWarned = true;
+      } else if (!hasWarned.getAndSet(true)) {
         logger.warn("{} is not ready, and will be retried", home.name(), e);
       }
     }
+  }
+
+  /** The log's thread may come here after the shard was closed, and its directory unlocked. */
+  private synchronized boolean recordIfOpen() {
+    if (!closed) {
+      engine.maintenance().deleteOrphans();
+      mark.begin(settled(), copiedState);
+      home.context().begun().add(home.group());
+    }
+    return !closed;
   }
 
   /** What is applied was durable before. */
