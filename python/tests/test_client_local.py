@@ -120,7 +120,7 @@ def test_spark_gets_the_key_as_a_file(private, tmp_path, monkeypatch):
 
     assert options["spark.sql.catalog.vec.uri"] == private.uri
     assert Path(options["spark.sql.catalog.vec.api-key-file"]).read_text() == private.api_key
-    assert "spark.sql.catalog.vec.api-key" not in options
+    assert options["spark.sql.catalog.vec.api-key"] == ""
     assert private.api_key not in json.dumps(options)
 
 
