@@ -61,9 +61,7 @@ class ListFilter {
       if (file.isRemote()) {
         rows.stream().forEach(file::prefetchSlot);
       }
-      for (int row = rows.next(0); row != Integer.MAX_VALUE; row = rows.next(row + 1)) {
-        slots.set(file.slot(row));
-      }
+      rows.stream().forEach(row -> slots.set(file.slot(row)));
     }
 
     @Override
