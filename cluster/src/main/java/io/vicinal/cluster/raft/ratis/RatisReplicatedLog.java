@@ -231,7 +231,7 @@ final class RatisReplicatedLog implements ReplicatedLog {
                   || reason instanceof GroupMismatchException) {
                 complete.completeExceptionally(
                     new VicinalException(ErrorCode.UNAVAILABLE, name + " is closed", reason));
-              } else if (cause == null && reply.isSuccess() && machine.failure() == null) {
+              } else if (cause == null && reply.isSuccess() && isReadIndexValid()) {
                 complete.complete(null);
               } else {
                 // No leader yet, or not all of it: the next try is in a moment.
@@ -239,6 +239,14 @@ final class RatisReplicatedLog implements ReplicatedLog {
               }
             },
             LogThreads.ANSWERS);
+  }
+
+  /**
+   * A new leader knows what is committed only once an entry of its own term is. Ratis waits for
+   * that before it answers a read, except in a group of one member.
+   */
+  private boolean isReadIndexValid() {
+    return machine.failure() == null && (members().size() > 1 || machine.ready().isDone());
   }
 
   @Override

@@ -53,14 +53,14 @@ final class Replica {
   /**
    * Some that have not started.
    *
-   * @param count of them; three keep the log, and the others know these
+   * @param count of them; up to three keep the log, and the others know these
    */
   static List<Replica> some(Path folder, int count) throws IOException {
     List<LogMember> members = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       members.add(new LogMember("n" + i, "localhost", TestPorts.reserve()));
     }
-    LogGroup group = new LogGroup(LOG, "texts", members.subList(0, 3));
+    LogGroup group = new LogGroup(LOG, "texts", members.subList(0, Math.min(3, count)));
     List<Replica> replicas = new ArrayList<>();
     for (LogMember member : members) {
       Path path = Files.createDirectory(folder.resolve(member.node()));
