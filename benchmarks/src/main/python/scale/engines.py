@@ -8,6 +8,7 @@ import mmap
 import os
 import pathlib
 import re
+import select
 import shutil
 import time
 from collections.abc import Iterator
@@ -93,6 +94,7 @@ class Vicinal:
         self.path = f"/v1/collections/{collection}"
         self.fields = ["text"]
         self.folder: pathlib.Path = node.data
+        self._searches = http.client.HTTPConnection("127.0.0.1", node.rest)
         self.ladders = [[{"ef": ef} for ef in (10, 13, 16, 24, 32, 48, 64, 96, 128, 256)]]
 
     def load(self, data: Blends) -> None:
@@ -146,8 +148,19 @@ class Vicinal:
 
     def search(self, query: Any, effort: Effort) -> list[int]:
         request = {"vector": query.tolist(), "k": K, "fields": self.fields, **effort}
-        answer = json.loads(self.node.ask(f"{self.path}/search", request))
+        answer = json.loads(self._post(f"{self.path}/search", json.dumps(request).encode()))
         return [each["id"] for each in answer["results"][0]["neighbors"]]
+
+    def _post(self, path: str, body: bytes) -> bytes:
+        """Over a connection that stays open, as those of clients do."""
+        socket = self._searches.sock
+        if socket and select.select([socket], [], [], 0)[0]:
+            self._searches.close()  # The node has ended it; the request opens another.
+        self._searches.request("POST", path, body, {"Content-Type": "application/json"})
+        answer = self._searches.getresponse()
+        if answer.status >= http.HTTPStatus.BAD_REQUEST:
+            raise Refused(f"cannot search {self.collection}: {answer.read()!r}")
+        return answer.read()
 
     def segments(self) -> int:
         return int(json.loads(self.node.ask(self.path))["statistics"]["segments"])

@@ -69,6 +69,62 @@ public final class CachedInput implements RandomInput {
     }
   }
 
+  /**
+   * Replaces the first {@code count} indexes by the 32-bit integers that they name. Ascending ones
+   * are fastest.
+   *
+   * @param start where the integer with index 0 is
+   */
+  public void gatherInts(long start, int[] indexes, int count) {
+    for (int i = 0; i < count; ) {
+      int block = number(start + (long) indexes[i] * Integer.BYTES);
+      ByteBuffer bytes = blocks.get(block).bytes();
+      for (; i < count; i++) {
+        long position = start + (long) indexes[i] * Integer.BYTES;
+        if (number(position) != block) {
+          break;
+        }
+        indexes[i] = bytes.getInt(offset(position));
+      }
+    }
+  }
+
+  /**
+   * Brings some records into the processor's cache, by reading the first and last byte of each.
+   * Java has no instruction for that, and in so short a loop the misses overlap.
+   *
+   * @param start where the record with index 0 is
+   * @param indexes names the records, at the places {@code from} to {@code to − 1}
+   * @return a number to store, so that the compiler keeps the reads
+   */
+  public int touch(long start, int recordBytes, int[] indexes, int from, int to) {
+    int sum = 0;
+    for (int i = from; i < to; ) {
+      int block = number(start + (long) indexes[i] * recordBytes);
+      ByteBuffer bytes = blocks.get(block).bytes();
+      int last = bytes.limit() - 1;
+      for (; i < to; i++) {
+        long position = start + (long) indexes[i] * recordBytes;
+        if (number(position) != block) {
+          break;
+        }
+        int first = offset(position);
+        sum += bytes.get(first) + bytes.get(Math.min(last, first + recordBytes - 1));
+      }
+    }
+    return sum;
+  }
+
+  /** Whether the bytes {@code from} to {@code to − 1} are in the cache. */
+  public boolean isLoaded(long from, long to) {
+    for (int block = number(from); block <= number(to - 1); block++) {
+      if (!blocks.isCached(block)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** Has the bytes {@code from} to {@code to − 1} in the cache, for a read that follows soon. */
   public void load(long from, long to) {
     for (int block = number(from); block <= number(to - 1); block++) {

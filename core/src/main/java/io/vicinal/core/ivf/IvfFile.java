@@ -124,6 +124,11 @@ final class IvfFile {
     input.prefetch(position, position + Integer.BYTES);
   }
 
+  /** Whether the codes of a list are in the cache. */
+  boolean isLoaded(int list) {
+    return input.isLoaded(position(table.firstSlot(list)), position(table.firstSlot(list + 1)));
+  }
+
   /** Has the codes of a list in the cache. */
   void load(int list) {
     input.load(position(table.firstSlot(list)), position(table.firstSlot(list + 1)));
@@ -137,6 +142,16 @@ final class IvfFile {
   /** Copies the codes of so many slots to {@code into}, from {@code at} on. */
   void readCodes(int firstSlot, int count, long[] into, int at) {
     input.getLongs(position(firstSlot), into, at, count * codeLongs);
+  }
+
+  /** Does {@link CachedInput#touch} for the codes of some slots. */
+  int touchCodes(int[] slots, int from, int to) {
+    return input.touch(codesStart, codeLongs * Long.BYTES, slots, from, to);
+  }
+
+  /** Replaces so many ascending ordinals by their slots. */
+  void toSlots(int[] ordinals, int count) {
+    input.gatherInts(slotsStart, ordinals, count);
   }
 
   int slot(int ordinal) {

@@ -105,7 +105,7 @@ final class IvfSearch implements StagedSearch {
         CANDIDATE_BYTES * candidates
             + LIST_BYTES * file.table().lists()
             + (long) ListScan.RUN * file.codeLongs() * Long.BYTES
-            + (accepted <= rows / ListFilter.SELECTIVE ? rows / Byte.SIZE : 0);
+            + ListFilter.memoryBytes(rows, accepted);
     meter.take(bytes);
     ListFilter filter = ListFilter.of(file, rows, accept, accepted);
     RankEstimates estimates = new RankEstimates(file, prepared, deviations(width));

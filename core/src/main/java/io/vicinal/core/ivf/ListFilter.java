@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 class ListFilter {
 
   /** The slots of a set are looked up if it has at most one of so many rows. */
-  static final int SELECTIVE = 8;
+  private static final int SELECTIVE = 8;
 
   final IvfFile file;
   private final @Nullable IntPredicate accept;
@@ -28,6 +28,11 @@ class ListFilter {
         : new ListFilter(file, accept, accepted / (double) rows);
   }
 
+  /** The heap that it takes at most. */
+  static long memoryBytes(int rows, int accepted) {
+    return accepted <= rows / SELECTIVE ? rows / Byte.SIZE + (long) accepted * Integer.BYTES : 0;
+  }
+
   final boolean acceptsAll() {
     return accept == null;
   }
@@ -42,43 +47,109 @@ class ListFilter {
   }
 
   /**
-   * Reads the codes of those of some consecutive slots that may be accepted; says how many. A rough
-   * estimate of a row costs no more than asking the filter, so this leaves none out.
+   * How many rows of a list are to be compared. A rough estimate of a row costs no more than asking
+   * the filter, so this leaves none out.
    */
-  int read(int firstSlot, int count, long[] into) {
-    file.readCodes(firstSlot, count, into, 0);
-    return count;
+  int compared(int list) {
+    return file.table().size(list);
   }
 
-  /** Knows the slots of a few rows, so that no other list is read. */
-  private static final class Marked extends ListFilter {
+  /** Reads the codes of so many of these rows, from one on. */
+  void read(int list, int from, int count, long[] into) {
+    file.readCodes(file.table().firstSlot(list) + from, count, into, 0);
+  }
 
-    private final BitSet slots;
+  /** Prepares for reading some lists that are in the block cache. */
+  void touch(int[] lists) {
+    // The processor fetches consecutive codes ahead by itself.
+  }
+
+  /** Knows the slots of a few rows, so that lists without one are not read. */
+  private static final class Marked extends ListFilter {
+    /** Ordinals whose slots are read together, so that their cache misses overlap. */
+    private static final int LOOKED_UP = 512;
+
+    /** Codes are read singly where fewer than one of so many rows of a list are accepted. */
+    private static final int GATHERED = 4;
+
+    /** Ascending. */
+    private final int[] slots;
+
+    /** For each list and the one after the last, where its slots begin. */
+    private final int[] firsts;
+
+    /** See {@link IvfFile#touchCodes}. */
+    int touched;
 
     Marked(IvfFile file, int size, MarkedRows rows) {
       super(file, rows, 0);
-      slots = new BitSet(size);
       if (file.isRemote()) {
         rows.stream().forEach(file::prefetchSlot);
       }
-      rows.stream().forEach(row -> slots.set(file.slot(row)));
+      BitSet found = slotsOf(file, size, rows);
+      ListTable table = file.table();
+      slots = new int[found.cardinality()];
+      firsts = new int[table.lists() + 1];
+      int count = 0;
+      int slot = found.nextSetBit(0);
+      for (int list = 0; list < table.lists(); list++) {
+        for (int end = table.firstSlot(list + 1);
+            slot >= 0 && slot < end;
+            slot = found.nextSetBit(slot + 1)) {
+          slots[count++] = slot;
+        }
+        firsts[list + 1] = count;
+      }
+    }
+
+    private static BitSet slotsOf(IvfFile file, int size, MarkedRows rows) {
+      BitSet found = new BitSet(size);
+      int[] some = new int[LOOKED_UP];
+      for (int row = rows.next(0); row != Integer.MAX_VALUE; ) {
+        int count = 0;
+        for (; count < some.length && row != Integer.MAX_VALUE; row = rows.next(row + 1)) {
+          some[count++] = row;
+        }
+        file.toSlots(some, count);
+        for (int i = 0; i < count; i++) {
+          found.set(some[i]);
+        }
+      }
+      return found;
     }
 
     @Override
     double expected(int list) {
-      return slots
-          .get(file.table().firstSlot(list), file.table().firstSlot(list + 1))
-          .cardinality();
+      return firsts[list + 1] - firsts[list];
+    }
+
+    private boolean isGathered(int list) {
+      return expected(list) * GATHERED < super.compared(list);
     }
 
     @Override
-    int read(int firstSlot, int count, long[] into) {
-      BitSet run = slots.get(firstSlot, firstSlot + count);
-      int rows = 0;
-      for (int row = run.nextSetBit(0); row >= 0; row = run.nextSetBit(row + 1)) {
-        file.readCodes(firstSlot + row, 1, into, rows++ * file.codeLongs());
+    int compared(int list) {
+      return isGathered(list) ? firsts[list + 1] - firsts[list] : super.compared(list);
+    }
+
+    @Override
+    void touch(int[] lists) {
+      for (int list : lists) {
+        if (isGathered(list)) {
+          touched += file.touchCodes(slots, firsts[list], firsts[list + 1]);
+        }
       }
-      return rows;
+    }
+
+    @Override
+    void read(int list, int from, int count, long[] into) {
+      if (isGathered(list)) {
+        for (int row = 0; row < count; row++) {
+          file.readCodes(slots[firsts[list] + from + row], 1, into, row * file.codeLongs());
+        }
+      } else {
+        super.read(list, from, count, into);
+      }
     }
   }
 }

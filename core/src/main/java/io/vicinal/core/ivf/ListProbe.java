@@ -1,6 +1,7 @@
 package io.vicinal.core.ivf;
 
 import io.vicinal.api.internal.RequestMeter;
+import java.util.Arrays;
 
 /**
  * Chooses the lists of one query, and scans them.
@@ -83,14 +84,17 @@ final class ListProbe {
     RequestMeter meter = RequestMeter.current();
     do {
       meter.requireWanted();
+      int[] lists = Arrays.stream(chosen, 0, count).map(order::list).toArray();
       if (!file.isRemote()) {
-        ParallelReads.each(count, i -> file.load(order.list(chosen[i])));
+        int[] missing = Arrays.stream(lists).filter(list -> !file.isLoaded(list)).toArray();
+        ParallelReads.each(missing.length, i -> file.load(missing[i]));
+        filter.touch(lists);
       }
       for (int i = 0; i < count; i++) {
         if (chosen[i] < sampled) {
-          scan.sample(order.list(chosen[i]));
+          scan.sample(lists[i]);
         } else {
-          scan.scan(order.list(chosen[i]));
+          scan.scan(lists[i]);
         }
       }
     } while (chooseMore());

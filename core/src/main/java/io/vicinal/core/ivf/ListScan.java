@@ -111,13 +111,13 @@ final class ListScan {
 
   private void scan(int list, boolean isSampled) {
     estimates.begin(list);
-    int end = file.table().firstSlot(list + 1);
-    for (int slot = file.table().firstSlot(list); slot < end; slot += RUN) {
-      int rows = Math.min(RUN, end - slot);
+    int size = isSampled ? file.table().size(list) : filter.compared(list);
+    for (int from = 0; from < size; from += RUN) {
+      int rows = Math.min(RUN, size - from);
       if (isSampled) {
-        file.readCodes(slot, rows, codes, 0);
+        file.readCodes(file.table().firstSlot(list) + from, rows, codes, 0);
       } else {
-        rows = filter.read(slot, rows, codes);
+        filter.read(list, from, rows, codes);
       }
       scanned += rows;
       int count = estimates.select(codes, rows, limit, selected);

@@ -22,7 +22,7 @@ final class ProbeOrder {
     return lists.length;
   }
 
-  /** The list at a place. Other threads may ask for places that were asked for before. */
+  /** The list at a place. */
   int list(int place) {
     if (place >= sorted) {
       int end = Math.min(lists.length, Math.max(FIRST_SORTED, 4 * place));

@@ -148,6 +148,9 @@ final class QueryPlanes {
   void signDistances(long[] codes, int rows, int[] into) {
     Arrays.fill(into, 0, rows, 0);
     int word = 0;
+    for (; word + 6 <= words; word += 6) {
+      addSixWords(codes, word, rows, into);
+    }
     for (; word + 3 <= words; word += 3) {
       addThreeWords(codes, word, rows, into);
     }
@@ -157,6 +160,25 @@ final class QueryPlanes {
   }
 
   /** Row after row, since a loop over the few words of a row takes longer to begin than to run. */
+  private void addSixWords(long[] codes, int word, int rows, int[] sums) {
+    long first = planes[word * TOGETHER];
+    long second = planes[(word + 1) * TOGETHER];
+    long third = planes[(word + 2) * TOGETHER];
+    long fourth = planes[(word + 3) * TOGETHER];
+    long fifth = planes[(word + 4) * TOGETHER];
+    long sixth = planes[(word + 5) * TOGETHER];
+    int longs = RowCode.longs(digits.length);
+    for (int row = 0, at = word; row < rows; row++, at += longs) {
+      sums[row] +=
+          Long.bitCount(codes[at] ^ first)
+              + Long.bitCount(codes[at + 5] ^ sixth)
+              + Long.bitCount(codes[at + 1] ^ second)
+              + Long.bitCount(codes[at + 2] ^ third)
+              + Long.bitCount(codes[at + 3] ^ fourth)
+              + Long.bitCount(codes[at + 4] ^ fifth);
+    }
+  }
+
   private void addThreeWords(long[] codes, int word, int rows, int[] sums) {
     long first = planes[word * TOGETHER];
     long second = planes[(word + 1) * TOGETHER];
