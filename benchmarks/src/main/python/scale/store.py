@@ -97,8 +97,10 @@ class Store:
             client.close()
 
         answering = asyncio.create_task(pass_answers())
-        # A client may close a connection at any time.
-        with contextlib.suppress(asyncio.IncompleteReadError, ConnectionError):
+        # A client may close a connection at any time, and so may the end of the store.
+        with contextlib.suppress(
+            asyncio.IncompleteReadError, ConnectionError, asyncio.CancelledError
+        ):
             while request := await requests.readuntil(b"\r\n\r\n"):
                 last = Exchange(time.perf_counter())
                 self.exchanges.append(last)
@@ -113,6 +115,13 @@ def _minio() -> pathlib.Path:
     installer = kernels.ROOT / "test-kit" / "src" / "main" / "python" / "conda_forge.py"
     found = subprocess.check_output([sys.executable, installer, "minio", MINIO], text=True)
     return pathlib.Path(found.strip()) / "minio"
+
+
+async def _end_connections() -> None:
+    relays = asyncio.all_tasks() - {asyncio.current_task()}
+    for relay in relays:
+        relay.cancel()
+    await asyncio.gather(*relays, return_exceptions=True)
 
 
 @contextlib.contextmanager
@@ -137,6 +146,8 @@ def running(folder: pathlib.Path) -> Iterator[Store]:
         threading.Thread(target=loop.run_forever, daemon=True).start()
         yield store
     finally:
+        if loop.is_running():
+            asyncio.run_coroutine_threadsafe(_end_connections(), loop).result()
         loop.call_soon_threadsafe(loop.stop)
         server.kill()
         server.wait()

@@ -97,10 +97,14 @@ final class BatchLayout {
     }
   }
 
-  /** Announces what loading the batch reads: its header, its last offsets, and all of its ids. */
+  /** Announces what loading the batch reads: its header and its last offsets. */
   void prefetchLoad() {
     prefetch(block.getOffset(), block.getOffset() + block.getMetadataLength());
     offsetEnds().forEach(end -> prefetch(end - 1, end));
+  }
+
+  /** Announces all of its ids. */
+  void prefetchIds() {
     prefetch(starts[firsts[IDS]], ends[firsts[IDS + 1] - 1]);
   }
 

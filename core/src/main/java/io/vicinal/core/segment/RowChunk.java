@@ -35,6 +35,9 @@ public final class RowChunk implements AutoCloseable {
   private final @Nullable StoredBatch stored;
   private final ReferenceCount users;
 
+  /** False only of a copy for {@link #openForRow}. */
+  private final boolean verifiesIds;
+
   /** What it shows, if these are another chunk's rows in another schema. */
   private final @Nullable View view;
 
@@ -52,7 +55,12 @@ public final class RowChunk implements AutoCloseable {
 
   private volatile @Nullable VectorSchemaRoot root;
 
-  private RowChunk(int rowCount, @Nullable StoredBatch stored, @Nullable VectorSchemaRoot root) {
+  private RowChunk(
+      int rowCount,
+      @Nullable StoredBatch stored,
+      @Nullable VectorSchemaRoot root,
+      boolean verifiesIds) {
+    this.verifiesIds = verifiesIds;
     this.rowCount = rowCount;
     this.stored = stored;
     this.root = root;
@@ -66,25 +74,26 @@ public final class RowChunk implements AutoCloseable {
     this.rowCount = source.rowCount;
     this.stored = source.stored;
     this.users = source.users;
+    this.verifiesIds = source.verifiesIds;
     this.view = view;
     this.verified = source.verified == null ? null : new ConcurrentHashMap<>();
   }
 
   /** A chunk of these columns, which it takes over; the caller is its first user. */
   public static RowChunk of(VectorSchemaRoot root) {
-    return new RowChunk(root.getRowCount(), null, root);
+    return new RowChunk(root.getRowCount(), null, root, true);
   }
 
   /** A chunk that takes over a batch, and loads it at its first use. */
   static RowChunk unloaded(StoredBatch batch, int rowCount) {
-    return new RowChunk(rowCount, batch, null);
+    return new RowChunk(rowCount, batch, null, true);
   }
 
   /** A chunk that takes over a batch of a file that was read whole, and loads it now. */
   static RowChunk loaded(StoredBatch batch) {
     try {
       VectorSchemaRoot root = batch.load();
-      return new RowChunk(root.getRowCount(), batch, root);
+      return new RowChunk(root.getRowCount(), batch, root, true);
     } catch (RuntimeException | Error e) {
       batch.close();
       throw e;
@@ -120,6 +129,15 @@ public final class RowChunk implements AutoCloseable {
    * than has been verified.
    */
   public RowChunk open() {
+    return open(true);
+  }
+
+  /** As {@link #open}, for a reader of one row who verifies its id too. A copy reads no other. */
+  public RowChunk openForRow() {
+    return open(false);
+  }
+
+  private RowChunk open(boolean withIds) {
     if (isInMemory()) {
       if (isPartialCopy()) {
         retain();
@@ -127,8 +145,8 @@ public final class RowChunk implements AutoCloseable {
       return this;
     }
     return view == null
-        ? unloaded(Objects.requireNonNull(stored).partialCopy(), rowCount)
-        : view.source().open().as(view.mapping());
+        ? new RowChunk(rowCount, Objects.requireNonNull(stored).partialCopy(), null, withIds)
+        : view.source().open(withIds).as(view.mapping());
   }
 
   /** Ends the reading that {@link #open} began. */
@@ -172,9 +190,18 @@ public final class RowChunk implements AutoCloseable {
    * to. A caller with rows in many chunks takes each step for all of them, in one round trip.
    */
   public void prefetch(List<Field> columns, int from, int to, int step) {
+    prefetch(columns, from, to, step, verifiesIds);
+  }
+
+  /** The same for a reader who will {@link #openForRow}. */
+  public void prefetchRow(List<Field> columns, int row, int step) {
+    prefetch(columns, row, row + 1, step, false);
+  }
+
+  private void prefetch(List<Field> columns, int from, int to, int step, boolean withIds) {
     if (stored != null && stored.isRemote() && view == null) {
       if (step == 0 && root == null) {
-        stored.layout().prefetchLoad();
+        stored.prefetchLoad(withIds);
       }
       stored.layout().prefetch(columns, from, to, step);
     }
@@ -195,7 +222,7 @@ public final class RowChunk implements AutoCloseable {
     return rowCount;
   }
 
-  /** All columns, of which only the ids are certain to have been verified. */
+  /** All columns, of which at most the ids are certain to have been verified. */
   public VectorSchemaRoot columns() {
     VectorSchemaRoot loaded = root;
     return loaded == null ? loadOnce() : loaded;
@@ -209,10 +236,13 @@ public final class RowChunk implements AutoCloseable {
     } else if (loaded == null) {
       StoredBatch batch = Objects.requireNonNull(stored);
       if (pending == null) {
+        batch.prefetchLoad(verifiesIds);
         pending = batch.load();
       }
       loaded = pending;
-      verifyOnce(batch, WriteBatches.ids(loaded));
+      if (verifiesIds) {
+        verifyOnce(batch, WriteBatches.ids(loaded));
+      }
       root = loaded;
     }
     return loaded;

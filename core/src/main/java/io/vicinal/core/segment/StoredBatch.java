@@ -200,12 +200,19 @@ final class StoredBatch {
     return block.getOffset() + buffer.memoryAddress() - address;
   }
 
+  /** Announces what {@link #load} reads of a remote file, and perhaps all ids. */
+  void prefetchLoad(boolean withIds) {
+    if (isRemote()) {
+      layout().prefetchLoad();
+      if (withIds) {
+        layout().prefetchIds();
+      }
+    }
+  }
+
   /** Loads the columns, which the caller closes. After it has succeeded it is not called again. */
   synchronized VectorSchemaRoot load() {
     BlockFile file = source.file();
-    if (isRemote()) {
-      layout().prefetchLoad();
-    }
     Message message = readHeader();
     if (!isMapped()) {
       if (!isKept) {

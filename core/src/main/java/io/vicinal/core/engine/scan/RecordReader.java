@@ -16,8 +16,9 @@ public record RecordReader(RecordBatches batches) {
   public VectorRecord read(Rows rows, int row) {
     int index = rows.chunkOf(row);
     int inChunk = row - rows.start(index);
-    try (RowChunk chunk = rows.chunks().get(index).open()) {
-      if (columns().size() > 1 || chunk.isPositional()) {
+    RowChunk stored = rows.chunks().get(index);
+    try (RowChunk chunk = stored.openForRow()) {
+      if (columns().size() > 1 || chunk.isPositional() || !chunk.equals(stored)) {
         RowVerifier.verifyHit(chunk, columns(), inChunk);
       }
       return read(chunk, inChunk);
@@ -28,7 +29,7 @@ public record RecordReader(RecordBatches batches) {
   public void prefetch(Rows rows, int row, int step) {
     int index = rows.chunkOf(row);
     int inChunk = row - rows.start(index);
-    rows.chunks().get(index).prefetch(columns(), inChunk, inChunk + 1, step);
+    rows.chunks().get(index).prefetchRow(columns(), inChunk, step);
   }
 
   /** The columns that it reads. */

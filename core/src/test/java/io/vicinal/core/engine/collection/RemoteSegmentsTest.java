@@ -226,6 +226,7 @@ class RemoteSegmentsTest {
           List.of(
               wide,
               wide.explain(),
+              wide.returning(Projection.ID_ONLY),
               wide.offset(2),
               wide.within(0.15f),
               wide.groupBy("year", 2),
