@@ -63,6 +63,8 @@ def _beside_lance(settings: argparse.Namespace) -> tuple[str, list[str]]:
         remote = lake.compare(s3, vicinal, lance, blends, efforts) if s3 else {}
         targets = trials.targets(vicinal, blends)
         filters.append(trials.churn(vicinal, blends, effort))
+        vicinal.drop()
+        shares = [trials.share_of_checks(vicinal, blends, index) for index in ("ivf", "hnsw")]
     shutil.rmtree(WORK / "lance", ignore_errors=True)
     words = (
         f"{blends.rows:,} rows of {data.DIMENSION} components and {data.TEXT_BYTES} bytes of text."
@@ -74,6 +76,8 @@ def _beside_lance(settings: argparse.Namespace) -> tuple[str, list[str]]:
         *tables.table(["filter", "recall@10", "CPU, ms"], filters),
         "",
         *tables.table(["target of foreign queries", "at first", "after 500", "CPU, ms"], targets),
+        "",
+        *tables.table([f"index of {trials.CHECKED_ROWS:,} rows", "CPU of recall checks"], shares),
         *(["", *_table(f"on S3, {store.DELAY_MILLIS} ms away", remote)] if remote else []),
     ]
 

@@ -98,11 +98,14 @@ class Vicinal:
         self.ladders = [[{"ef": ef} for ef in (10, 13, 16, 24, 32, 48, 64, 96, 128, 256)]]
 
     def load(self, data: Blends) -> None:
+        self.create(data.record_batches())
+
+    def create(self, batches: Iterator[Any]) -> None:
         field = {"dimension": DIMENSION, "metric": "cosine", "index": self.index}
         attributes = {"random": "int32", "topic": "int32", "text": "string"}
         definition = {"name": self.collection, "vectors": {"v": field}, "attributes": attributes}
         self.node.ask("/v1/collections", definition)
-        self.upsert(data.record_batches())
+        self.upsert(batches)
 
     def upsert(self, batches: Iterator[Any]) -> None:
         """Returns when the rows are sealed and merged."""
@@ -167,6 +170,17 @@ class Vicinal:
 
     def cpu_seconds(self) -> float:
         return float(processes.cpu_seconds(self.node.process))
+
+    def builder_seconds(self) -> float:
+        """Of the threads that link rows and check the recall. They do not end."""
+        ticks = 0
+        for file in pathlib.Path(f"/proc/{self.pid()}/task").glob("*/stat"):
+            # Other threads end meanwhile.
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+                name, _, counters = file.read_text(encoding="utf-8").rpartition(")")
+                if "(vicinal-shard-b" in name:
+                    ticks += sum(map(int, counters.split()[11:13]))
+        return ticks / os.sysconf("SC_CLK_TCK")
 
     def compiler_seconds(self) -> float:
         return float(processes.compiler_seconds(self.node.process))

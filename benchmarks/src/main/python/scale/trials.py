@@ -1,5 +1,6 @@
 """The measurements of one engine."""
 
+import itertools
 import statistics
 import time
 from typing import Any
@@ -7,6 +8,7 @@ from typing import Any
 from ann.commandline import say
 from ann.errors import Refused
 
+from cluster import processes
 from scale import data
 from scale.data import Blends
 from scale.engines import Effort, Engine, Vicinal, evict, io_bytes, resident
@@ -15,6 +17,9 @@ LEAST_RECALL = 0.95
 TARGETS = (0.9, 0.95, 0.99)
 COLD_SEARCHES = 21
 MB = 1e6
+# The share of checks is measured on so many rows, where a cycle takes less than a minute.
+CHECKED_ROWS = 20_000
+CHECKED_CYCLES = 2
 
 
 def search_seconds(engine: Engine) -> float:
@@ -150,3 +155,26 @@ def targets(node: Vicinal, blends: Blends) -> list[list[str]]:
 def _first_recall(node: Vicinal, queries: Any, target: float, blends: Blends) -> float:
     truth = blends.truth["foreign"][: len(queries)]
     return run(node, queries, {"recallTarget": target}, truth)[0]
+
+
+def share_of_checks(beside: Vicinal, blends: Blends, index: str) -> list[str]:
+    """What checks of recall take of a node's CPU, from the end of one to the end of a later one."""
+    node = Vicinal(beside.node, index, f"checked_{index}")
+    node.create(itertools.islice(blends.record_batches(), CHECKED_ROWS // data.BATCH))
+    ends: list[tuple[float, float]] = []
+    checking, was_checking = node.builder_seconds(), False
+    deadline = time.monotonic() + 2 * processes.PATIENCE_SECONDS
+    while len(ends) <= CHECKED_CYCLES:
+        if time.monotonic() > deadline:
+            raise Refused(f"saw only {len(ends)} checks of recall with the index {index}")
+        for query in blends.foreign[: data.QUERIES]:
+            node.search(query, {"recallTarget": LEAST_RECALL})
+        before, checking = checking, node.builder_seconds()
+        if was_checking and checking == before:
+            ends.append((checking, search_seconds(node)))
+        was_checking = checking > before
+    node.drop()
+    checks, total = (last - first for first, last in zip(ends[0], ends[-1], strict=True))
+    row = [f"`{index}`", f"{100 * checks / total:.1f} %"]
+    say(" ".join(row))
+    return row
