@@ -246,7 +246,7 @@ final class RatisReplicatedLog implements ReplicatedLog {
    * that before it answers a read, except in a group of one member.
    */
   private boolean isReadIndexValid() {
-    return machine.failure() == null && (members().size() > 1 || machine.ready().isDone());
+    return (members().size() > 1 || machine.ready().isDone()) && machine.failure() == null;
   }
 
   @Override

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** One of three nodes that keep a log, with a server of its own in this process. */
+/** One of the nodes that keep a log, with a server of its own in this process. */
 final class Replica {
   static final Duration PATIENCE = Duration.ofMinutes(1);
   static final UUID LOG = new UUID(3, 4);
