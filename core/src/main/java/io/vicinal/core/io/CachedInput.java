@@ -115,10 +115,13 @@ public final class CachedInput implements RandomInput {
     return sum;
   }
 
-  /** Whether the bytes {@code from} to {@code to − 1} are in the cache. */
+  /**
+   * Whether the bytes {@code from} to {@code to − 1} are in the cache, for a read that follows
+   * soon.
+   */
   public boolean isLoaded(long from, long to) {
     for (int block = number(from); block <= number(to - 1); block++) {
-      if (!blocks.isCached(block)) {
+      if (!blocks.retain(block)) {
         return false;
       }
     }

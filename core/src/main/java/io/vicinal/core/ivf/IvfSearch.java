@@ -104,10 +104,10 @@ final class IvfSearch implements StagedSearch {
     bytes =
         CANDIDATE_BYTES * candidates
             + LIST_BYTES * file.table().lists()
-            + (long) ListScan.RUN * file.codeLongs() * Long.BYTES
-            + ListFilter.memoryBytes(rows, accepted);
+            + (long) ListScan.RUN * file.codeLongs() * Long.BYTES;
     meter.take(bytes);
     ListFilter filter = ListFilter.of(file, rows, accept, accepted);
+    bytes += filter.bytes();
     RankEstimates estimates = new RankEstimates(file, prepared, deviations(width));
     ListScan scan = new ListScan(file, estimates, filter, k, candidates, limit);
     probe = new ListProbe(file, estimates, scan, filter, width, accepted);

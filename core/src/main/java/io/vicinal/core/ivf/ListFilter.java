@@ -1,5 +1,6 @@
 package io.vicinal.core.ivf;
 
+import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.core.vector.MarkedRows;
 import java.util.BitSet;
 import java.util.function.IntPredicate;
@@ -28,9 +29,9 @@ class ListFilter {
         : new ListFilter(file, accept, accepted / (double) rows);
   }
 
-  /** The heap that it takes at most. */
-  static long memoryBytes(int rows, int accepted) {
-    return accepted <= rows / SELECTIVE ? rows / Byte.SIZE + (long) accepted * Integer.BYTES : 0;
+  /** The heap that it has charged to the current request. */
+  long bytes() {
+    return 0;
   }
 
   final boolean acceptsAll() {
@@ -78,8 +79,11 @@ class ListFilter {
     /** For each list and the one after the last, where its slots begin. */
     private final int[] firsts;
 
+    private final long bytes;
+
     /** See {@link IvfFile#touchCodes}. */
-    int touched;
+    @SuppressWarnings("UnusedVariable") // Stored so that the compiler keeps the reads.
+    private int touched;
 
     Marked(IvfFile file, int size, MarkedRows rows) {
       super(file, rows, 0);
@@ -88,6 +92,8 @@ class ListFilter {
       }
       BitSet found = slotsOf(file, size, rows);
       ListTable table = file.table();
+      bytes = size / Byte.SIZE + (found.cardinality() + table.lists() + 1L) * Integer.BYTES;
+      RequestMeter.current().take(bytes);
       slots = new int[found.cardinality()];
       firsts = new int[table.lists() + 1];
       int count = 0;
@@ -116,6 +122,11 @@ class ListFilter {
         }
       }
       return found;
+    }
+
+    @Override
+    long bytes() {
+      return bytes;
     }
 
     @Override

@@ -111,6 +111,15 @@ public final class BlockCache {
       return cached[number] != null;
     }
 
+    /** As {@link #isCached}, and spares the block from the next eviction. */
+    public boolean retain(int number) {
+      Block block = cached[number];
+      if (block != null && !block.isReferenced) {
+        block.isReferenced = true;
+      }
+      return block != null;
+    }
+
     /** The bytes that are cached. */
     public long cachedBytes() {
       return held;

@@ -132,7 +132,7 @@ public final class RowChunk implements AutoCloseable {
     return open(true);
   }
 
-  /** As {@link #open}, for a reader of one row who verifies its id too. A copy reads no other. */
+  /** As {@link #open}, but a copy loads no ids. A caller that reads a row's id must verify it. */
   public RowChunk openForRow() {
     return open(false);
   }
@@ -195,7 +195,11 @@ public final class RowChunk implements AutoCloseable {
 
   /** The same for a reader who will {@link #openForRow}. */
   public void prefetchRow(List<Field> columns, int row, int step) {
-    prefetch(columns, row, row + 1, step, false);
+    if (view == null) {
+      prefetch(columns, row, row + 1, step, false);
+    } else if (isRemote()) {
+      view.source().prefetchRow(view.mapping().stored(columns), row, step);
+    }
   }
 
   private void prefetch(List<Field> columns, int from, int to, int step, boolean withIds) {

@@ -6,6 +6,7 @@ import io.vicinal.arrow.ColumnMapping;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.arrow.vector.types.pojo.Field;
 
 /**
  * Says how the rows of a segment are read in another version of their schema. Immutable.
@@ -39,5 +40,16 @@ record RowMapping(SchemaRef target, List<ColumnMapping> columns) {
       }
     }
     return Optional.empty();
+  }
+
+  /** Those of some columns that the segment stores as they are, under its names. */
+  List<Field> stored(List<Field> wanted) {
+    return wanted.stream()
+        .flatMap(
+            column ->
+                unconverted(column.getName())
+                    .map(name -> new Field(name, column.getFieldType(), column.getChildren()))
+                    .stream())
+        .toList();
   }
 }

@@ -47,7 +47,7 @@ record SearchedRows(
     int chunk = rows.chunkOf(row);
     ValuePath path = Objects.requireNonNull(groupBy, "a request that does not group");
     Attribute attribute = path.attribute();
-    try (RowChunk open = rows.chunks().get(chunk).open()) {
+    try (RowChunk open = rows.chunks().get(chunk).openForRow()) {
       FieldVector column = open.column(attribute.name());
       int place = row - rows.start(chunk);
       return column.isNull(place)

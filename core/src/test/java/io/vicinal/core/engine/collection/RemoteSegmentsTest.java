@@ -18,6 +18,7 @@ import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.ScanRequest;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
@@ -250,6 +251,26 @@ class RemoteSegmentsTest {
 
     assertThat(single.get(2)).isBetween(1L, 4L);
     assertThat(coldRounds(0, 16)).isLessThan(16);
+  }
+
+  @Test
+  void hitsUnderNewNamesAreFetchedTogether() {
+    SchemaVersion renamed =
+        SchemaVersion.first(SCHEMA)
+            .after(
+                List.of(
+                    new SchemaChange.Rename("text", "body"), new SchemaChange.Rename("id", "key")));
+    try (RangeCache cache = cache(64 << 20);
+        Opened remote = remote(cache, RemoteFiles.of(books));
+        Opened local = Opened.local(books, SCHEMA)) {
+      SearchRequest request = nearest(0).returning(Projection.of("body"));
+      long rounds = cache.statistics().rounds();
+
+      assertThat(remote.reader.as(renamed).search(request).neighbors())
+          .isEqualTo(local.reader.as(renamed).search(request).neighbors());
+
+      assertThat(cache.statistics().rounds() - rounds).isLessThanOrEqualTo(5);
+    }
   }
 
   private long coldRounds(int first, int queries) {
