@@ -94,7 +94,9 @@ class Vicinal:
         self.path = f"/v1/collections/{collection}"
         self.fields = ["text"]
         self.folder: pathlib.Path = node.data
-        self._searches = http.client.HTTPConnection("127.0.0.1", node.rest)
+        self._searches = http.client.HTTPConnection(
+            "127.0.0.1", node.rest, timeout=processes.PATIENCE_SECONDS
+        )
         self.ladders = [[{"ef": ef} for ef in (10, 13, 16, 24, 32, 48, 64, 96, 128, 256)]]
 
     def load(self, data: Blends) -> None:
