@@ -92,7 +92,9 @@
     <lincheck.version>3.7</lincheck.version>
     <logback.ecs.version>1.7.0</logback.ecs.version>
     <logback.version>1.5.38</logback.version>
-    <lucene.version>10.6.0</lucene.version>
+    <!-- The last that runs on Java 17, and the newest, whose vector search is measured. -->
+    <lucene.version>9.12.3</lucene.version>
+    <lucene.peer.version>10.6.0</lucene.peer.version>
     <minilm.version>1.11.0-beta19</minilm.version>
     <netty.version>4.2.21.Final</netty.version>
     <nullaway.version>0.12.10</nullaway.version>
@@ -317,6 +319,16 @@
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>apache5-client</artifactId>
         <version>${aws.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.lucene</groupId>
+        <artifactId>lucene-core</artifactId>
+        <version>${lucene.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.lucene</groupId>
+        <artifactId>lucene-analysis-common</artifactId>
+        <version>${lucene.version}</version>
       </dependency>
       <dependency>
         <groupId>org.roaringbitmap</groupId>
@@ -644,11 +656,6 @@
         <groupId>org.openjdk.jmh</groupId>
         <artifactId>jmh-generator-annprocess</artifactId>
         <version>${jmh.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.lucene</groupId>
-        <artifactId>lucene-core</artifactId>
-        <version>${lucene.version}</version>
       </dependency>
       <dependency>
         <groupId>io.github.jbellis</groupId>

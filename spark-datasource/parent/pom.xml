@@ -200,6 +200,14 @@
                     <shadedPattern>${shaded}.org.apache.parquet.variant</shadedPattern>
                   </relocation>
                   <relocation>
+                    <pattern>org.apache.lucene</pattern>
+                    <shadedPattern>${shaded}.lucene</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>org.tartarus</pattern>
+                    <shadedPattern>${shaded}.tartarus</shadedPattern>
+                  </relocation>
+                  <relocation>
                     <pattern>org.roaringbitmap</pattern>
                     <shadedPattern>${shaded}.roaringbitmap</shadedPattern>
                   </relocation>

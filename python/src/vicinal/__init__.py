@@ -10,7 +10,7 @@ from vicinal._database import Database, connect
 from vicinal._inference import Vector
 from vicinal._local import LocalDatabase, local
 from vicinal._result import Result
-from vicinal._search import SearchOptions
+from vicinal._search import Match, SearchOptions
 from vicinal._sql import literal
 from vicinal._tracing import tracing
 from vicinal._transaction import Transaction
@@ -41,6 +41,7 @@ __all__ = [
     "Facet",
     "InvalidInputError",
     "LocalDatabase",
+    "Match",
     "NotFoundError",
     "Result",
     "SearchOptions",

@@ -181,9 +181,9 @@ class Collection:
         """The k nearest records with their ``_distance``, nearest first.
 
         Args:
-            query: A vector; a text, if the column has an embedding model; or a sparse vector, as
-                a dict of ``indices`` and ``values``. A matrix, list or column is a batch of
-                queries, and adds the columns ``_query`` and ``_rank``, which count from 0.
+            query: A vector; a text, if the column has an embedding model; a `Match`; or a sparse
+                vector, as a dict of ``indices`` and ``values``. A matrix, list or column of vectors
+                or texts is a batch, and adds the columns ``_query`` and ``_rank``, from 0.
             options: ``filter``, ``columns``, ``exact``, ``ef`` and the other `SearchOptions`.
         """
         batches = Search(self._connection, self.name, k, options).of(query)
@@ -232,7 +232,7 @@ class Collection:
         fusion: Literal["rrf", "weighted"] = "rrf",
         weights: Mapping[str, float] | None = None,
     ) -> Result:
-        """Fuses one search for each of several dense or sparse columns, best ``_score`` first."""
+        """Fuses one search for each of several vector or text columns, best ``_score`` first."""
         weights = weights or {}
         if not weights.keys() <= queries.keys():
             raise InvalidInputError(f"weights of {list(weights)}; expected of {list(queries)}")
@@ -241,8 +241,8 @@ class Collection:
             if isinstance(query, str):
                 models.append(FieldModel(self._connection, self.name, field))
                 [query] = models[-1].embed([query])
-            kind = "sparse" if isinstance(query, Mapping) else "vector"
-            branches.append({"field": field, kind: query, "weight": weights.get(field, 1)})
+            keys = _search.query_keys(query)
+            branches.append({"field": field, **keys, "weight": weights.get(field, 1)})
         search = {
             "branches": branches,
             "k": k,
@@ -396,6 +396,12 @@ class Collection:
     def make_nullable(self, columns: str | Iterable[Column]) -> None:
         """Lets records lack a value in these columns."""
         self._change(_schema_changes.of_each("make-nullable", columns))
+
+    def set_text_index(
+        self, column: str, analyzer: str | None, *, k1: float | None = None, b: float | None = None
+    ) -> None:
+        """Indexes a string column for `Match` queries, as with ``"english"``; None ends that."""
+        self._change(_schema_changes.text_index(column, analyzer=analyzer, k1=k1, b=b))
 
     def flush(self) -> None:
         """Seals the growing segments. Neither durability nor searches need this."""

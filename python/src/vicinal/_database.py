@@ -97,6 +97,7 @@ class Database:
         partition_key: str | None = None,
         version_field: str | None = None,
         properties: Mapping[str, str] | None = None,
+        text: Mapping[str, str] | None = None,
     ) -> Collection:
         """Creates a collection with the columns and rows of some data, whole or not at all.
 
@@ -112,6 +113,7 @@ class Database:
                 whole. ``open`` returns the old one as it is, and does not write the data.
             partition_key: The column that decides a record's shard.
             version_field: A column whose highest value wins among the writes of a key.
+            text: Analyzers of the columns that get a text index: ``{"body": "english"}``.
         """
         if if_exists not in ("error", "replace", "open"):
             raise InvalidInputError(f"if_exists={if_exists!r}; expected error, replace or open")
@@ -126,6 +128,7 @@ class Database:
                 "partitionKey": partition_key,
                 "versionField": version_field,
                 "properties": properties,
+                "text": {name: {"analyzer": each} for name, each in text.items()} if text else None,
             }
             declared = Declaration(key, vectors, metric, types or {})
             self._create(_json.request(settings), declared, data, replace=if_exists == "replace")

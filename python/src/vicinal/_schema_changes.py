@@ -68,6 +68,15 @@ def widenings(definition: Definition, types: Mapping[Any, str | pa.DataType]) ->
     ]
 
 
+def text_index(column: str, **settings: object) -> list[Change]:
+    """A setting that is None is removed."""
+    return [
+        {"op": "set-property", "name": f"text.{column}.{name}"}
+        | ({} if value is None else {"value": str(value)})
+        for name, value in settings.items()
+    ]
+
+
 def _declared(column: Column, kind: str | pa.DataType | Vector) -> Change:
     if not isinstance(kind, Vector):
         return {"type": _type_name(column, kind)}

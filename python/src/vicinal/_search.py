@@ -3,7 +3,8 @@
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
-from typing import Any, TypeAlias, TypedDict
+from dataclasses import dataclass
+from typing import Any, Literal, TypeAlias, TypedDict
 
 import numpy as np
 import pyarrow as pa
@@ -19,12 +20,32 @@ from vicinal._sql import checked_filter
 from vicinal.errors import InvalidInputError, VicinalError
 
 Query: TypeAlias = Any
-"""A vector, a text or a sparse vector; or a matrix, list or column of vectors or texts."""
+"""A vector, a text, a `Match` or a sparse vector; or a matrix, list or column of vectors or texts."""
 
 MAX_BATCH_QUERIES = 1024
 _MAX_BATCH_BYTES = 1 << 20
 # A node reads four batches ahead, so with fewer a send never waits for this thread to read.
 _IN_FLIGHT = 3
+
+
+@dataclass(frozen=True)
+class Match:
+    """A keyword query of a column with a text index. A hit's distance is its negated BM25 score.
+
+    Attributes:
+        text: The words, which are never syntax.
+        operator: Whether a record needs any of them, all, or all as a phrase.
+    """
+
+    text: str
+    operator: Literal["any", "all", "phrase"] = "any"
+
+
+def query_keys(query: Query) -> dict[str, object]:
+    """The keys of a search or a branch that hold one query."""
+    if isinstance(query, Match):
+        return {"match": query.text, "operator": query.operator}
+    return {"sparse" if isinstance(query, Mapping) else "vector": query}
 
 
 class SearchOptions(TypedDict, total=False):
@@ -33,7 +54,7 @@ class SearchOptions(TypedDict, total=False):
     Attributes:
         filter: A SQL condition that applies before neighbors are counted; or one for each query.
         columns: What to return beside the key. By default, all but the vectors.
-        field: The vector column, if there are several.
+        field: The vector or text column, if there are several.
         exact: Compares with every record, without the index.
         ef: The effort of the graph search.
         recall_target: In place of ef, the share of the true neighbors to find.
@@ -59,7 +80,7 @@ class SearchOptions(TypedDict, total=False):
 
 
 def is_single(query: Query) -> bool:
-    if isinstance(query, str | Mapping):
+    if isinstance(query, str | Mapping | Match):
         return True
     if _frames.is_frame(query) or _columns.is_scalar(query):
         raise InvalidInputError(
@@ -98,8 +119,8 @@ class Search:
         """The neighbors, in one batch at least."""
         if isinstance(query, str):
             return self.described(text=query)
-        if isinstance(query, Mapping):
-            return self.described(sparse=query)
+        if isinstance(query, Mapping | Match):
+            return self.described(**query_keys(query))
         if is_single(query):
             query = np.asarray(query.values if isinstance(query, pa.ListScalar) else query)[None]
         elif isinstance(_first(query), str):

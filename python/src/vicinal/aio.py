@@ -137,6 +137,7 @@ class AsyncCollection(_Facade[Collection]):
     rename_columns = _awaited(write, Collection.rename_columns)
     widen_columns = _awaited(write, Collection.widen_columns)
     make_nullable = _awaited(write, Collection.make_nullable)
+    set_text_index = _awaited(write, Collection.set_text_index)
     flush = _awaited(write, Collection.flush)
     create_snapshot = _awaited(write, Collection.create_snapshot)
     delete_snapshot = _awaited(write, Collection.delete_snapshot)

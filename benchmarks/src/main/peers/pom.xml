@@ -18,6 +18,7 @@
     <dependency>
       <groupId>org.apache.lucene</groupId>
       <artifactId>lucene-core</artifactId>
+      <version>${lucene.peer.version}</version>
     </dependency>
     <dependency>
       <groupId>io.github.jbellis</groupId>

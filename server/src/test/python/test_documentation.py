@@ -20,6 +20,7 @@ GUIDES = [
     "search/queries.md",
     "search/tuning.md",
     "search/hybrid.md",
+    "search/keywords.md",
     "search/consistency.md",
     "reference/rest.md",
     "operations/monitoring.md",

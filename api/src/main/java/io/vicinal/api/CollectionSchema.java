@@ -1,5 +1,6 @@
 package io.vicinal.api;
 
+import io.vicinal.api.internal.TextProperties;
 import io.vicinal.api.internal.TombstoneRules;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -142,6 +143,25 @@ public record CollectionSchema(
     CollectionSchema schema = withLayout(layout.withProperties(properties));
     TombstoneRules.checkProperty(schema);
     return schema;
+  }
+
+  /**
+   * The same schema with a text index, in place of any other on its attribute.
+   *
+   * @throws VicinalException {@link ErrorCode#UNKNOWN_FIELD} unless that is a string
+   */
+  public CollectionSchema withTextField(TextField field) {
+    return withLayout(layout.withProperties(TextProperties.with(this, field)));
+  }
+
+  /**
+   * The text index of an attribute.
+   *
+   * @throws VicinalException {@link ErrorCode#UNKNOWN_FIELD} if it has none, {@link
+   *     ErrorCode#INVALID_ARGUMENT} if its properties are wrong
+   */
+  public TextField textField(String name) {
+    return TextProperties.read(this, name);
   }
 
   /** The same schema with an attribute as version; see {@link #versionField}. */

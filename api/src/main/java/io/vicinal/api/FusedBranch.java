@@ -6,7 +6,7 @@ import java.util.Optional;
  * One of the searches whose neighbours a {@link FusedRequest} fuses.
  *
  * @param vectorField the field searched
- * @param query the vector whose neighbours are wanted
+ * @param query the vector whose neighbours are wanted, or the terms to match
  * @param candidates how many neighbours the branch finds, 1..{@value Selection#MAX_K}
  * @param weight how much the branch counts, above 0 and at most {@value #MAX_WEIGHT}
  * @param effort how hard an approximate search tries; as hard as the field says if empty

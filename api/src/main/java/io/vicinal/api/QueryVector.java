@@ -1,4 +1,5 @@
 package io.vicinal.api;
 
-/** A vector whose neighbours are wanted, of the kind that the field searched holds. */
-public sealed interface QueryVector extends SearchQuery permits DenseVector, SparseVector {}
+/** A query that an index takes as it is: a vector of the field's kind, or the terms of a text. */
+public sealed interface QueryVector extends SearchQuery
+    permits DenseVector, SparseVector, MatchQuery {}

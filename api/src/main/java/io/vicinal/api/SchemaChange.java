@@ -58,7 +58,7 @@ public sealed interface SchemaChange {
     }
   }
 
-  /** Renames a column or a field, which keeps its values, comment and embedding model. */
+  /** Renames a column or a field, which keeps its values, comment, text index and model. */
   record Rename(List<String> path, String name) implements SchemaChange {
     /** Refuses an empty path and an illegal name. */
     public Rename {

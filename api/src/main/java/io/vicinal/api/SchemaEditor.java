@@ -9,8 +9,10 @@ import io.vicinal.api.SchemaChange.SetComment;
 import io.vicinal.api.SchemaChange.SetProperty;
 import io.vicinal.api.SchemaChange.Widen;
 import io.vicinal.api.SchemaChange.WidenVector;
+import io.vicinal.api.internal.TextProperties;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -127,7 +129,14 @@ final class SchemaEditor {
     columns.remove(column);
     order.remove(name);
     comments.remove(name);
-    properties.remove(EmbeddingModel.property(name));
+    propertiesOf(name).forEach(properties::remove);
+  }
+
+  /** The names of the properties that belong to a column. */
+  private static List<String> propertiesOf(String column) {
+    List<String> names = new ArrayList<>(TextProperties.names(column));
+    names.add(EmbeddingModel.property(column));
+    return names;
   }
 
   private Optional<String> role(TableColumn column) {
@@ -154,8 +163,10 @@ final class SchemaEditor {
     versionField = versionField.map(renaming);
     partitionKey = partitionKey.map(renaming);
     set(comments, name, Optional.ofNullable(comments.remove(former)));
-    String model = properties.remove(EmbeddingModel.property(former));
-    set(properties, EmbeddingModel.property(name), Optional.ofNullable(model));
+    Iterator<String> renamed = propertiesOf(name).iterator();
+    for (String property : propertiesOf(former)) {
+      set(properties, renamed.next(), Optional.ofNullable(properties.remove(property)));
+    }
   }
 
   private static TableColumn named(TableColumn column, String name) {

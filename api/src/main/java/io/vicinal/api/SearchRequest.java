@@ -10,15 +10,16 @@ import java.util.Optional;
  * <p>The filter is applied before k is counted: a search returns fewer than k neighbours only where
  * fewer records pass.
  *
- * @param vectorField the field searched, a vector field or a {@link SparseField}
+ * @param vectorField the field searched, a vector field, a {@link SparseField} or a {@link
+ *     TextField}
  * @param query the query vector, of the kind that the field holds, or examples or a text, which a
- *     sparse field does not take
+ *     sparse field does not take; in a text field, a {@link MatchQuery}
  * @param selection how many neighbours are wanted, and which
  * @param filter which records count; all if empty
  * @param effort how hard an approximate search tries; as hard as the {@linkplain VectorField#effort
  *     field} says if empty. It finds at least the {@linkplain Selection#depth depth} of the
- *     selection. It means nothing in a sparse field
- * @param mode approximate or exact; a sparse field is always searched exactly
+ *     selection. It means nothing in a sparse or text field
+ * @param mode approximate or exact; a sparse or text field is always searched exactly
  * @param projection which fields of the neighbours are returned
  * @param explained whether the statistics of the result say how the search went
  */
@@ -205,9 +206,15 @@ public record SearchRequest(
    *     ErrorCode#INVALID_RECORD}
    */
   public void check(CollectionSchema schema) {
+    if (query instanceof MatchQuery) {
+      selection.checkWithoutVectors(
+          schema, "text field '" + schema.textField(vectorField).name() + "'");
+      projection.check(schema);
+      return;
+    }
     if (schema.findSparseField(vectorField).isPresent()) {
       checkSparse();
-      selection.checkSparse(schema, vectorField);
+      selection.checkWithoutVectors(schema, "sparse vector field '" + vectorField + "'");
       projection.check(schema);
       return;
     }

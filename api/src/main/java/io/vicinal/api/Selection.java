@@ -144,16 +144,15 @@ public record Selection(
   }
 
   /**
-   * Refuses a selection of what a sparse field does not have.
+   * Refuses a selection of what a sparse or text field does not have.
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} for {@link Mmr}, which needs
    *     distances between records; as {@link Grouping#check} does
    */
-  void checkSparse(CollectionSchema schema, String sparseField) {
+  void checkWithoutVectors(CollectionSchema schema, String field) {
     grouping.ifPresent(groups -> groups.check(schema));
     if (mmr.isPresent()) {
-      throw refused(
-          "mmr in sparse vector field '" + sparseField + "'; expected it in a vector field only");
+      throw refused("mmr in " + field + "; expected it in a vector field only");
     }
   }
 

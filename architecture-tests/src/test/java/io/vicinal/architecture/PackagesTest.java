@@ -30,6 +30,7 @@ class PackagesTest {
   private static final Map<String, Set<String>> KEPT_TO =
       Map.ofEntries(
           Map.entry("jdk.incubator.vector", Set.of("simd", "benchmarks")),
+          Map.entry("org.apache.lucene", Set.of("core", "benchmarks")),
           Map.entry("org.apache.ratis", Set.of("cluster")),
           Map.entry("org.apache.flink", Set.of("flink-connector", "examples", "benchmarks")),
           Map.entry("org.apache.spark", Set.of("spark-datasource", "examples", "benchmarks")),

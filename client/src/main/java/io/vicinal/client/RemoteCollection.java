@@ -704,7 +704,8 @@ public final class RemoteCollection implements VectorCollection {
     if (options.query(schema()).isPresent()) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          "a stream of query vectors with the key 'recommend', 'sparse' or 'text'; expected none");
+          "a stream of query vectors with the key 'match', 'recommend', 'sparse' or 'text';"
+              + " expected none");
     }
     options.toRequest(schema(), DenseVector.of());
     int dimension = options.vectorField(schema()).dimension();

@@ -68,7 +68,7 @@ public final class IndexDirectory implements AutoCloseable {
     if (!(request.query() instanceof QueryVector)) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          "an index directory takes no text or examples as a query; expected a vector");
+          "an index directory embeds no text and takes no examples; expected a vector or a match");
     }
     lock.readLock().lock();
     try {

@@ -3,6 +3,7 @@ package io.vicinal.protocol;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.MatchQuery.Operator;
 import io.vicinal.api.Projection;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchQuery;
@@ -20,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One or several searches over REST: {@code {"vector": [0.1, 0.2], "k": 10}}. One of the keys
- * {@code vector}, {@code vectors}, {@code text}, {@code sparse} and {@code recommend} is there; the
- * others are those of {@link SearchOptions}.
+ * {@code vector}, {@code vectors}, {@code text}, {@code match}, {@code sparse} and {@code
+ * recommend} is there; the others are those of {@link SearchOptions}.
  *
  * @param vector the query vector
  * @param vectors several of them
@@ -41,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * @param mmr how neighbours are chosen that differ from each other; the nearest are if absent
  * @param explain whether the answer says how the search went; it does not if absent
  * @param text what the field's model makes the query of
+ * @param match a text whose terms are searched in a text field
+ * @param operator which records match it; those with any term if absent
  */
 public record SearchDocument(
     @Nullable JsonNode vector,
@@ -60,18 +63,27 @@ public record SearchDocument(
     @Nullable Integer groupSize,
     @Nullable MmrDocument mmr,
     @Nullable Boolean explain,
-    @Nullable String text) {
+    @Nullable String text,
+    @Nullable String match,
+    @Nullable Operator operator) {
 
   /** Refuses a document without k, and one with none or several of the keys of queries. */
   public SearchDocument {
     k = Required.present(k, "k");
-    if (Stream.of(vector != null, vectors != null, sparse != null, recommend != null, text != null)
+    if (Stream.of(
+                vector != null,
+                vectors != null,
+                sparse != null,
+                recommend != null,
+                text != null,
+                match != null)
             .filter(is -> is)
             .count()
         != 1) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          "expected exactly one of the keys 'text', 'vector', 'vectors', 'sparse' and 'recommend'");
+          "expected exactly one of the keys 'match', 'text', 'vector', 'vectors', 'sparse'"
+              + " and 'recommend'");
     }
     vectors = vectors == null ? null : Required.elements(vectors, "vectors");
   }
@@ -107,6 +119,8 @@ public record SearchDocument(
         recommend,
         sparse,
         explain,
-        text);
+        text,
+        match,
+        operator);
   }
 }

@@ -4,6 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Examples;
 import io.vicinal.api.Grouping;
+import io.vicinal.api.MatchQuery.Operator;
 import io.vicinal.api.Projection;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchQuery;
@@ -20,6 +21,7 @@ import io.vicinal.protocol.records.SparseDocument;
 import io.vicinal.protocol.search.EffortKeys;
 import io.vicinal.protocol.search.ExamplesDocument;
 import io.vicinal.protocol.search.FieldChoice;
+import io.vicinal.protocol.search.MatchKeys;
 import io.vicinal.protocol.search.MmrDocument;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,8 @@ import org.jspecify.annotations.Nullable;
  * @param sparse the query in a sparse field, in place of query vectors
  * @param explain whether the answer says how the search went; it does not if absent
  * @param text what the field's model makes the query of, in place of query vectors
+ * @param match a text whose terms are searched in a text field, in place of query vectors
+ * @param operator which records match it; those with any term if absent
  */
 public record SearchOptions(
     @Nullable String field,
@@ -61,7 +65,9 @@ public record SearchOptions(
     @Nullable ExamplesDocument recommend,
     @Nullable SparseDocument sparse,
     @Nullable Boolean explain,
-    @Nullable String text) {
+    @Nullable String text,
+    @Nullable String match,
+    @Nullable Operator operator) {
 
   /** Refuses a document without k, and one with the size of groups that there are not. */
   public SearchOptions {
@@ -81,14 +87,20 @@ public record SearchOptions(
           ErrorCode.INVALID_ARGUMENT,
           "the key 'text' beside 'recommend' or 'sparse'; expected one of them");
     }
+    if (match != null && (text != null || recommend != null || sparse != null)) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "the key 'match' beside 'text', 'recommend' or 'sparse'; expected one of them");
+    }
+    MatchKeys.check(match, operator);
     EffortKeys.check(ef, recallTarget);
   }
 
   /** The k nearest by the index, with ids only, in the collection's one vector field. */
   public static SearchOptions nearest(int k) {
     return new SearchOptions(
-        null, k, null, null, null, null, null, null, null, null, null, null, null, null, null,
-        null);
+        null, k, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
+        null, null);
   }
 
   /** The options of a request; its query too, if it is examples. */
@@ -109,7 +121,9 @@ public record SearchOptions(
         request.query() instanceof Examples examples ? ExamplesDocument.of(examples) : null,
         request.query() instanceof SparseVector vector ? SparseDocument.of(vector) : null,
         request.explained() ? true : null,
-        request.query() instanceof TextQuery query ? query.text() : null);
+        request.query() instanceof TextQuery query ? query.text() : null,
+        MatchKeys.match(request.query()),
+        MatchKeys.operator(request.query()));
   }
 
   /** These options for the vector field of that name. */
@@ -135,7 +149,9 @@ public record SearchOptions(
         recommend,
         sparse,
         explain,
-        text);
+        text,
+        match,
+        operator);
   }
 
   /** These options with the width of the index search. */
@@ -206,6 +222,9 @@ public record SearchOptions(
     if (text != null) {
       return Optional.of(new TextQuery(text));
     }
+    if (match != null) {
+      return Optional.of(MatchKeys.query(match, operator));
+    }
     return Optional.ofNullable(sparse).map(vector -> vector.toVector("query"));
   }
 
@@ -252,6 +271,8 @@ public record SearchOptions(
         recommend,
         sparse,
         explain,
-        text);
+        text,
+        match,
+        operator);
   }
 }

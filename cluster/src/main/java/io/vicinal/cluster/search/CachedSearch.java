@@ -47,7 +47,9 @@ final class CachedSearch implements ShardSearcher {
   @Override
   public List<Hits> nearest(QueryBatch batch) {
     Selection selection = batch.request().selection();
-    if (selection.grouping().isPresent()
+    // The scores of a text change with the writes to other shards.
+    if (batch.isText()
+        || selection.grouping().isPresent()
         || selection.mmr().isPresent()
         || batch.wanted() != selection.depth()) {
       trace.searched();

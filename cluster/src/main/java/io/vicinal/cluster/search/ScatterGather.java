@@ -14,6 +14,7 @@ import io.vicinal.core.engine.search.LocalSearch;
 import io.vicinal.core.engine.search.QueryBatch;
 import io.vicinal.core.engine.search.QueryShare;
 import io.vicinal.core.engine.search.ShardSearcher;
+import io.vicinal.core.engine.search.TextScoring;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -56,7 +57,7 @@ final class ScatterGather implements HitSource {
 
   @Override
   public List<Hits> nearest(List<QueryBatch> wanted) {
-    List<QueryBatch> batches = new ArrayList<>(wanted);
+    List<QueryBatch> batches = new ArrayList<>(TextScoring.prepare(wanted, this));
     batches.replaceAll(routing);
     List<Hits> found = round(batches);
     List<QueryBatch> again = new ArrayList<>();

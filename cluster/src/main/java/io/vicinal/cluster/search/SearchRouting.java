@@ -1,6 +1,7 @@
 package io.vicinal.cluster.search;
 
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.MatchQuery;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.core.engine.search.QueryBatch;
@@ -29,13 +30,13 @@ final class SearchRouting {
         spec.schema().partitionKey().isPresent() ? QueryShare.WHOLE : QueryShare.ofShards(shards);
   }
 
-  /** The shards that any of the requests asks; all if empty. */
+  /** The shards that any of the requests asks; all if empty. All count the terms of a text. */
   Optional<Set<Integer>> shardsOf(List<SearchRequest> requests) {
     Set<Integer> union = new TreeSet<>();
     for (SearchRequest request : requests) {
       Optional<Set<Integer>> some = shardsOf(request);
-      if (some.isEmpty()) {
-        return some;
+      if (some.isEmpty() || request.query() instanceof MatchQuery) {
+        return Optional.empty();
       }
       union.addAll(some.get());
     }

@@ -13,7 +13,9 @@ import io.vicinal.core.segment.RowChunk;
 import io.vicinal.core.segment.SegmentDescriptor;
 import io.vicinal.core.segment.SegmentUpgrade;
 import io.vicinal.core.segment.SegmentWriter;
+import io.vicinal.core.text.TextIndexes;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.arrow.memory.BufferAllocator;
 
 /** Says how a segment that is built without a database is going to be read. */
@@ -21,7 +23,10 @@ public enum SegmentStyle {
   /** Fetched whole: version 1, which every release reads and every node takes. */
   WHOLE,
 
-  /** Read by range: with the checksums of its blocks, and with IVF where the index is auto. */
+  /**
+   * Read by range: with the checksums of its blocks and its text indexes, and with IVF where the
+   * index is auto.
+   */
   RANGED;
 
   /** Whether a build holds a graph on the heap, so that memory limits the size of a segment. */
@@ -59,7 +64,8 @@ public enum SegmentStyle {
             SegmentBuilder.ID,
             chunks,
             row -> true,
-            (column, build, output) -> IndexFormats.of(index(column)).write(column, build, output))
+            (column, build, output) -> IndexFormats.of(index(column)).write(column, build, output),
+            SegmentWriter.Texts.built(this == RANGED ? TextIndexes.Key.of(schema) : List.of()))
         .release();
     return home.resolve(SegmentDescriptor.directory(SegmentBuilder.ID));
   }

@@ -27,6 +27,7 @@ import io.vicinal.api.TypeText;
 import io.vicinal.api.VectorField;
 import io.vicinal.core.io.FormatVersions;
 import io.vicinal.core.io.PlainNames;
+import io.vicinal.core.text.TextIndexes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -88,8 +89,9 @@ public final class SpecJson {
   /** Whether a schema needs {@link #WITH_INDEX_TYPES}. */
   public static boolean namesIndexOrPrecision(CollectionSchema schema) {
     return schema.vectorFields().stream()
-        .anyMatch(
-            field -> field.index() != IndexType.AUTO || field.precision() != Precision.FLOAT32);
+            .anyMatch(
+                field -> field.index() != IndexType.AUTO || field.precision() != Precision.FLOAT32)
+        || !TextIndexes.Key.of(schema).isEmpty();
   }
 
   /** Whether versions before {@link #WITH_TABLES} can have a column that is not the key. */

@@ -23,6 +23,10 @@ public enum FileKind {
   SCRATCH("TEMP"),
   /** The sparse vectors of one field of a sealed segment, by index. */
   POSTINGS("POST"),
+  /** The terms of a text field, with their postings. */
+  TERMS("TERM"),
+  /** The positions of these terms. */
+  POSITIONS("POSN"),
   /** The rows of a sealed segment by primary key. */
   KEYS("KEYS"),
   /** The rows of a sealed segment by the values of its attributes. */

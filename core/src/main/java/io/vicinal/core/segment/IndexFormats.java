@@ -18,6 +18,9 @@ import io.vicinal.core.sparse.InvertedFormat;
 import io.vicinal.core.sparse.SealedPostings;
 import io.vicinal.core.sparse.SparseIndex;
 import io.vicinal.core.sparse.SparseRows;
+import io.vicinal.core.text.TextColumn;
+import io.vicinal.core.text.TextFormat;
+import io.vicinal.core.text.TextIndex;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -30,10 +33,14 @@ public final class IndexFormats {
   /** The keys of so many rows are sorted in memory, and more on disk. */
   public static final int SORTED_KEYS = 1 << 19;
 
+  /** The tokens of a text column are inverted in so much heap, and more on disk. */
+  private static final long INVERTED_BYTES = 32 << 20;
+
   static final VectorIndexFormat HNSW = new HnswFormat();
   static final VectorIndexFormat FLAT = new FlatFormat();
   static final VectorIndexFormat IVF = new IvfFormat(FLAT);
   static final IndexFormat<SparseRows, SealedPostings> POSTINGS = new InvertedFormat();
+  static final IndexFormat<TextColumn, TextIndex> TEXT = new TextFormat(INVERTED_BYTES);
   static final IndexFormat<KeyColumn, KeyIndex> KEYS = new KeyFormat(SORTED_KEYS);
   static final IndexFormat<AttributeColumns, StoredAttributes> ATTRIBUTES = new AttributeFormat();
 
@@ -49,7 +56,7 @@ public final class IndexFormats {
 
   /** Every format that this release reads. */
   public static List<IndexFormat<?, ?>> all() {
-    return List.of(HNSW, IVF, FLAT, POSTINGS, KEYS, ATTRIBUTES);
+    return List.of(HNSW, IVF, FLAT, POSTINGS, TEXT, KEYS, ATTRIBUTES);
   }
 
   /** The format of a kind of index; for {@code auto}, that of data which fits memory. */

@@ -9,6 +9,7 @@ import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.attribute.AttributeIndexes;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.sparse.SparseIndex;
+import io.vicinal.core.text.TextIndexes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ public final class ProjectedSegment implements Segment {
   private final RowMapping rows;
   private final AttributeIndexes attributeIndexes;
 
-  /** The stored name of each dense or sparse field that the segment has. */
+  /** The stored name of each column that the segment has. */
   private final Map<String, String> fields = new HashMap<>();
 
   /** An empty index for each other dense field. */
@@ -66,7 +67,7 @@ public final class ProjectedSegment implements Segment {
     return stored.as(version);
   }
 
-  /** The name under which the segment stores a column, if it has it. */
+  @Override
   public Optional<String> storedName(String column) {
     return Optional.ofNullable(fields.get(column));
   }
@@ -97,6 +98,11 @@ public final class ProjectedSegment implements Segment {
   public SparseIndex sparseIndex(String sparseField) {
     String name = fields.get(sparseField);
     return name == null ? IndexFormats.NO_POSTINGS : stored.sparseIndex(name);
+  }
+
+  @Override
+  public TextIndexes textIndexes() {
+    return stored.textIndexes();
   }
 
   @Override

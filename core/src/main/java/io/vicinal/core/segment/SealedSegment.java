@@ -23,12 +23,17 @@ import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.memory.Resident;
 import io.vicinal.core.sparse.SealedPostings;
 import io.vicinal.core.sparse.SparseIndex;
+import io.vicinal.core.text.TextIndex;
+import io.vicinal.core.text.TextIndexes;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +56,7 @@ public final class SealedSegment implements Segment {
   private final Map<String, FieldIndex> indexes = new LinkedHashMap<>();
   private final Map<String, SealedPostings> sparseIndexes = new LinkedHashMap<>();
   private final AttributeIndexes attributeIndexes;
+  private final TextIndexes textIndexes;
   private final ProjectedSegment.Cache projections = new ProjectedSegment.Cache();
   private final KeyIndex keys;
   private volatile @Nullable SchemaVersion followed;
@@ -78,6 +84,10 @@ public final class SealedSegment implements Segment {
                     .attributes(rows, inputs)
                     .map(StoredIndex::open)
                     .orElse(StoredAttributes.NONE));
+    Map<TextIndexes.Key, Supplier<TextIndex>> texts = new HashMap<>();
+    files.texts(rows, inputs).forEach((key, index) -> texts.put(key, index::open));
+    this.textIndexes = new TextIndexes(texts);
+    rows.beforeFreed(textIndexes::close);
     rows.beforeFreed(attributeIndexes::close);
     rows.beforeFreed(projections::close);
   }
@@ -294,7 +304,7 @@ public final class SealedSegment implements Segment {
   /** What it takes beside {@link #rowBytes}. */
   public SegmentMemory memory() {
     long postings =
-        files.schema().sparseFields().stream()
+        Stream.concat(files.schema().sparseFields().stream(), files.textColumns().stream())
             .flatMap(field -> files.names(field).stream())
             .mapToLong(name -> inputs.file(name).cachedBytes())
             .sum();
@@ -348,6 +358,11 @@ public final class SealedSegment implements Segment {
       throw new IllegalStateException("no sparse index of '" + sparseField + "'");
     }
     return index;
+  }
+
+  @Override
+  public TextIndexes textIndexes() {
+    return textIndexes;
   }
 
   @Override

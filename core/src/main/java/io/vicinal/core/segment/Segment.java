@@ -7,6 +7,8 @@ import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.attribute.AttributeIndexes;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.sparse.SparseIndex;
+import io.vicinal.core.text.TextIndexes;
+import java.util.Optional;
 
 /**
  * A part of a collection's rows with its indexes. Which of the rows exist, and which of those are
@@ -43,6 +45,14 @@ public interface Segment {
 
   /** The index of a sparse field, by rows. */
   SparseIndex sparseIndex(String sparseField);
+
+  /** The name under which the segment stores a column, if it has it. */
+  default Optional<String> storedName(String column) {
+    return Optional.of(column);
+  }
+
+  /** The indexes of its text fields, which know the columns by their {@link #storedName}s. */
+  TextIndexes textIndexes();
 
   /** The indexes of its attributes: those that it stores, and those that filters have built. */
   AttributeIndexes attributeIndexes();

@@ -1,5 +1,6 @@
 package io.vicinal.core.segment;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SparseField;
@@ -21,8 +22,14 @@ import io.vicinal.core.io.StoredJson;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.sparse.SealedPostings;
 import io.vicinal.core.sparse.SparseRows;
+import io.vicinal.core.text.TextColumn;
+import io.vicinal.core.text.TextFormat;
+import io.vicinal.core.text.TextIndex;
+import io.vicinal.core.text.TextIndexes;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -87,6 +94,7 @@ public final class SegmentFiles {
     schema.vectorFields().forEach(field -> expected.addAll(names(field)));
     schema.sparseFields().forEach(field -> expected.addAll(names(field)));
     if (descriptor.layout().isPresent()) {
+      textColumns().forEach(column -> expected.addAll(names(column)));
       schema.vectorFields().stream()
           .map(NormsFile::name)
           .filter(found::contains)
@@ -220,7 +228,9 @@ public final class SegmentFiles {
   /** The names of the files of a field's index. */
   List<String> names(TableColumn field) {
     IndexFormat<?, ?> format =
-        field instanceof VectorField dense ? format(dense) : IndexFormats.POSTINGS;
+        field instanceof VectorField dense
+            ? format(dense)
+            : field instanceof Attribute ? IndexFormats.TEXT : IndexFormats.POSTINGS;
     return format.files(IndexFormats.stem(field), descriptor.files().keySet());
   }
 
@@ -246,8 +256,35 @@ public final class SegmentFiles {
           new StoredIndex<>(format(field), column, input(column, inputs), vectors.ordinals()::row));
     }
     schema.sparseFields().forEach(field -> indexes.add(postings(field, rows, inputs)));
+    indexes.addAll(texts(rows, inputs).values());
     attributes(rows, inputs).ifPresent(indexes::add);
     return indexes;
+  }
+
+  /** The attributes that it has the files of a text index for. */
+  List<Attribute> textColumns() {
+    Set<String> files = descriptor.files().keySet();
+    return schema.attributes().stream()
+        .filter(column -> descriptor.metadata().containsKey(column.name()))
+        .filter(column -> files.containsAll(names(column)))
+        .toList();
+  }
+
+  /** The indexes of those whose terms this release would make alike. */
+  Map<TextIndexes.Key, StoredIndex<TextColumn, TextIndex>> texts(Rows rows, SegmentInputs inputs) {
+    Map<TextIndexes.Key, StoredIndex<TextColumn, TextIndex>> texts = new LinkedHashMap<>();
+    for (Attribute column : textColumns()) {
+      metadata(column)
+          .flatMap(TextFormat::analyzer)
+          .map(analyzer -> StringColumn.of(rows, column.name(), analyzer))
+          .ifPresent(
+              strings ->
+                  texts.put(
+                      new TextIndexes.Key(column.name(), strings.analyzer()),
+                      new StoredIndex<>(
+                          IndexFormats.TEXT, strings, input(column, inputs), row -> row)));
+    }
+    return texts;
   }
 
   /** The indexes of attributes, if the segment stores any. */

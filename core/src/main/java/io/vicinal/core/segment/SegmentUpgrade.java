@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
  * rows and indexes. It adds the checksums of their blocks, the norms of cosine fields and the
  * indexes of attributes, and changes no file. A small segment stays as it is, since reading it
  * whole costs as much as reading a range. Only version 2 can name a schema, so every segment of a
- * later schema than the first gets it.
+ * later schema than the first gets it. So does one with a text index.
  *
  * @param isAllowed whether every node that may get the segment reads version 2
  */
@@ -61,6 +61,7 @@ public record SegmentUpgrade(BooleanSupplier isAllowed) {
         .schema()
         .sparseFields()
         .forEach(field -> formats.put(field.name(), IndexFormats.POSTINGS.name()));
+    segment.textColumns().forEach(column -> formats.put(column.name(), IndexFormats.TEXT.name()));
     files.putAll(writeAttributes(segment, rows, options));
     SegmentDescriptor.Layout layout =
         new SegmentDescriptor.Layout(

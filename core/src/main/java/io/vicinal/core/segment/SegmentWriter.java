@@ -10,16 +10,22 @@ import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.DenseColumn;
 import io.vicinal.core.index.IndexFormat;
 import io.vicinal.core.index.IndexOutput;
+import io.vicinal.core.index.IndexPart;
 import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.io.FileChecksum;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.memory.BlockCache;
 import io.vicinal.core.memory.Residency;
+import io.vicinal.core.text.TextColumn;
+import io.vicinal.core.text.TextIndex;
+import io.vicinal.core.text.TextIndexes;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import org.apache.arrow.memory.BufferAllocator;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +55,20 @@ public final class SegmentWriter {
   }
 
   /**
+   * Says which text indexes a segment gets.
+   *
+   * @param indexes their columns and analyzers
+   * @param parts has the indexes to merge into one of them; if none, its column is analyzed
+   */
+  public record Texts(
+      List<TextIndexes.Key> indexes, Function<TextIndexes.Key, List<IndexPart<TextIndex>>> parts) {
+    /** Builds each index from its column. */
+    public static Texts built(List<TextIndexes.Key> indexes) {
+      return new Texts(indexes, key -> List.of());
+    }
+  }
+
+  /**
    * A writer of segments in one version of the schema, below a directory.
    *
    * @param cache through which they are read afterwards
@@ -75,14 +95,19 @@ public final class SegmentWriter {
    * @param id the number of the segment; what an interrupted attempt left under it is deleted
    * @param chunks the rows, in the columns of {@link SegmentSchema}
    * @param exists which rows get a key: those that were not deleted before
+   * @param texts none unless the segment may be {@linkplain SegmentUpgrade upgraded}
    */
   public SealedSegment write(
-      long id, Iterable<RowChunk> chunks, IntPredicate exists, VectorIndexWriter indexes) {
+      long id,
+      Iterable<RowChunk> chunks,
+      IntPredicate exists,
+      VectorIndexWriter indexes,
+      Texts texts) {
     String name = SegmentDescriptor.directory(id);
     parent.deleteSubdirectory(name);
     StorageDirectory directory = parent.subdirectory(name);
     try {
-      return writeFiles(directory, id, chunks, exists, indexes);
+      return writeFiles(directory, id, chunks, exists, indexes, texts);
     } catch (RuntimeException | Error e) {
       // Also for want of memory: the disk may be full of attempts soon.
       deleteAfter(e, name);
@@ -104,7 +129,8 @@ public final class SegmentWriter {
       long id,
       Iterable<RowChunk> chunks,
       IntPredicate exists,
-      VectorIndexWriter indexes) {
+      VectorIndexWriter indexes,
+      Texts texts) {
     Outputs outputs =
         new Outputs(
             directory, id, RowsFile.write(directory, SegmentSchema.of(schema), chunks, allocator));
@@ -113,10 +139,11 @@ public final class SegmentWriter {
     Rows rows = outputs.openRows();
     try {
       onHeap = writeIndexes(rows, indexes, outputs);
+      texts.indexes().forEach(key -> writeText(rows, key, texts.parts().apply(key), outputs));
       KeyColumn ids = new KeyColumn(schema.idType(), rows, exists);
       int keys = IndexFormats.KEYS.write(ids, options, outputs.keys).size();
       descriptor = outputs.describe(rows.count(), keys, SequenceRange.of(rows));
-      if (upgrade.isDue(descriptor, version)) {
+      if (upgrade.isDue(descriptor, version) || !texts.indexes().isEmpty()) {
         descriptor = upgrade.apply(new SegmentFiles(directory, descriptor, version), rows, options);
       }
     } finally {
@@ -162,6 +189,17 @@ public final class SegmentWriter {
       IndexFormats.POSTINGS.write(SparseColumn.of(rows, field), options, outputs.of(field));
     }
     return onHeap;
+  }
+
+  private void writeText(
+      Rows rows, TextIndexes.Key key, List<IndexPart<TextIndex>> parts, Outputs outputs) {
+    TextColumn column = StringColumn.of(rows, key.column(), key.analyzer());
+    IndexOutput output = outputs.of(schema.attribute(key.column()));
+    if (parts.isEmpty()) {
+      IndexFormats.TEXT.write(column, options, output);
+    } else {
+      IndexFormats.TEXT.merge(parts, column, options, output);
+    }
   }
 
   /** Collects what the formats write for one segment. */

@@ -73,7 +73,7 @@ public final class GrowingPostings implements SparseIndex {
         cursors.add(new Cursor(list, query.value(i)));
       }
     }
-    NearestRows nearest = new NearestRows(k, ties);
+    NearestRows nearest = new NearestRows(k, ties, Float.POSITIVE_INFINITY);
     BlockScores scores = new BlockScores();
     for (int block = next(cursors); block < Integer.MAX_VALUE; block = next(cursors)) {
       for (Cursor cursor : cursors) {

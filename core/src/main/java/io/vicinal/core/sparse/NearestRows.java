@@ -10,7 +10,7 @@ import java.util.Arrays;
  * <p>Implementation note: a row and its distance are one long, of which the upper half has the
  * order of distances. They are in a heap with the farthest on top, which grows as it fills.
  */
-final class NearestRows {
+public final class NearestRows {
   private static final int SMALLEST_HEAP = 16;
 
   private final int k;
@@ -20,9 +20,11 @@ final class NearestRows {
   private long scoredRows;
 
   /** The distance of the k-th row, once there are so many. */
-  private float bound = Float.POSITIVE_INFINITY;
+  private float bound;
 
-  NearestRows(int k, RowOrder ties) {
+  /** Takes no row beyond a distance. */
+  public NearestRows(int k, RowOrder ties, float farthest) {
+    this.bound = farthest;
     this.k = k;
     this.ties = ties;
   }
@@ -41,12 +43,12 @@ final class NearestRows {
   }
 
   /** Whether a row at that distance cannot be among the nearest. */
-  boolean isTooFar(float distance) {
+  public boolean isTooFar(float distance) {
     return distance > bound;
   }
 
-  /** Takes a row, whose score is its inner product with the query. */
-  void offer(int row, double score) {
+  /** Takes a row, whose distance is its negated score. */
+  public void offer(int row, double score) {
     scoredRows++;
     if (!isTooFar((float) -score)) {
       add(entry(row, score));
@@ -68,7 +70,7 @@ final class NearestRows {
   }
 
   /** The rows, nearest first; none is left. */
-  SparseResult result() {
+  public SparseResult result() {
     long[] found = new long[size];
     while (size > 0) {
       long farthest = heap[0];

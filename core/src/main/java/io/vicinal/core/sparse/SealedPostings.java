@@ -51,7 +51,7 @@ public final class SealedPostings implements SparseIndex {
     for (int i = 0; i < query.size(); i++) {
       postings.blocks(query.index(i), query.value(i)).ifPresent(lists::add);
     }
-    NearestRows nearest = new NearestRows(k, ties);
+    NearestRows nearest = new NearestRows(k, ties, Float.POSITIVE_INFINITY);
     BlockScores scores = new BlockScores();
     byte[] offsets = new byte[BlockScores.ROWS];
     int[] values = new int[BlockScores.ROWS];

@@ -20,7 +20,7 @@ public final class SparseResult {
     return NearestRows.row(found[i]);
   }
 
-  /** The distance of the i-th nearest row: the negated inner product. */
+  /** The distance of the i-th nearest row: its negated score. */
   public float distance(int i) {
     return NearestRows.distance(found[i]);
   }

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.IdType;
+import io.vicinal.api.MatchQuery;
 import io.vicinal.api.Metric;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.SearchEffort;
 import io.vicinal.api.SparseVector;
+import io.vicinal.api.TextAnalyzer;
+import io.vicinal.api.TextField;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.core.attribute.AttributeColumns;
@@ -24,6 +27,10 @@ import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.index.VectorIndexFormat;
 import io.vicinal.core.sparse.SealedPostings;
 import io.vicinal.core.sparse.SparseRows;
+import io.vicinal.core.text.QueryTerms;
+import io.vicinal.core.text.TextColumn;
+import io.vicinal.core.text.TextIndex;
+import io.vicinal.core.text.TextSearch;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -36,6 +43,7 @@ import org.apache.arrow.memory.RootAllocator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.roaringbitmap.RoaringBitmap;
 
 /** Runs the contract on every format of the registry. */
 class IndexFormatsTest {
@@ -122,6 +130,40 @@ class IndexFormatsTest {
 
     @Test
     void verifyFindsTheListsOfOtherRows() {
+      assertVerifyFindsOtherValues(COUNT);
+    }
+  }
+
+  @Nested
+  class Bm25 extends IndexFormatContract<TextColumn, TextIndex> {
+    private final TextField field = TextField.of("t", TextAnalyzer.STANDARD);
+
+    @Override
+    IndexFormat<TextColumn, TextIndex> format() {
+      return IndexFormats.TEXT;
+    }
+
+    @Override
+    TextColumn column(int[] values) {
+      return new TextColumn(
+          field.analyzer(),
+          values.length,
+          (from, visitor) ->
+              IntStream.range(from, values.length)
+                  .forEach(row -> visitor.visit(row, "number " + values[row])));
+    }
+
+    @Override
+    int find(TextIndex index, int value) {
+      QueryTerms terms = QueryTerms.of(MatchQuery.of("number " + value), field.analyzer());
+      return new TextSearch(
+              terms, field, index.statistics(terms, Integer.MAX_VALUE, new RoaringBitmap()))
+          .best(List.of(index), 1, row -> true, RowOrder.BY_ORDINAL, Float.POSITIVE_INFINITY)
+          .row(0);
+    }
+
+    @Test
+    void verifyFindsTheTermsOfOtherRows() {
       assertVerifyFindsOtherValues(COUNT);
     }
   }

@@ -8,6 +8,7 @@ import io.vicinal.arrow.RecordBatches;
 import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.text.TextIndexes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
@@ -68,7 +69,12 @@ public final class SegmentFixture {
                 BuildOptions.onCaller(() -> {}),
                 SegmentUpgrade.ALWAYS,
                 MemoryBudget.shared().blockCache())
-            .write(id, rows.chunks(), exists, SegmentWriter.VectorIndexWriter.BUILD);
+            .write(
+                id,
+                rows.chunks(),
+                exists,
+                SegmentWriter.VectorIndexWriter.BUILD,
+                SegmentWriter.Texts.built(TextIndexes.Key.of(schema)));
     segment.release();
     return segment.descriptor();
   }

@@ -35,7 +35,7 @@ class SparseIndexTest {
   /** One product was -0 as a distance, which came before 0. */
   @Test
   void productsTooSmallForAFloatAreAsNear() {
-    NearestRows nearest = new NearestRows(2, RowOrder.BY_ORDINAL);
+    NearestRows nearest = new NearestRows(2, RowOrder.BY_ORDINAL, Float.POSITIVE_INFINITY);
     nearest.offer(0, -1e-30 * 1e-30);
     nearest.offer(1, 1e-30 * 1e-30);
     SparseResult found = nearest.result();

@@ -65,6 +65,8 @@ import org.jspecify.annotations.Nullable;
  * @param comments by the name of the column
  * @param properties of the table
  * @param partitionKey see {@link CollectionSchema#partitionKey}; none if absent
+ * @param text text indexes by the names of string attributes. A collection keeps and describes them
+ *     as properties
  */
 public record CollectionDocument(
     String name,
@@ -79,7 +81,8 @@ public record CollectionDocument(
     @Nullable List<String> notNull,
     @Nullable Map<String, String> comments,
     @Nullable Map<String, String> properties,
-    @Nullable String partitionKey) {
+    @Nullable String partitionKey,
+    @Nullable Map<String, TextDocument> text) {
 
   /** Refuses a document without name or vectors, and fields that are null. */
   public CollectionDocument {
@@ -92,6 +95,7 @@ public record CollectionDocument(
     notNull = notNull == null ? null : Required.elements(notNull, "notNull");
     comments = comments == null ? null : Required.values(comments, "comments");
     properties = properties == null ? null : Required.values(properties, "properties");
+    text = text == null ? null : Required.values(text, "text");
   }
 
   /** A document that declares no table of its own. */
@@ -111,6 +115,7 @@ public record CollectionDocument(
         sparse,
         attributes,
         versionField,
+        null,
         null,
         null,
         null,
@@ -165,7 +170,8 @@ public record CollectionDocument(
         notNull.isEmpty() ? null : notNull,
         layout.comments().isEmpty() ? null : layout.comments(),
         layout.properties().isEmpty() ? null : layout.properties(),
-        layout.partitionKey().orElse(null));
+        layout.partitionKey().orElse(null),
+        null);
   }
 
   /**
@@ -207,7 +213,8 @@ public record CollectionDocument(
         notNull,
         comments,
         properties,
-        partitionKey);
+        partitionKey,
+        text);
   }
 
   /** What the document describes; ranges are checked here. */
@@ -233,6 +240,11 @@ public record CollectionDocument(
                 Optional.ofNullable(partitionKey)));
     if (versionField != null) {
       schema = schema.withVersionField(versionField);
+    }
+    if (text != null) {
+      for (Map.Entry<String, TextDocument> index : text.entrySet()) {
+        schema = schema.withTextField(index.getValue().toField(index.getKey()));
+      }
     }
     return new CollectionSpec(name, schema, shards == null ? 1 : shards);
   }

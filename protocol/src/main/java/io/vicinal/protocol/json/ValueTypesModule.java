@@ -22,6 +22,7 @@ import io.vicinal.api.ExampleStrategy;
 import io.vicinal.api.IdType;
 import io.vicinal.api.IndexType;
 import io.vicinal.api.ListType;
+import io.vicinal.api.MatchQuery;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Precision;
 import io.vicinal.api.Projection;
@@ -59,6 +60,7 @@ final class ValueTypesModule extends SimpleModule {
     constants(Precision.class);
     constants(IdType.class);
     constants(SearchMode.class);
+    constants(MatchQuery.Operator.class);
     constants(ReadLevel.class);
     constants(ShardOutcome.class);
     constants(Way.class);

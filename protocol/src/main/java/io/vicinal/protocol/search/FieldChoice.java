@@ -2,11 +2,13 @@ package io.vicinal.protocol.search;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.MatchQuery;
 import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SparseField;
 import io.vicinal.api.SparseVector;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TextProperties;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,9 @@ public final class FieldChoice {
    *     if no field is named and the collection has none of the query's kind or several
    */
   public static String of(CollectionSchema schema, @Nullable String field, SearchQuery query) {
+    if (query instanceof MatchQuery) {
+      return field == null ? text(schema) : field;
+    }
     if (field != null && schema.findSparseField(field).isPresent()) {
       return field;
     }
@@ -61,6 +66,20 @@ public final class FieldChoice {
           "for a sparse vector", schema.sparseFields().stream().map(SparseField::name).toList());
     }
     return schema.sparseFields().get(0).name();
+  }
+
+  private static String text(CollectionSchema schema) {
+    List<String> fields = TextProperties.declared(schema);
+    if (fields.isEmpty()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "Cannot match in a collection without a text index; set the property"
+              + " 'text.COLUMN.analyzer' of a string column, as to 'english'");
+    }
+    if (fields.size() > 1) {
+      throw notNamed("of a collection with several text fields", fields);
+    }
+    return fields.get(0);
   }
 
   private static VicinalException notNamed(String search, List<String> fields) {

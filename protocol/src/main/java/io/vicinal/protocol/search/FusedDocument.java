@@ -7,6 +7,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.FusedBranch;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.Fusion;
+import io.vicinal.api.MatchQuery.Operator;
 import io.vicinal.api.Projection;
 import io.vicinal.api.QueryVector;
 import io.vicinal.api.SearchMode;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,6 +134,8 @@ public record FusedDocument(
    * @param field the vector field; may be absent where the collection has one only
    * @param vector the query vector
    * @param sparse the query in a sparse field, in place of a vector
+   * @param match a text whose terms are searched in a text field, in place of a vector
+   * @param operator which records match it; those with any term if absent
    * @param candidates how many neighbours the branch finds; the larger of 100 and k if absent, but
    *     no more than its share of what all branches may find
    * @param weight how much the branch counts; 1 if absent
@@ -142,16 +146,20 @@ public record FusedDocument(
       @Nullable String field,
       @Nullable JsonNode vector,
       @Nullable SparseDocument sparse,
+      @Nullable String match,
+      @Nullable Operator operator,
       @Nullable Integer candidates,
       @Nullable Double weight,
       @Nullable Integer ef,
       @Nullable Double recallTarget) {
     /** Refuses a document without a query, and one with two. */
     public BranchDocument {
-      if ((vector == null) == (sparse == null)) {
+      if (Stream.of(vector != null, sparse != null, match != null).filter(is -> is).count() != 1) {
         throw new VicinalException(
-            ErrorCode.INVALID_ARGUMENT, "expected exactly one of the keys 'vector' and 'sparse'");
+            ErrorCode.INVALID_ARGUMENT,
+            "expected exactly one of the keys 'match', 'vector' and 'sparse'");
       }
+      MatchKeys.check(match, operator);
       EffortKeys.check(ef, recallTarget);
     }
 
@@ -161,6 +169,8 @@ public record FusedDocument(
           branch.vectorField(),
           query instanceof DenseVector dense ? RecordCodec.encodeVector(dense) : null,
           query instanceof SparseVector one ? SparseDocument.of(one) : null,
+          MatchKeys.match(query),
+          MatchKeys.operator(query),
           branch.candidates(),
           branch.weight(),
           EffortKeys.ef(branch.effort()),
@@ -168,16 +178,22 @@ public record FusedDocument(
     }
 
     FusedBranch toBranch(CollectionSchema schema, String owner, int defaultCandidates) {
-      QueryVector query =
-          sparse != null
-              ? sparse.toVector(owner)
-              : RecordCodec.decodeVector(Required.present(vector, "vector"), owner);
+      QueryVector query = query(owner);
       return new FusedBranch(
           of(owner, () -> FieldChoice.of(schema, field, query)),
           query,
           candidates == null ? defaultCandidates : candidates,
           weight == null ? 1 : weight,
           of(owner, () -> EffortKeys.effort(ef, recallTarget)));
+    }
+
+    private QueryVector query(String owner) {
+      if (match != null) {
+        return of(owner, () -> MatchKeys.query(match, operator));
+      }
+      return sparse != null
+          ? sparse.toVector(owner)
+          : RecordCodec.decodeVector(Required.present(vector, "vector"), owner);
     }
 
     private static <T> T of(String owner, Supplier<T> part) {

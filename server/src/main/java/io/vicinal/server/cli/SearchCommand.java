@@ -37,7 +37,7 @@ final class SearchCommand extends ReadCommand {
   @Option(
       names = "--field",
       paramLabel = "NAME",
-      description = "The vector field. Default: the only one.")
+      description = "The vector or text field. Default: the only one.")
   private @Nullable String field;
 
   @Option(
@@ -56,6 +56,12 @@ final class SearchCommand extends ReadCommand {
         paramLabel = "TEXT",
         description = "A text for the field's model to embed.")
     private @Nullable String text;
+
+    @Option(
+        names = "--match",
+        paramLabel = "TEXT",
+        description = "Words to find by a text index, of which any may match.")
+    private @Nullable String match;
 
     @Option(
         names = "--vector",
@@ -80,6 +86,8 @@ final class SearchCommand extends ReadCommand {
                 "--vector"));
       } else if (like != null) {
         json.putObject("recommend").putArray("positive").add(like);
+      } else if (match != null) {
+        json.put("match", match);
       } else {
         json.put("text", text);
       }

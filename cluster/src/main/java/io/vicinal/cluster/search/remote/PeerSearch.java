@@ -10,6 +10,7 @@ import io.vicinal.core.engine.search.OpenGroups;
 import io.vicinal.core.engine.search.QueryBatch;
 import io.vicinal.core.engine.search.QueryShare;
 import io.vicinal.core.engine.search.RecordHit;
+import io.vicinal.core.text.TextStatistics;
 import io.vicinal.protocol.SearchOptions;
 import io.vicinal.protocol.records.RecordCodec;
 import io.vicinal.protocol.search.PackedVectors;
@@ -53,7 +54,8 @@ record PeerSearch(
       int wanted,
       @Nullable Groups groups,
       @Nullable Set<Integer> shards,
-      double share) {
+      double share,
+      @Nullable TextStatistics statistics) {
 
     static Batch of(QueryBatch batch, CollectionSchema schema) {
       SearchRequest request = batch.request().withQuery(batch.queries().get(0));
@@ -64,10 +66,13 @@ record PeerSearch(
           batch.wanted(),
           open == null ? null : Groups.of(open, groupBy(request), new RecordCodec(schema)),
           batch.shards().orElse(null),
-          batch.share().fraction());
+          batch.share().fraction(),
+          batch.statistics());
     }
 
-    /** Reads its queries from the position of a buffer on; a sparse one is among the options. */
+    /**
+     * Reads its queries from the position of a buffer on; any but a dense one is among the options.
+     */
     QueryBatch toBatch(ByteBuffer vectors, CollectionSchema schema) {
       List<SearchQuery> read = new ArrayList<>();
       search.query(schema).ifPresent(read::add);
@@ -79,7 +84,14 @@ record PeerSearch(
       OpenGroups open =
           groups == null ? null : groups.toGroups(groupBy(request), new RecordCodec(schema));
       return new QueryBatch(
-          request, read, wanted, open, Optional.ofNullable(shards), new QueryShare(share));
+          request,
+          read,
+          wanted,
+          open,
+          Optional.ofNullable(shards),
+          new QueryShare(share),
+          read.size(),
+          statistics);
     }
 
     private static String groupBy(SearchRequest request) {

@@ -9,6 +9,7 @@ import io.vicinal.core.engine.search.Hits;
 import io.vicinal.core.engine.search.QueryBatch;
 import io.vicinal.core.engine.search.RecordHit;
 import io.vicinal.core.engine.search.ShardPlan;
+import io.vicinal.core.text.TextStatistics;
 import io.vicinal.protocol.search.ExplanationDocument;
 import io.vicinal.protocol.search.PackedNeighbors;
 import java.nio.ByteBuffer;
@@ -18,12 +19,13 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The document of the response to a {@link PeerSearch}, whose shards the node has merged. For each
- * batch there follow, little-endian:
+ * batch that does not count there follow, little-endian:
  *
  * <pre>
  * the {@link PackedNeighbors} of all its queries
@@ -32,8 +34,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param shards in the order of the request
  * @param plans the different plans that queries had, which refer to them by position
+ * @param statistics for each batch that counts; absent if there is none
  */
-record PeerSearchResponse(List<Shard> shards, List<List<Plan>> plans) {
+record PeerSearchResponse(
+    List<Shard> shards, List<List<Plan>> plans, @Nullable List<TextStatistics> statistics) {
   private static final int QUERY_BYTES = 2 * Integer.BYTES + Float.BYTES + Long.BYTES;
 
   /** The commit number at which a shard was read, and by which replica. */
@@ -66,7 +70,12 @@ record PeerSearchResponse(List<Shard> shards, List<List<Plan>> plans) {
     Map<List<ShardPlan>, Integer> plans = new LinkedHashMap<>();
     List<ByteBuffer> parts = new ArrayList<>();
     Iterator<Hits> queries = found.iterator();
+    List<TextStatistics> counted = new ArrayList<>();
     for (QueryBatch batch : batches) {
+      if (batch.isCounting()) {
+        counted.add(queries.next().statistics());
+        continue;
+      }
       List<Neighbor> neighbors = new ArrayList<>();
       ByteBuffer counts =
           ByteBuffer.allocate(QUERY_BYTES * batch.size()).order(ByteOrder.LITTLE_ENDIAN);
@@ -87,7 +96,8 @@ record PeerSearchResponse(List<Shard> shards, List<List<Plan>> plans) {
     parts.forEach(data::put);
     List<List<Plan>> documents =
         plans.keySet().stream().map(each -> each.stream().map(Plan::of).toList()).toList();
-    return ShardMessage.of(new PeerSearchResponse(shards, documents), data.flip());
+    return ShardMessage.of(
+        new PeerSearchResponse(shards, documents, counted.isEmpty() ? null : counted), data.flip());
   }
 
   /**
@@ -108,8 +118,15 @@ record PeerSearchResponse(List<Shard> shards, List<List<Plan>> plans) {
     List<List<ShardPlan>> plans =
         response.plans.stream().map(each -> each.stream().map(Plan::toPlan).toList()).toList();
     ByteBuffer data = message.rest().slice().order(ByteOrder.LITTLE_ENDIAN);
+    Iterator<TextStatistics> counted =
+        Objects.requireNonNullElse(response.statistics, List.<TextStatistics>of()).iterator();
     batches.forEach(
-        (first, batch) -> merge.add(first, decode(data, batch, plans, targets.get(0).reader())));
+        (first, batch) ->
+            merge.add(
+                first,
+                batch.isCounting()
+                    ? List.of(Hits.counted(counted.next()))
+                    : decode(data, batch, plans, targets.get(0).reader())));
   }
 
   private static List<Hits> decode(

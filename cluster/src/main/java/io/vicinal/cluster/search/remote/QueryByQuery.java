@@ -107,7 +107,7 @@ final class QueryByQuery {
             call.cache() != null,
             question.snapshot() == null && (call.cache() == null || call.cache()));
     QueryBatch batch =
-        new PeerSearch.Batch(call.search(), 1, call.wanted(), call.groups(), null, 1)
+        new PeerSearch.Batch(call.search(), 1, call.wanted(), call.groups(), null, 1, null)
             .toBatch(vector, schema);
     try (ShardSearcher searcher = shard.openSearcher(reader, trace).orElseThrow()) {
       Hits hits = searcher.nearest(batch).get(0);

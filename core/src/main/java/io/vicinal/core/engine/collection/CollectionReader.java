@@ -181,7 +181,7 @@ public final class CollectionReader implements ShardReader {
 
   /** Searches as of now, to be run with those of other shards. */
   public EngineSearch openSearcher() {
-    return new EngineSearch(schema, acquire(), this::accepted, this::reader, observer);
+    return new EngineSearch(schema, acquire(), this::accepted, this::reader, observer, budget);
   }
 
   private AcceptedRows accepted(Optional<Filter> filter) {

@@ -24,6 +24,7 @@ import io.vicinal.core.segment.VectorColumn;
 import io.vicinal.core.segment.VectorOrdinals;
 import io.vicinal.core.sparse.GrowingPostings;
 import io.vicinal.core.sparse.SparseIndex;
+import io.vicinal.core.text.TextIndexes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -58,6 +59,7 @@ public final class GrowingSegment implements Segment {
   private final Map<String, VectorOrdinals> ordinals = new ConcurrentHashMap<>();
   private final Map<String, GrowingPostings> sparseIndexes = new LinkedHashMap<>();
   private final AttributeIndexes attributeIndexes = new AttributeIndexes();
+  private final TextIndexes textIndexes = new TextIndexes(Map.of());
   private final ProjectedSegment.Cache projections = new ProjectedSegment.Cache();
   private final KeyMap keys = new KeyMap();
   private final List<RowChunk> chunks = new ArrayList<>();
@@ -141,6 +143,11 @@ public final class GrowingSegment implements Segment {
   }
 
   @Override
+  public TextIndexes textIndexes() {
+    return textIndexes;
+  }
+
+  @Override
   public AttributeIndexes attributeIndexes() {
     return attributeIndexes;
   }
@@ -215,6 +222,7 @@ public final class GrowingSegment implements Segment {
   @Override
   public void release() {
     attributeIndexes.close();
+    textIndexes.close();
     projections.close();
     rows.release();
     chunks.forEach(RowChunk::release);

@@ -11,6 +11,7 @@ import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.segment.IndexFormats;
 import io.vicinal.core.segment.SealedSegment;
+import io.vicinal.core.text.TextIndexes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,17 +20,18 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Chooses the format in which a shard indexes a vector field from now on. Thread safe.
+ * Chooses the indexes that a shard writes from now on. Thread safe.
  *
  * <p>Under {@code auto}, a large shard changes to IVF when the graphs and vectors of the whole
  * process no longer fit the heap. It stays so while it is large, since it then frees the very
  * memory whose lack it was chosen for.
  *
  * @param budget of the process
- * @param isIvfAllowed whether every node that may get the shard's segments can read IVF
+ * @param isAllowed whether every node that may get the shard's segments can read IVF and text
+ *     indexes
  * @param schemas of the collection; the current one says what a field asks for
  */
-public record IndexChoice(MemoryBudget budget, BooleanSupplier isIvfAllowed, KnownSchemas schemas) {
+public record IndexChoice(MemoryBudget budget, BooleanSupplier isAllowed, KnownSchemas schemas) {
   /** A smaller shard keeps its graphs: they take little memory, and lists would save little. */
   static final int LEAST_ROWS = 50_000;
 
@@ -42,12 +44,26 @@ public record IndexChoice(MemoryBudget budget, BooleanSupplier isIvfAllowed, Kno
     return formats;
   }
 
+  /** The text indexes that the current schema declares, by the names in a version. */
+  public List<TextIndexes.Key> texts(SchemaVersion version) {
+    SchemaVersion latest = schemas.history().current();
+    List<TextIndexes.Key> declared = TextIndexes.Key.of(latest.schema());
+    if (declared.isEmpty() || !isAllowed.getAsBoolean()) {
+      return List.of();
+    }
+    SchemaMapping names = new SchemaMapping(version, latest);
+    return declared.stream()
+        .flatMap(key -> names.sourceName(List.of(key.column())).map(key::named).stream())
+        .toList();
+  }
+
   /**
-   * The sealed segments that have another index than their field is to have. Under {@code auto},
-   * nothing is rewritten only to get a graph.
+   * The sealed segments that lack a text index, or have another index than a vector field is to
+   * have. Under {@code auto}, nothing is rewritten only to get a graph.
    */
   public List<SegmentView> outdated(SchemaVersion version, List<SegmentView> segments) {
     List<SegmentView> outdated = new ArrayList<>();
+    segments.stream().filter(this::lacksText).forEach(outdated::add);
     for (VectorField field : version.schema().vectorFields()) {
       IndexType type = type(version, field, segments);
       for (SegmentView segment : type == IndexType.AUTO ? List.<SegmentView>of() : segments) {
@@ -65,6 +81,12 @@ public record IndexChoice(MemoryBudget budget, BooleanSupplier isIvfAllowed, Kno
     return outdated;
   }
 
+  private boolean lacksText(SegmentView view) {
+    return view.segment() instanceof SealedSegment sealed
+        && view.liveRows() > 0
+        && !texts(sealed.schema()).stream().allMatch(sealed.textIndexes()::stores);
+  }
+
   /** {@code AUTO} where graphs are fine, and nobody has asked for them. */
   private IndexType type(SchemaVersion version, VectorField field, List<SegmentView> segments) {
     VectorField current = current(version, field);
@@ -78,7 +100,7 @@ public record IndexChoice(MemoryBudget budget, BooleanSupplier isIvfAllowed, Kno
             .anyMatch(VectorIndexFormat::staysOnDisk);
     boolean isTooLarge =
         rows >= LEAST_ROWS && budget.demand().wanted() > budget.limit(MemoryPart.SEALED);
-    return hasLists || (isTooLarge && isIvfAllowed.getAsBoolean()) ? IndexType.IVF : IndexType.AUTO;
+    return hasLists || (isTooLarge && isAllowed.getAsBoolean()) ? IndexType.IVF : IndexType.AUTO;
   }
 
   private VectorField current(SchemaVersion version, VectorField field) {

@@ -20,13 +20,15 @@ import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.index.VectorIndexFormat;
 import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.memory.Reservation;
-import io.vicinal.core.segment.ProjectedSegment;
 import io.vicinal.core.segment.SealedSegment;
+import io.vicinal.core.segment.Segment;
 import io.vicinal.core.segment.SegmentSchema;
 import io.vicinal.core.segment.SegmentWriter;
 import io.vicinal.core.segment.VectorOrdinals;
+import io.vicinal.core.text.TextIndex;
+import io.vicinal.core.text.TextIndexes;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -202,7 +204,9 @@ public final class Compactor {
                         memory.grant(column, format, reservation),
                         this::requireWanted);
                 return mergeIndexes(sources, format, column, granted, output);
-              });
+              },
+              new SegmentWriter.Texts(
+                  state.indexChoice().texts(schema), key -> textParts(sources, key)));
     }
   }
 
@@ -231,12 +235,25 @@ public final class Compactor {
 
   private static void verifyIndexes(List<SegmentView> sources, VectorField field) {
     for (SegmentView source : sources) {
-      Optional<String> name =
-          source.segment() instanceof ProjectedSegment projected
-              ? projected.storedName(field.name())
-              : Optional.of(field.name());
-      name.ifPresent(((SealedSegment) source.segment().stored())::verifyIfMapped);
+      Segment segment = source.segment();
+      segment
+          .storedName(field.name())
+          .ifPresent(((SealedSegment) segment.stored())::verifyIfMapped);
     }
+  }
+
+  /** The stored text index of each source; none unless all have one. */
+  private static List<IndexPart<TextIndex>> textParts(
+      List<SegmentView> sources, TextIndexes.Key key) {
+    List<IndexPart<TextIndex>> parts = new ArrayList<>();
+    for (SegmentView source : sources) {
+      source
+          .segment()
+          .storedName(key.column())
+          .flatMap(name -> source.segment().textIndexes().stored(key.named(name)))
+          .ifPresent(index -> parts.add(new IndexPart<>(index, source::isLive)));
+    }
+    return parts.size() == sources.size() ? parts : List.of();
   }
 
   private static IndexPart<VectorIndex> part(SegmentView source, VectorField field) {

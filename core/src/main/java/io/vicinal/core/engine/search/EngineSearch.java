@@ -16,6 +16,7 @@ import io.vicinal.core.engine.scan.RecordReader;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.index.IndexEffort;
+import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.segment.RowSet;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,11 +35,15 @@ public final class EngineSearch implements ShardSearcher {
   /** So many rows are filtered in the time of a distance. */
   private static final int FILTERED_PER_DISTANCE = 16;
 
+  /** A search of a text takes the time of a distance for about so many rows. */
+  private static final int MATCHED_PER_DISTANCE = 64;
+
   private final CollectionSchema schema;
   private final EngineView view;
   private final Function<Optional<Filter>, AcceptedRows> filters;
   private final Function<Projection, RecordReader> readers;
   private final SearchObserver observer;
+  private final MemoryBudget budget;
   private final RequestMeter ofFilter = RequestMeter.current().part();
 
   /** Threads, rounds and branches share the rows of the last filter. A join may have hundreds. */
@@ -46,23 +51,28 @@ public final class EngineSearch implements ShardSearcher {
 
   private record Filtered(Optional<Filter> filter, AcceptedRows rows) {}
 
-  /** Takes over a view. */
+  /** Takes over a view. The text indexes that it builds are charged to the budget. */
   public EngineSearch(
       CollectionSchema schema,
       EngineView view,
       Function<Optional<Filter>, AcceptedRows> filters,
       Function<Projection, RecordReader> readers,
-      SearchObserver observer) {
+      SearchObserver observer,
+      MemoryBudget budget) {
     this.schema = schema;
     this.view = view;
     this.filters = filters;
     this.readers = readers;
     this.observer = observer;
+    this.budget = budget;
   }
 
   @Override
   public List<Hits> nearest(QueryBatch batch) {
     SearchRequest request = batch.request();
+    if (batch.isCounting()) {
+      return List.of(Hits.counted(new ShardText(batch, schema, budget).count(view.segments())));
+    }
     if (request.explained() && batch.together() > 1) {
       return batch.queries().stream()
           .map(query -> nearest(batch.with(List.of(query))).get(0))
@@ -114,6 +124,9 @@ public final class EngineSearch implements ShardSearcher {
     ValuePath groupBy =
         request.selection().grouping().map(by -> ValuePath.of(schema, by.attribute())).orElse(null);
     Source source = request.effort().isPresent() ? Source.REQUEST : Source.FIELD;
+    Optional<Function<SegmentView, ShardText.InSegment>> text =
+        Optional.ofNullable(batch.statistics())
+            .map(statistics -> new ShardText(batch, schema, budget).scoredBy(statistics));
     List<SegmentSearch> searches = new ArrayList<>();
     for (SegmentView segment : segments) {
       if (segment.liveRows() > 0) {
@@ -128,7 +141,8 @@ public final class EngineSearch implements ShardSearcher {
                 new SearchedRows(segment, request.vectorField(), groupBy, records),
                 batch,
                 rows,
-                explainer));
+                explainer,
+                text.map(search -> search.apply(segment)).orElse(null)));
       }
     }
     return searches;
@@ -145,6 +159,9 @@ public final class EngineSearch implements ShardSearcher {
   @Override
   public long cost(QueryBatch batch) {
     SearchRequest request = batch.request();
+    if (batch.isText()) {
+      return batch.isCounting() ? 0 : view.liveRows() / MATCHED_PER_DISTANCE;
+    }
     boolean isScan =
         request.mode() == SearchMode.EXACT || !(batch.queries().get(0) instanceof DenseVector);
     long cost =

@@ -1,6 +1,7 @@
 package io.vicinal.core.engine.search;
 
 import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.core.text.TextStatistics;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -40,7 +41,9 @@ public final class HitMerge {
     List<Hits> merged = new ArrayList<>(queries.size());
     for (Query query : queries) {
       query.plans.sort((one, other) -> Integer.compare(one.shard(), other.shard()));
-      merged.add(new Hits(query.top.list(), query.horizon, query.distances, query.plans));
+      merged.add(
+          new Hits(
+              query.top.list(), query.horizon, query.distances, query.plans, query.statistics));
     }
     return merged;
   }
@@ -50,6 +53,7 @@ public final class HitMerge {
     final List<ShardPlan> plans = new ArrayList<>();
     float horizon = Hits.COMPLETE;
     long distances;
+    TextStatistics statistics = TextStatistics.NONE;
 
     Query(int wanted) {
       this.top = new TopHits(wanted);
@@ -58,6 +62,7 @@ public final class HitMerge {
     long add(Hits hits) {
       horizon = Math.min(horizon, hits.horizon());
       distances += hits.distanceComputations();
+      statistics = statistics.plus(hits.statistics());
       long bytes = top.add(hits.nearest());
       for (ShardPlan plan : hits.plans()) {
         plans.add(plan);

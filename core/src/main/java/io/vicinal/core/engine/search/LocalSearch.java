@@ -44,7 +44,8 @@ public record LocalSearch(Map<Integer, ShardSearcher> shards, Executor pool, int
   }
 
   @Override
-  public List<Hits> nearest(List<QueryBatch> batches) {
+  public List<Hits> nearest(List<QueryBatch> wanted) {
+    List<QueryBatch> batches = TextScoring.prepare(wanted, this);
     HitMerge merge = new HitMerge(batches);
     addTo(merge, batches);
     return merge.finish();

@@ -1,9 +1,11 @@
 package io.vicinal.core.engine.search;
 
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.MatchQuery;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchQuery;
 import io.vicinal.api.SearchRequest;
+import io.vicinal.core.text.TextStatistics;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -13,12 +15,13 @@ import org.jspecify.annotations.Nullable;
  * Holds the unit of search: queries with the same options, and the shards to ask. Immutable.
  *
  * @param request the options, which fit the schema; its own query does not count
- * @param queries dense vectors, or one sparse vector
- * @param wanted hits of each query, from all shards together
+ * @param queries dense vectors, or one sparse vector or text
+ * @param wanted hits of each query, from all shards together; 0 if it is {@link #counting}
  * @param open the groups that hits may be in; all if null
  * @param shards the numbers of the shards to ask; all if empty
  * @param share of the work that each of them does
  * @param together the size of the batch that this is a slice of; segments plan by it
+ * @param statistics by which a text is scored; null until {@link TextScoring} has them
  */
 public record QueryBatch(
     SearchRequest request,
@@ -27,7 +30,8 @@ public record QueryBatch(
     @Nullable OpenGroups open,
     Optional<Set<Integer>> shards,
     QueryShare share,
-    int together) {
+    int together,
+    @Nullable TextStatistics statistics) {
 
   /** A whole batch. */
   public QueryBatch(
@@ -37,7 +41,7 @@ public record QueryBatch(
       @Nullable OpenGroups open,
       Optional<Set<Integer>> shards,
       QueryShare share) {
-    this(request, queries, wanted, open, shards, share, queries.size());
+    this(request, queries, wanted, open, shards, share, queries.size(), null);
   }
 
   /** Queries for all shards, each of which does the whole work. */
@@ -73,17 +77,44 @@ public record QueryBatch(
 
   /** Some of the queries, which find what they would in the whole batch. */
   public QueryBatch slice(List<? extends SearchQuery> some) {
-    return new QueryBatch(request, some, wanted, open, shards, share, together);
+    return new QueryBatch(request, some, wanted, open, shards, share, together, statistics);
   }
 
   /** The same for other queries. */
   public QueryBatch with(List<? extends SearchQuery> others) {
-    return new QueryBatch(request, others, wanted, open, shards, share);
+    return new QueryBatch(request, others, wanted, open, shards, share, others.size(), statistics);
   }
 
   /** The same for some shards, each of which does a share of the work if it can be shared. */
   public QueryBatch on(Optional<Set<Integer>> some, QueryShare each) {
     return new QueryBatch(
-        request, queries, wanted, open, some, isShareable() ? each : QueryShare.WHOLE);
+        request,
+        queries,
+        wanted,
+        open,
+        some,
+        isShareable() ? each : QueryShare.WHOLE,
+        size(),
+        statistics);
+  }
+
+  /** Whether its query is the terms of a text. */
+  public boolean isText() {
+    return queries.get(0) instanceof MatchQuery;
+  }
+
+  /** The batch that asks all shards for the statistics of this one's text, and for no hits. */
+  QueryBatch counting() {
+    return of(SearchRequest.nearest(request.vectorField(), queries.get(0), 1), queries, 0, null);
+  }
+
+  /** Whether it is such a batch. */
+  public boolean isCounting() {
+    return wanted == 0;
+  }
+
+  /** The same with the statistics of its text. */
+  public QueryBatch scoredBy(TextStatistics counted) {
+    return new QueryBatch(request, queries, wanted, open, shards, share, together, counted);
   }
 }

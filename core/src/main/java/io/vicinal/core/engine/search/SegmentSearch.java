@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Searches one segment for the queries of a batch. The caller keeps the segment's view open, and
  * with it the rows and mapped vectors. For one thread at a time.
  *
- * <p>A dense index is searched by {@linkplain VectorOrdinals ordinals}, a sparse one by rows. Ties
- * go to the smaller id.
+ * <p>A dense index is searched by {@linkplain VectorOrdinals ordinals}, any other by rows. Ties go
+ * to the smaller id.
  */
 final class SegmentSearch {
   /** Rows beyond those wanted show whether any is as near as the last: then ids decide. */
@@ -41,10 +41,11 @@ final class SegmentSearch {
   private final SegmentView segment;
   private final @Nullable VectorIndex index;
 
-  /** The rows of the index's ordinals; for a sparse field, each is its row. */
+  /** The rows of the index's ordinals; for a sparse or text field, each is its row. */
   private final VectorOrdinals ordinals;
 
   private final @Nullable SparseIndex sparseIndex;
+  private final ShardText.@Nullable InSegment text;
   private final SearchedRows source;
   private final SearchMode mode;
   private final @Nullable OpenGroups open;
@@ -74,12 +75,14 @@ final class SegmentSearch {
    *
    * @param accepted the rows that exist and pass the request's filter; null if it has none
    * @param explainer null unless the request is explained; then the batch has one query
+   * @param text null unless the query is one
    */
   SegmentSearch(
       SearchedRows source,
       QueryBatch batch,
       @Nullable RowSet accepted,
-      @Nullable SegmentExplainer explainer) {
+      @Nullable SegmentExplainer explainer,
+      ShardText.@Nullable InSegment text) {
     boolean isDense = batch.queries().get(0) instanceof DenseVector;
     this.source = source;
     this.segment = source.segment();
@@ -88,7 +91,9 @@ final class SegmentSearch {
         isDense
             ? segment.ordinals(source.field())
             : VectorOrdinals.complete(segment.rows().count());
-    this.sparseIndex = isDense ? null : segment.segment().sparseIndex(source.field());
+    this.text = text;
+    this.sparseIndex =
+        isDense || text != null ? null : segment.segment().sparseIndex(source.field());
     this.mode = batch.request().mode();
     this.open = batch.open();
     this.accepted = accepted == null ? null : ordinals.among(accepted);
@@ -119,10 +124,13 @@ final class SegmentSearch {
     if (count == 0) {
       return List.of();
     }
+    if (text != null) {
+      return hits("BM25", text.best(depth.wanted(), acceptingOpen(), byId, bound.farthest()));
+    }
     if (sparseIndex != null) {
       return hits(
-          sparseIndex.nearest(
-              (SparseVector) query, depth.wanted(), acceptingOpen(), this::compareIds));
+          "SPARSE",
+          sparseIndex.nearest((SparseVector) query, depth.wanted(), acceptingOpen(), byId));
     }
     float[] vector = ((DenseVector) query).toArray();
     return hits(
@@ -217,10 +225,10 @@ final class SegmentSearch {
         : ", ef " + width.getAsInt();
   }
 
-  private List<Hit> hits(SparseResult found) {
+  private List<Hit> hits(String way, SparseResult found) {
     distanceComputations += found.scoredRows();
     vectorComparisons += found.scoredRows();
-    plan = "SPARSE of " + count + " rows";
+    plan = way + " of " + count + " rows";
     if (explainer != null) {
       explainer.searched(Way.POSTINGS);
     }
@@ -308,7 +316,7 @@ final class SegmentSearch {
   }
 
   private VectorIndex index() {
-    return Objects.requireNonNull(index, "a search of a sparse field");
+    return Objects.requireNonNull(index, "a search without a dense vector");
   }
 
   private IndexResult counted(IndexResult found) {

@@ -353,7 +353,12 @@ public final class Checkpoints {
     SealedSegment segment =
         writers
             .apply(state.schemas().version(growing.schema().id()))
-            .write(growing.id(), frozen.rows().chunks(), frozen::isLive, growing::writeIndex);
+            .write(
+                growing.id(),
+                frozen.rows().chunks(),
+                frozen::isLive,
+                growing::writeIndex,
+                SegmentWriter.Texts.built(state.indexChoice().texts(growing.schema())));
     SegmentView view = new SegmentView(segment, segment.rows(), frozen.deleted());
     // Before the manifest: whatever becomes of it, the number of the segment is used up.
     state.replace(

@@ -2,12 +2,17 @@ package io.vicinal.core.engine.view;
 
 import io.vicinal.api.RecordId;
 import io.vicinal.api.SegmentStatistics;
+import io.vicinal.api.TextField;
 import io.vicinal.api.internal.schema.SchemaVersion;
+import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.segment.ProjectedSegment;
 import io.vicinal.core.segment.Rows;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.Segment;
+import io.vicinal.core.segment.StringColumn;
 import io.vicinal.core.segment.VectorOrdinals;
+import io.vicinal.core.text.TextColumn;
+import io.vicinal.core.text.TextIndex;
 import java.util.List;
 import java.util.Set;
 import org.roaringbitmap.RoaringBitmap;
@@ -33,6 +38,19 @@ public record SegmentView(Segment segment, Rows rows, RoaringBitmap deleted) {
   /** Those of its rows that have a vector in a field, deleted or not. */
   public VectorOrdinals ordinals(String vectorField) {
     return segment.ordinals(vectorField).limit(rows.count());
+  }
+
+  /**
+   * Indexes that have its rows of a text field, and perhaps later ones.
+   *
+   * @param budget what an index that the segment does not store is charged to
+   */
+  public List<TextIndex> text(TextField field, MemoryBudget budget) {
+    TextColumn column = StringColumn.of(rows, field.name(), field.analyzer());
+    return segment
+        .storedName(field.name())
+        .map(name -> segment.textIndexes().covering(name, column, budget))
+        .orElse(List.of());
   }
 
   /** The size of its files; 0 unless it is sealed. */

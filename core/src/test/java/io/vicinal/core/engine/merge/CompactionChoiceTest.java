@@ -13,8 +13,10 @@ import io.vicinal.core.segment.Rows;
 import io.vicinal.core.segment.Segment;
 import io.vicinal.core.segment.VectorOrdinals;
 import io.vicinal.core.sparse.SparseIndex;
+import io.vicinal.core.text.TextIndexes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Schema;
 import org.junit.jupiter.api.Test;
@@ -89,6 +91,11 @@ class CompactionChoiceTest {
     @Override
     public SparseIndex sparseIndex(String sparseField) {
       throw new AssertionError("not needed to choose");
+    }
+
+    @Override
+    public TextIndexes textIndexes() {
+      return new TextIndexes(Map.of());
     }
 
     @Override

@@ -180,7 +180,9 @@ public final class NearestStream {
             "query vectors beside the key '"
                 + (options.recommend() != null
                     ? "recommend"
-                    : options.text() != null ? "text" : "sparse")
+                    : options.text() != null
+                        ? "text"
+                        : options.match() != null ? "match" : "sparse")
                 + "'; expected one of the two");
       }
     }

@@ -60,7 +60,7 @@ public final class SearchAction {
               + data.remaining()
               + " bytes; expected "
               + (written.isPresent()
-                  ? "none beside the key 'text', 'recommend' or 'sparse'"
+                  ? "none beside the key 'match', 'text', 'recommend' or 'sparse'"
                   : dimension + " components of float32"));
     }
     return written.orElseGet(() -> PackedVectors.next(data, dimension));

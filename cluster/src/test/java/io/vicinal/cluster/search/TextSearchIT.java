@@ -1,0 +1,88 @@
+package io.vicinal.cluster.search;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vicinal.api.Attribute;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.FusedBranch;
+import io.vicinal.api.FusedRequest;
+import io.vicinal.api.MatchQuery;
+import io.vicinal.api.ReadLevel;
+import io.vicinal.api.ReadOptions;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.ScalarType;
+import io.vicinal.api.SearchMode;
+import io.vicinal.api.SearchRequest;
+import io.vicinal.api.TextAnalyzer;
+import io.vicinal.api.TextField;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.filter.FilterParser;
+import io.vicinal.cluster.Points;
+import io.vicinal.cluster.TestCluster;
+import io.vicinal.cluster.node.ShardedOptions;
+import io.vicinal.core.text.RandomTexts;
+import io.vicinal.testkit.Seed;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Searches texts on shards of which each node has only some. */
+class TextSearchIT {
+  private static final CollectionSchema SCHEMA =
+      Points.SCHEMA
+          .withAttributes(List.of(new Attribute("body", ScalarType.STRING)))
+          .withTextField(TextField.of("body", TextAnalyzer.ENGLISH));
+  private static final ReadOptions LATEST = ReadOptions.of(ReadLevel.LINEARIZABLE);
+
+  private final RandomTexts texts = new RandomTexts(Seed.ofRun().random());
+
+  private VectorRecord note(long id) {
+    return Points.point(id).withAttributes(Map.of("n", id % 9, "body", texts.text()));
+  }
+
+  @Test
+  void eightShardsAfterUpdatesAndDeletesRankAsOneFreshShard(@TempDir Path folder) {
+    List<String> nodes = List.of("a", "b", "c", "d");
+    try (TestCluster cluster = new TestCluster(folder, ShardedOptions.DEFAULT, 3, nodes)) {
+      VectorCollection eight =
+          cluster
+              .node("a")
+              .createCollection(new CollectionSpec("eight", SCHEMA.withPartitionKey("n"), 8));
+      eight.upsert(LongStream.range(0, 900).mapToObj(this::note).toList());
+      eight.flush();
+      eight.upsert(LongStream.range(700, 1100).mapToObj(this::note).toList());
+      eight.delete(LongStream.range(0, 100).mapToObj(id -> RecordId.of(11 * id)).toList());
+      VectorCollection one = cluster.node("a").createCollection(CollectionSpec.of("one", SCHEMA));
+      one.upsert(List.copyOf(Points.all(eight).values()));
+
+      for (int trial = 0; trial < 40; trial++) {
+        VectorCollection asked =
+            cluster.node(nodes.get(trial % 4)).collection("eight").reading(LATEST);
+        MatchQuery query = texts.query();
+        SearchRequest request = SearchRequest.nearest("body", query, 20);
+        request = trial % 3 == 0 ? request.where(FilterParser.parse("n = 4")) : request;
+        FusedRequest hybrid =
+            FusedRequest.of(
+                    5,
+                    FusedBranch.of("body", query, 10),
+                    FusedBranch.of("v", DenseVector.of(trial, 0), 10),
+                    FusedBranch.of("body", texts.query(), 10))
+                .in(SearchMode.EXACT);
+
+        assertThat(asked.search(request).neighbors())
+            .as("%s", request)
+            .isEqualTo(one.search(request).neighbors());
+        assertThat(asked.searchFused(hybrid).neighbors())
+            .isEqualTo(one.searchFused(hybrid).neighbors());
+      }
+      assertThat(one.search(SearchRequest.nearest("body", MatchQuery.of("cat"), 20)).neighbors())
+          .hasSize(20);
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package io.vicinal.core.analysis;
+
+import io.vicinal.api.TextAnalyzer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import org.apache.lucene.analysis.TokenStream;
+import org.apache.lucene.analysis.tokenattributes.PositionIncrementAttribute;
+import org.apache.lucene.analysis.tokenattributes.TermToBytesRefAttribute;
+import org.apache.lucene.util.BytesRef;
+
+/** Splits a text into tokens: terms in UTF-8, each at a position. Thread safe. */
+public final class Tokens {
+  /**
+   * Rises whenever a text may get other tokens than before, as by a new release of Lucene. Indexes
+   * of another revision are built again.
+   */
+  public static final int REVISION = 1;
+
+  /** The analyzers cut a word after 255 characters, and a stem may be a little longer. */
+  public static final int MOST_TERM_BYTES = 2048;
+
+  private Tokens() {}
+
+  /** Takes tokens. */
+  @FunctionalInterface
+  public interface Sink {
+    /**
+     * Takes a term, whose bytes are valid during the call.
+     *
+     * @param position from 0 and never falling; a stop word leaves a gap
+     */
+    void accept(byte[] bytes, int from, int to, int position);
+  }
+
+  /** Gives a sink the tokens of a text, and says how many they are. */
+  public static int split(TextAnalyzer analyzer, String text, Sink sink) {
+    try (TokenStream stream = Analyzers.of(analyzer).tokenStream("", text)) {
+      TermToBytesRefAttribute term = stream.getAttribute(TermToBytesRefAttribute.class);
+      PositionIncrementAttribute step = stream.addAttribute(PositionIncrementAttribute.class);
+      stream.reset();
+      int count = 0;
+      for (int position = -1; stream.incrementToken(); count++) {
+        position += step.getPositionIncrement();
+        BytesRef bytes = term.getBytesRef();
+        int length = Math.min(bytes.length, MOST_TERM_BYTES);
+        sink.accept(bytes.bytes, bytes.offset, bytes.offset + length, position);
+      }
+      stream.end();
+      return count;
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot analyze a text in memory", e);
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package io.vicinal.core.engine.search;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.MatchQuery;
+import io.vicinal.api.TextField;
+import io.vicinal.core.distance.RowOrder;
+import io.vicinal.core.engine.view.SegmentView;
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.sparse.SparseResult;
+import io.vicinal.core.text.QueryTerms;
+import io.vicinal.core.text.TextIndex;
+import io.vicinal.core.text.TextSearch;
+import io.vicinal.core.text.TextStatistics;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+
+/** Counts and searches the terms of one text query in the segments of a shard. For one thread. */
+final class ShardText {
+  private final TextField field;
+  private final QueryTerms terms;
+  private final MemoryBudget budget;
+
+  /** Finds the best rows of one segment; see {@link TextSearch#best}. */
+  @FunctionalInterface
+  interface InSegment {
+    SparseResult best(int k, IntPredicate accept, RowOrder ties, float farthest);
+  }
+
+  ShardText(QueryBatch batch, CollectionSchema schema, MemoryBudget budget) {
+    this.field = schema.textField(batch.request().vectorField());
+    this.terms = QueryTerms.of((MatchQuery) batch.queries().get(0), field.analyzer());
+    this.budget = budget;
+  }
+
+  /** The statistics of the live rows. */
+  TextStatistics count(List<SegmentView> segments) {
+    TextStatistics sum = TextStatistics.NONE;
+    for (SegmentView segment : segments) {
+      if (segment.liveRows() > 0) {
+        for (TextIndex index : segment.text(field, budget)) {
+          sum = sum.plus(index.statistics(terms, segment.rows().count(), segment.deleted()));
+        }
+      }
+    }
+    return sum;
+  }
+
+  /** Makes the search of each segment, by the statistics of the collection. */
+  Function<SegmentView, InSegment> scoredBy(TextStatistics statistics) {
+    TextSearch search = new TextSearch(terms, field, statistics);
+    return segment ->
+        (k, accept, ties, farthest) ->
+            search.best(segment.text(field, budget), k, accept, ties, farthest);
+  }
+}

@@ -1,0 +1,129 @@
+package io.vicinal.core.text;
+
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Scores the rows of a window that have any of some terms. For one thread.
+ *
+ * <p>Terms whose bounds together cannot make a row competitive are <em>non-essential</em>. Only the
+ * others propose rows. The non-essential ones are looked up in those rows that they could still
+ * lift far enough.
+ */
+final class Disjunction {
+  /** A term that has many rows for what it can add is the first to become non-essential. */
+  private static final Comparator<ScoredTerm> CHEAPEST_TO_SKIP =
+      Comparator.comparingDouble(term -> term.bound / term.cursor.size());
+
+  private final ScoredTerm[] terms;
+  private final Window window;
+
+  /** Of the non-essential terms before each place. */
+  private final double[] bounds;
+
+  // By the rows of the window; 0 between two windows.
+  private final double[] sums;
+  private final long[] matched;
+
+  // The candidates.
+  private final int[] rows;
+  private final double[] scores;
+  private int count;
+
+  Disjunction(List<ScoredTerm> terms, Window window) {
+    this.terms = terms.toArray(ScoredTerm[]::new);
+    this.window = window;
+    this.bounds = new double[terms.size() + 1];
+    this.sums = new double[window.capacity()];
+    this.matched = new long[window.capacity() / Long.SIZE + 1];
+    this.rows = new int[window.capacity()];
+    this.scores = new double[window.capacity()];
+  }
+
+  void score() {
+    int skipped = partition();
+    count = 0;
+    if (skipped == terms.length - 1) {
+      propose(terms[skipped], bounds[skipped]);
+    } else if (skipped < terms.length) {
+      for (int term = skipped; term < terms.length; term++) {
+        accumulate(terms[term]);
+      }
+      proposeAccumulated(bounds[skipped]);
+    }
+    for (int term = skipped - 1; term >= 0 && count > 0; term--) {
+      lookUp(terms[term], bounds[term]);
+    }
+    for (int i = 0; i < count; i++) {
+      window.offer(rows[i], scores[i]);
+    }
+  }
+
+  /** Puts the non-essential terms first, and says how many they are. */
+  private int partition() {
+    Arrays.sort(terms, CHEAPEST_TO_SKIP);
+    int skipped = 0;
+    for (int i = 0; i < terms.length; i++) {
+      ScoredTerm term = terms[i];
+      if (term.density == 0 || !window.isCompetitive(bounds[skipped] + term.bound)) {
+        terms[i] = terms[skipped];
+        terms[skipped] = term;
+        bounds[skipped + 1] = bounds[skipped] + term.bound;
+        skipped++;
+      }
+    }
+    return skipped;
+  }
+
+  private void propose(ScoredTerm only, double rest) {
+    PostingCursor cursor = only.cursor;
+    for (int row = cursor.advance(window.from()); row < window.to(); row = cursor.next()) {
+      keep(row, window.score(only), rest);
+    }
+  }
+
+  private void accumulate(ScoredTerm term) {
+    PostingCursor cursor = term.cursor;
+    int from = window.from();
+    for (int row = cursor.advance(from); row < window.to(); row = cursor.next()) {
+      int place = row - from;
+      sums[place] += window.score(term);
+      matched[place >>> 6] |= 1L << place;
+    }
+  }
+
+  private void proposeAccumulated(double rest) {
+    for (int word = 0; word < matched.length; word++) {
+      for (long left = matched[word]; left != 0; left &= left - 1) {
+        int place = word * Long.SIZE + Long.numberOfTrailingZeros(left);
+        keep(window.from() + place, sums[place], rest);
+        sums[place] = 0;
+      }
+      matched[word] = 0;
+    }
+  }
+
+  /** Makes a row a candidate if so much more could make it competitive. */
+  private void keep(int row, double score, double rest) {
+    if (window.isCompetitive(score + rest) && window.mayAccept(row)) {
+      rows[count] = row;
+      scores[count++] = score;
+    }
+  }
+
+  private void lookUp(ScoredTerm term, double rest) {
+    if (term.density == 0) {
+      return;
+    }
+    int kept = 0;
+    for (int i = 0; i < count; i++) {
+      int row = rows[i];
+      double score = scores[i] + (term.cursor.advance(row) == row ? window.score(term) : 0);
+      rows[kept] = row;
+      scores[kept] = score;
+      kept += window.isCompetitive(score + rest) ? 1 : 0;
+    }
+    count = kept;
+  }
+}

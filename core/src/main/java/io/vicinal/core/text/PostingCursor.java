@@ -1,0 +1,145 @@
+package io.vicinal.core.text;
+
+import org.jspecify.annotations.Nullable;
+
+/** Goes forward through the rows that have a term. For one thread. */
+final class PostingCursor {
+  /** The row after the last. */
+  static final int END = Integer.MAX_VALUE;
+
+  private final TextIndex index;
+  private final Term term;
+  private final int blocks;
+  private final @Nullable SkipTable skips;
+  private final PostingBlock decoded;
+
+  /** Those of the present block, and then {@link #END}. */
+  private final int[] rows;
+
+  private int block = -1;
+  private int count;
+  private int posting;
+  private int row = -1;
+
+  /** No block before this one reaches the rows that bounds are asked for. */
+  private int bounded;
+
+  private @Nullable ByteInput positions;
+
+  /** The posting of the present block at whose positions that input stands; −1 if at none. */
+  private int positioned;
+
+  /** Stands before the first row. */
+  PostingCursor(TextIndex index, Term term) {
+    int most = Math.min(PostingBlock.POSTINGS, term.rows());
+    this.index = index;
+    this.term = term;
+    this.blocks = term.blocks();
+    this.skips = blocks > 1 ? new SkipTable(index.terms().input(), term) : null;
+    this.decoded = new PostingBlock(most);
+    this.rows = new int[most + 1];
+  }
+
+  /** How many rows have the term. */
+  int size() {
+    return term.rows();
+  }
+
+  int row() {
+    return row;
+  }
+
+  /** Goes to the next row, from one that it stands at. */
+  int next() {
+    row = rows[++posting];
+    return row == END ? load(block + 1) : row;
+  }
+
+  /** Goes to the first row from one on, unless it is there or beyond. */
+  int advance(int target) {
+    if (row >= target) {
+      return row;
+    }
+    if (count == 0 || rows[count - 1] < target) {
+      int next = skips == null ? block + 1 : skips.reaching(target, Math.max(block + 1, bounded));
+      if (load(next) == END || rows[count - 1] < target) {
+        return load(blocks);
+      }
+    }
+    int at = posting;
+    while (at + 8 < count && rows[at + 8] < target) {
+      at += 8;
+    }
+    while (rows[at] < target) {
+      at++;
+    }
+    posting = at;
+    row = rows[at];
+    return row;
+  }
+
+  private int load(int next) {
+    block = next;
+    if (next >= blocks) {
+      row = END;
+      return row;
+    }
+    int from = skips == null || next == 0 ? 0 : skips.end(next - 1);
+    int before = skips == null || next == 0 ? index.firstRow() - 1 : skips.lastRow(next - 1);
+    int to = skips == null ? term.bytes() : skips.end(next);
+    count = Math.min(PostingBlock.POSTINGS, term.rows() - next * PostingBlock.POSTINGS);
+    decoded.read(index.terms().input(), term.start() + from, to - from, before, rows, count);
+    rows[count] = END;
+    posting = 0;
+    positioned = -1;
+    row = rows[0];
+    return row;
+  }
+
+  /** How often the present row has the term. */
+  int frequency() {
+    return decoded.frequency(posting);
+  }
+
+  /**
+   * The greatest {@linkplain Bm25#density density} that the term may have in the rows {@code from}
+   * to {@code to − 1}; 0 only if it is in none. The cursor may no longer go to earlier rows.
+   */
+  float greatestDensity(int from, int to, Bm25 scores) {
+    if (row >= to) {
+      return 0;
+    }
+    if (skips == null) {
+      return advance(from) < to ? Float.POSITIVE_INFINITY : 0;
+    }
+    bounded = skips.reaching(from, Math.max(bounded, block));
+    float greatest = 0;
+    for (int each = bounded; each < blocks; each++) {
+      greatest = Math.max(greatest, Impacts.density(skips.impacts(each), scores));
+      if (skips.lastRow(each) >= to - 1) {
+        break;
+      }
+    }
+    return greatest;
+  }
+
+  /**
+   * The input at the present row's positions, each as its distance from the one before. The caller
+   * reads all {@link #frequency} varints, and asks once for a row.
+   */
+  ByteInput positions() {
+    ByteInput input = positions == null ? new ByteInput(index.positions()) : positions;
+    positions = input;
+    if (positioned < 0) {
+      input.seek(skips == null ? term.positions() : skips.positions(block));
+      positioned = 0;
+    }
+    long passed = 0;
+    for (; positioned < posting; positioned++) {
+      passed += decoded.frequency(positioned);
+    }
+    input.skipVarints(passed);
+    positioned++;
+    return input;
+  }
+}

@@ -1,0 +1,54 @@
+package io.vicinal.core.text;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.MatchQuery;
+import io.vicinal.api.TextAnalyzer;
+import io.vicinal.api.VicinalException;
+import io.vicinal.core.analysis.Tokens;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Holds the distinct terms of a query, in the order of their first tokens. Immutable.
+ *
+ * @param operator which rows match
+ */
+public record QueryTerms(List<QueryTerm> terms, MatchQuery.Operator operator) {
+  /** Each takes a cursor in each segment. */
+  static final int MOST_TOKENS = 4096;
+
+  /** A term, and its positions in the query. */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared or printed.
+  record QueryTerm(byte[] bytes, List<Integer> positions) {}
+
+  /**
+   * Analyzes a query.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if it has too many tokens
+   */
+  public static QueryTerms of(MatchQuery query, TextAnalyzer analyzer) {
+    Map<ByteBuffer, QueryTerm> terms = new LinkedHashMap<>();
+    int tokens =
+        Tokens.split(
+            analyzer,
+            query.text(),
+            (bytes, from, to, position) -> {
+              byte[] term = Arrays.copyOfRange(bytes, from, to);
+              terms
+                  .computeIfAbsent(
+                      ByteBuffer.wrap(term), key -> new QueryTerm(term, new ArrayList<>()))
+                  .positions()
+                  .add(position);
+            });
+    if (tokens > MOST_TOKENS) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "Cannot match a text of %d tokens; expected at most %d".formatted(tokens, MOST_TOKENS));
+    }
+    return new QueryTerms(List.copyOf(terms.values()), query.operator());
+  }
+}

@@ -1,0 +1,82 @@
+package io.vicinal.core.text;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.TextAnalyzer;
+import io.vicinal.api.internal.TextProperties;
+import io.vicinal.core.memory.MemoryBudget;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * Holds the text indexes of one segment: those that it stores, and those that searches have built
+ * on the heap. Columns have the names that the segment stores. Thread safe.
+ */
+public final class TextIndexes {
+  private final Map<Key, Supplier<TextIndex>> stored;
+  private final Map<Key, TextIndex> opened = new ConcurrentHashMap<>();
+  private final Map<Key, HeapIndex> built = new ConcurrentHashMap<>();
+  private volatile boolean closed;
+
+  /** Names an index. */
+  public record Key(String column, TextAnalyzer analyzer) {
+    /** The indexes that a schema declares. */
+    public static List<Key> of(CollectionSchema schema) {
+      return TextProperties.declared(schema).stream()
+          .flatMap(
+              name ->
+                  TextProperties.analyzer(schema, name).map(each -> new Key(name, each)).stream())
+          .toList();
+    }
+
+    /** The same index on a column of another name. */
+    public Key named(String other) {
+      return new Key(other, analyzer);
+    }
+  }
+
+  /** Those of a segment that stores these, each of which is opened at its first use. */
+  public TextIndexes(Map<Key, Supplier<TextIndex>> stored) {
+    this.stored = Map.copyOf(stored);
+  }
+
+  /** Whether the segment stores an index. */
+  public boolean stores(Key key) {
+    return stored.containsKey(key);
+  }
+
+  /** The index that the segment stores. */
+  public Optional<TextIndex> stored(Key key) {
+    return Optional.ofNullable(stored.get(key))
+        .map(opener -> opened.computeIfAbsent(key, same -> opener.get()));
+  }
+
+  /**
+   * Indexes that together have the rows of a column, and perhaps later ones. The caller is a user
+   * of these rows.
+   *
+   * @param budget what an index on the heap is charged to; the same in all calls
+   */
+  public List<TextIndex> covering(String name, TextColumn column, MemoryBudget budget) {
+    Key key = new Key(name, column.analyzer());
+    if (stores(key)) {
+      return List.of(stored(key).orElseThrow());
+    }
+    HeapIndex index =
+        built.computeIfAbsent(key, same -> new HeapIndex(budget, () -> built.remove(key)));
+    if (closed) {
+      close();
+    }
+    return index.covering(column);
+  }
+
+  /** Gives the memory back. Readers that remain build what they need. */
+  public void close() {
+    closed = true;
+    for (Key key : List.copyOf(built.keySet())) {
+      Optional.ofNullable(built.remove(key)).ifPresent(HeapIndex::close);
+    }
+  }
+}

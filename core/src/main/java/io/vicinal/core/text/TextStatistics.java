@@ -1,0 +1,48 @@
+package io.vicinal.core.text;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Holds what BM25 needs to know of some live rows for one query. Those of segments and shards add
+ * up to those of the collection.
+ *
+ * @param documents the rows that have a token
+ * @param tokens of all these rows
+ * @param frequencies for each of the query's {@linkplain QueryTerms terms}, the rows that have it
+ */
+public record TextStatistics(long documents, long tokens, List<Long> frequencies) {
+  /** Those of no rows, for any query. */
+  public static final TextStatistics NONE = new TextStatistics(0, 0, List.of());
+
+  /** Copies the list. */
+  public TextStatistics {
+    frequencies = List.copyOf(frequencies);
+  }
+
+  /** Those of these rows and others. */
+  public TextStatistics plus(TextStatistics other) {
+    if (documents == 0 || other.documents == 0) {
+      return documents == 0 ? other : this;
+    }
+    other.requireTerms(frequencies.size());
+    List<Long> sums = new ArrayList<>(frequencies.size());
+    for (int term = 0; term < frequencies.size(); term++) {
+      sums.add(frequency(term) + other.frequency(term));
+    }
+    return new TextStatistics(documents + other.documents, tokens + other.tokens, sums);
+  }
+
+  long frequency(int term) {
+    return documents == 0 ? 0 : frequencies.get(term);
+  }
+
+  void requireTerms(int count) {
+    if (documents > 0 && frequencies.size() != count) {
+      throw new VicinalException(
+          ErrorCode.UNAVAILABLE, "Cannot match: the field's analyzer has just changed; try again");
+    }
+  }
+}

@@ -1,0 +1,276 @@
+package io.vicinal.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.withinPercentage;
+
+import io.vicinal.api.Attribute;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.FusedBranch;
+import io.vicinal.api.FusedRequest;
+import io.vicinal.api.IdType;
+import io.vicinal.api.IndexType;
+import io.vicinal.api.MatchQuery;
+import io.vicinal.api.Metric;
+import io.vicinal.api.Neighbor;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.ScalarType;
+import io.vicinal.api.SchemaChange;
+import io.vicinal.api.SearchRequest;
+import io.vicinal.api.TextAnalyzer;
+import io.vicinal.api.TextField;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorDatabase;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.filter.FilterParser;
+import io.vicinal.core.encryption.Encryption;
+import io.vicinal.core.encryption.TestKeys;
+import io.vicinal.core.text.LuceneOracle;
+import io.vicinal.core.text.RandomTexts;
+import io.vicinal.testkit.Seed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Collections with a text index. */
+class TextCollectionTest {
+  private static final TextField BODY = TextField.of("body", TextAnalyzer.ENGLISH);
+  private static final CollectionSchema PLAIN =
+      new CollectionSchema(
+          IdType.INT64,
+          List.of(VectorField.of("v", 2, Metric.EUCLIDEAN).with(IndexType.IVF)),
+          List.of(
+              new Attribute("shelf", ScalarType.INT64), new Attribute("body", ScalarType.STRING)));
+
+  private final Path folder;
+  private final SplittableRandom random = Seed.ofRun().random();
+  private final RandomTexts texts = new RandomTexts(random);
+  private final Map<Long, String> live = new HashMap<>();
+
+  TextCollectionTest(@TempDir Path folder) {
+    this.folder = folder;
+  }
+
+  private static VectorRecord note(long id, @Nullable String body) {
+    return new VectorRecord(
+        RecordId.of(id),
+        Map.of("v", DenseVector.of((float) id, 0)),
+        body == null ? Map.of("shelf", id % 7) : Map.of("shelf", id % 7, "body", body));
+  }
+
+  private static long id(Neighbor hit) {
+    return ((RecordId.Int64) hit.record().id()).value();
+  }
+
+  private static List<Long> find(VectorCollection notes, String field, MatchQuery query) {
+    return notes.search(SearchRequest.nearest(field, query, 10)).neighbors().stream()
+        .map(TextCollectionTest::id)
+        .toList();
+  }
+
+  /** Writes so many random ids, of which some exist, and deletes a few. */
+  private void churn(VectorCollection notes, int count) {
+    List<VectorRecord> records = new ArrayList<>();
+    for (long id : random.longs(count, 0, 20_000).distinct().toArray()) {
+      String body = id % 50 == 0 ? null : texts.text();
+      live.compute(id, (same, before) -> body);
+      records.add(note(id, body));
+    }
+    notes.upsert(records);
+    List<Long> deleted = random.longs(1 + count / 10, 0, 20_000).boxed().toList();
+    deleted.forEach(live::remove);
+    notes.delete(deleted.stream().map(RecordId::of).toList());
+  }
+
+  private void assertScoresAsLucene(VectorCollection notes, TextField field) throws IOException {
+    LuceneOracle lucene = new LuceneOracle(live, field);
+    for (int trial = 0; trial < 40; trial++) {
+      MatchQuery query = texts.query();
+      SearchRequest request = SearchRequest.nearest(field.name(), query, trial % 5 == 0 ? 300 : 5);
+      Map<Long, Float> expected = lucene.scores(query);
+      if (trial % 3 == 0) {
+        request = request.where(FilterParser.parse("shelf = 3"));
+        expected.keySet().removeIf(id -> id % 7 != 3);
+      }
+      List<Float> best =
+          expected.values().stream().sorted(Comparator.reverseOrder()).limit(request.k()).toList();
+
+      List<Neighbor> found = notes.search(request).neighbors();
+
+      assertThat(found).as("%s, %s", query, Seed.ofRun()).hasSameSizeAs(best);
+      for (int rank = 0; rank < best.size(); rank++) {
+        assertThat(-found.get(rank).distance())
+            .as("%s at rank %d, %s", query, rank, Seed.ofRun())
+            .isCloseTo(best.get(rank), withinPercentage(1e-3))
+            .isCloseTo(expected.get(id(found.get(rank))), withinPercentage(1e-3));
+      }
+    }
+  }
+
+  private long termFiles() throws IOException {
+    try (Stream<Path> files = Files.walk(folder)) {
+      return files.filter(file -> file.toString().endsWith(".terms")).count();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 1.2, 0.75", "true, 0.4, 1", "false, 0, 0"})
+  void scoresAsAFreshIndexOfLuceneThroughWritesSealsMergesAndARestart(
+      boolean encrypted, double k1, double b) throws IOException {
+    TextField field = new TextField("body", TextAnalyzer.ENGLISH, k1, b);
+    DatabaseOptions options =
+        DatabaseOptions.DEFAULT.withEncryption(encrypted ? TestKeys.under(1) : Encryption.NONE);
+    try (EmbeddedDatabase database = EmbeddedDatabase.open(folder, options)) {
+      EmbeddedCollection notes =
+          database.createCollection(CollectionSpec.of("notes", PLAIN.withTextField(field)));
+      for (int count : new int[] {3000, 1, 40, 40, 2000}) {
+        churn(notes, count);
+        find(notes, "body", MatchQuery.of("cat"));
+      }
+      assertScoresAsLucene(notes, field);
+      for (int segment = 0; segment < 8; segment++) {
+        notes.flush();
+        churn(notes, 900);
+      }
+      notes.compact();
+      assertScoresAsLucene(notes, field);
+    }
+    try (EmbeddedDatabase database = EmbeddedDatabase.open(folder, options)) {
+      assertScoresAsLucene(database.collection("notes"), field);
+    }
+    assertThat(termFiles()).isPositive();
+  }
+
+  @Test
+  void indexesAColumnThatHasDataAndFollowsItsNameAndAnalyzer() throws IOException {
+    try (EmbeddedDatabase database = EmbeddedDatabase.open(folder, DatabaseOptions.DEFAULT)) {
+      EmbeddedCollection notes = database.createCollection(CollectionSpec.of("notes", PLAIN));
+      churn(notes, 500);
+      notes.flush();
+      churn(notes, 100);
+      database.updateSchema("notes", List.of(new SchemaChange.Rename("body", "prose")));
+
+      database.alterCollection(
+          "notes", schema -> schema.withTextField(TextField.of("prose", TextAnalyzer.WHITESPACE)));
+      assertThat(find(database.collection("notes"), "prose", MatchQuery.of("Cats"))).hasSize(10);
+      assertThat(find(database.collection("notes"), "prose", MatchQuery.of("cats"))).isEmpty();
+      database.collection("notes").compact();
+      assertThat(termFiles()).isPositive();
+
+      database.alterCollection("notes", schema -> schema.withTextField(BODY.named("prose")));
+      database.updateSchema("notes", List.of(new SchemaChange.Rename("prose", "words")));
+      assertScoresAsLucene(database.collection("notes"), BODY.named("words"));
+      database.collection("notes").compact();
+      assertScoresAsLucene(database.collection("notes"), BODY.named("words"));
+
+      database.updateSchema(
+          "notes",
+          List.of(
+              new SchemaChange.Drop("words"),
+              new SchemaChange.Add(new Attribute("words", ScalarType.STRING))));
+      assertThat(database.collection("notes").schema().layout().properties()).isEmpty();
+      database.alterCollection("notes", schema -> schema.withTextField(BODY.named("words")));
+      assertThat(find(database.collection("notes"), "words", MatchQuery.of("cat"))).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void takesEmptyAndHugeTextsAndQueriesThatLookLikeSyntax(boolean sealed) {
+    try (EmbeddedDatabase database = EmbeddedDatabase.open(folder, DatabaseOptions.DEFAULT)) {
+      EmbeddedCollection notes =
+          database.createCollection(CollectionSpec.of("notes", PLAIN.withTextField(BODY)));
+      assertThat(find(notes, "body", MatchQuery.of("cat"))).isEmpty();
+      notes.upsert(
+          List.of(
+              note(1, ""),
+              note(2, "to be or not to be"),
+              note(3, "whale ".repeat(1_700_000) + "harpoon"),
+              note(4, "z".repeat(100_000)),
+              note(6, "dogs near cats"),
+              note(5, "dogs near cats")));
+      if (sealed) {
+        notes.flush();
+      }
+
+      assertThat(find(notes, "body", MatchQuery.of(""))).isEmpty();
+      assertThat(find(notes, "body", MatchQuery.of("to be"))).isEmpty();
+      assertThat(find(notes, "body", new MatchQuery("whale harpoon", MatchQuery.Operator.PHRASE)))
+          .containsExactly(3L);
+      assertThat(find(notes, "body", MatchQuery.of("z".repeat(300)))).containsExactly(4L);
+      assertThat(find(notes, "body", MatchQuery.of("-dog* AND (\"cat"))).containsExactly(5L, 6L);
+      assertThatThrownBy(() -> find(notes, "body", MatchQuery.of("x ".repeat(5000))))
+          .hasMessageContainingAll("5000 tokens", "4096");
+    }
+  }
+
+  @Test
+  void pagesGroupsAndFusesItsHits() {
+    try (EmbeddedDatabase database = EmbeddedDatabase.open(folder, DatabaseOptions.DEFAULT)) {
+      EmbeddedCollection notes =
+          database.createCollection(CollectionSpec.of("notes", PLAIN.withTextField(BODY)));
+      notes.upsert(
+          List.of(note(1, "cat cat"), note(8, "cat dog"), note(2, "cat dog bird"), note(3, "dog")));
+      SearchRequest cats = SearchRequest.nearest("body", MatchQuery.of("cats"), 2);
+
+      assertThat(notes.search(cats.offset(1)).neighbors())
+          .extracting(TextCollectionTest::id)
+          .containsExactly(8L, 2L);
+      assertThat(notes.search(cats.groupBy("shelf", 1)).groups())
+          .extracting(group -> id(group.neighbors().get(0)))
+          .containsExactly(1L, 2L);
+      FusedRequest hybrid =
+          FusedRequest.of(
+              1,
+              FusedBranch.of("body", MatchQuery.of("cats"), 3),
+              FusedBranch.of("v", DenseVector.of(3, 0), 2));
+      assertThat(notes.searchFused(hybrid).neighbors().get(0).record().id())
+          .isEqualTo(RecordId.of(2));
+      assertThatThrownBy(() -> notes.search(cats.mmr(0.5, 5)))
+          .hasMessageContaining("mmr in text field 'body'");
+    }
+  }
+
+  @Test
+  void saysWhyAColumnCannotBeMatched() {
+    try (EmbeddedDatabase database = EmbeddedDatabase.open(folder, DatabaseOptions.DEFAULT)) {
+      database.createCollection(CollectionSpec.of("notes", PLAIN)).upsert(List.of(note(1, "cat")));
+      Function<String, Throwable> failure =
+          field ->
+              catchThrowable(() -> find(database.collection("notes"), field, MatchQuery.of("cat")));
+
+      assertThat(failure.apply("body"))
+          .hasMessageContainingAll("no text index", "text.body.analyzer");
+      assertThat(failure.apply("shelf")).hasMessageContainingAll("'shelf'", "[body]");
+      setProperty(database, "text.body.analyzer", "englsh");
+      database.collection("notes").flush();
+      assertThat(failure.apply("body")).hasMessageContainingAll("'englsh'", "english");
+      setProperty(database, "text.body.analyzer", "english");
+      setProperty(database, "text.body.b", "7");
+      assertThat(failure.apply("body")).hasMessageContainingAll("text.body.*", "b 7.0", "0..1");
+    }
+  }
+
+  private static void setProperty(VectorDatabase database, String name, String value) {
+    database.updateSchema("notes", List.of(new SchemaChange.SetProperty(name, Optional.of(value))));
+  }
+}

@@ -1,0 +1,56 @@
+package io.vicinal.core.analysis;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vicinal.api.TextAnalyzer;
+import io.vicinal.core.io.GoldenFile;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class TokensTest {
+  private static final String SAMPLE =
+      "The O'Neills' 3.5 kg wi-fi running; Häuser années casas città ruházat kitapları книги βιβλία"
+          + " الكتاب کتاب‌ها किताबें বইগুলো หนังสือเล่มนี้ 東京都庁 한국어 😀";
+
+  private static List<String> tokens(TextAnalyzer analyzer, String text) {
+    List<String> tokens = new ArrayList<>();
+    Tokens.split(
+        analyzer,
+        text,
+        (bytes, from, to, position) ->
+            tokens.add(position + ":" + new String(bytes, from, to - from, UTF_8)));
+    return tokens;
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "STANDARD, The Cats, 0:the 1:cats",
+    "WHITESPACE, The Cats!, 0:The 1:Cats!",
+    "ENGLISH, Cats of the world, 0:cat 3:world",
+    "GERMAN, die Häuser, 1:haus",
+    "CJK, 東京都 Tower, 0:東京 1:京都 2:tower",
+    "BIGRAM, Ab😀, 0:ab 1:b😀",
+    "TRIGRAM, KX-T7, 0:kx- 1:x-t 2:-t7"
+  })
+  void splitsATextAsItsAnalyzerSays(TextAnalyzer analyzer, String text, String expected) {
+    assertThat(String.join(" ", tokens(analyzer, text))).isEqualTo(expected);
+  }
+
+  /** If a new release of Lucene fails this, raise the revision with the golden file. */
+  @Test
+  void givesTheTokensOfItsRevision() {
+    String all =
+        Stream.of(TextAnalyzer.values())
+            .map(each -> each.label() + " " + String.join("|", tokens(each, SAMPLE)) + "\n")
+            .collect(Collectors.joining());
+
+    assertThat(all)
+        .isEqualTo(new String(GoldenFile.read("text/tokens-" + Tokens.REVISION + ".txt"), UTF_8));
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.vicinal.core.analysis;
+
+import org.jspecify.annotations.NullMarked;

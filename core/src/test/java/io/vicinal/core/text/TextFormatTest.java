@@ -1,0 +1,159 @@
+package io.vicinal.core.text;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vicinal.api.MatchQuery;
+import io.vicinal.api.TextAnalyzer;
+import io.vicinal.core.index.BuildOptions;
+import io.vicinal.core.index.IndexOutput;
+import io.vicinal.core.index.IndexPart;
+import io.vicinal.core.io.FaultyDirectory;
+import io.vicinal.core.io.FormatPage;
+import io.vicinal.core.io.GoldenFile;
+import io.vicinal.core.io.HeapInput;
+import io.vicinal.core.memory.MemoryBudget;
+import io.vicinal.core.memory.MemoryPart;
+import io.vicinal.testkit.Seed;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.roaringbitmap.RoaringBitmap;
+
+/** Compares the ways to write a text index with each other, the golden files and the manual. */
+class TextFormatTest {
+  private static final UUID OWNER = UUID.fromString("00112233-4455-6677-8899-aabbccddeeff");
+  private static final BuildOptions OPTIONS = BuildOptions.onCaller(() -> {});
+  private static final TextFormat FORMAT = new TextFormat(1 << 30);
+  private static final List<String> FILES = List.of("body.terms", "body.positions");
+
+  private final RandomTexts random = new RandomTexts(Seed.ofRun().random());
+
+  private static TextColumn column(List<String> texts) {
+    return new TextColumn(
+        TextAnalyzer.ENGLISH,
+        texts.size(),
+        (from, visitor) -> {
+          int row = from;
+          while (row < texts.size() && visitor.visit(row, texts.get(row))) {
+            row++;
+          }
+        });
+  }
+
+  private static final class Written {
+    final FaultyDirectory directory = FaultyDirectory.create();
+    final TextIndex index;
+
+    Written(Function<IndexOutput, TextIndex> writer) {
+      index = writer.apply(new IndexOutput(directory, OWNER, "body"));
+    }
+
+    void assertSameFilesAs(Written other) {
+      assertThat(directory.list()).containsExactlyInAnyOrderElementsOf(FILES);
+      FILES.forEach(
+          file -> assertThat(directory.bytes(file)).isEqualTo(other.directory.bytes(file)));
+    }
+  }
+
+  private static Written write(List<String> texts) {
+    return new Written(output -> FORMAT.write(column(texts), OPTIONS, output));
+  }
+
+  private List<String> texts(int count) {
+    return Stream.generate(random::text).limit(count).toList();
+  }
+
+  @Test
+  void thePageShowsASmallFile() {
+    byte[] terms = write(List.of("Cats and dogs", "a cat, a cat")).directory.bytes(FILES.get(0));
+
+    assertThat(FormatPage.read("text.md").hexDump()).isEqualTo(FormatPage.hexDumpOf(terms));
+  }
+
+  /** With a skip table, and two blocks of the dictionary. */
+  @Test
+  void writesVersion1AsItWasReleased() {
+    Written written =
+        write(
+            IntStream.range(0, 140)
+                .mapToObj(row -> "cat ".repeat(1 + row % 5) + "of w" + row % 40)
+                .toList());
+
+    for (String file : FILES) {
+      assertThat(written.directory.bytes(file)).isEqualTo(GoldenFile.read("text/v1/" + file));
+    }
+  }
+
+  @Test
+  void writesTheSameFilesFromRunsOnDisk() {
+    List<String> texts = texts(1000);
+
+    new Written(output -> new TextFormat(100_000).write(column(texts), OPTIONS, output))
+        .assertSameFilesAs(write(texts));
+  }
+
+  @Test
+  void aMergeWritesWhatABuildOfItsLiveRowsDoes() {
+    List<String> live = new ArrayList<>();
+    List<IndexPart<TextIndex>> parts = new ArrayList<>();
+    IntPredicate isLive = row -> row % 7 != 0 && row / 200 != 1;
+    for (List<String> texts : List.of(texts(700), texts(1), texts(300))) {
+      parts.add(new IndexPart<>(write(texts).index, isLive));
+      IntStream.range(0, texts.size()).filter(isLive).mapToObj(texts::get).forEach(live::add);
+    }
+
+    new Written(output -> FORMAT.merge(parts, column(live), OPTIONS, output))
+        .assertSameFilesAs(write(live));
+  }
+
+  /** What a checksum cannot tell: a writer with a defect. */
+  @Test
+  void verificationFindsEveryChangedByte() {
+    List<String> texts = IntStream.range(0, 130).mapToObj(row -> "cat cat w" + row % 35).toList();
+    TextIndex sound = write(texts).index;
+    byte[] terms = content(sound.terms());
+    assertThat(new TextVerification(sound, column(texts), 1000).fault()).isEmpty();
+
+    // Opening has compared the number of rows.
+    for (int at = (int) sound.terms().start() + Integer.BYTES; at < terms.length; at++) {
+      byte[] changed = terms.clone();
+      changed[at] ^= (byte) (1 << at % Byte.SIZE);
+      ByteInput.Region region =
+          new ByteInput.Region(new HeapInput(changed), sound.terms().start(), terms.length);
+      TextIndex index = new TextIndex(region, sound.positions(), 0);
+      assertThat(new TextVerification(index, column(texts), 1000).fault())
+          .as("byte %d", at)
+          .isPresent();
+    }
+  }
+
+  private static byte[] content(ByteInput.Region region) {
+    byte[] bytes = new byte[(int) region.end()];
+    region.input().getBytes(0, bytes, bytes.length);
+    return bytes;
+  }
+
+  @Test
+  void anIndexOnTheHeapServesAnEarlierViewAndGivesItsMemoryBack() {
+    MemoryBudget budget = MemoryBudget.ofHeap(1 << 30);
+    TextIndexes indexes = new TextIndexes(Map.of());
+    List<String> texts = List.of("cat", "dog", "cat dog", "cat");
+    QueryTerms cat = QueryTerms.of(MatchQuery.of("cat"), TextAnalyzer.ENGLISH);
+
+    indexes.covering("body", column(texts), budget);
+    TextIndex index = indexes.covering("body", column(texts.subList(0, 3)), budget).get(0);
+
+    assertThat(index.statistics(cat, 3, RoaringBitmap.bitmapOf(0)))
+        .isEqualTo(new TextStatistics(2, 3, List.of(1L)));
+    assertThat(budget.used(MemoryPart.ATTRIBUTES)).isEqualTo(index.bytes());
+    indexes.close();
+    assertThat(indexes.covering("body", column(texts), budget)).hasSize(1);
+    assertThat(budget.used(MemoryPart.ATTRIBUTES)).isZero();
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.vicinal.core.text;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,40 @@
+package io.vicinal.protocol.search;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.MatchQuery;
+import io.vicinal.api.MatchQuery.Operator;
+import io.vicinal.api.SearchQuery;
+import io.vicinal.api.VicinalException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Maps the keys {@code match} and {@code operator} of a search or a branch to a query, and back.
+ */
+public final class MatchKeys {
+  private MatchKeys() {}
+
+  /** Refuses an operator without a text. */
+  public static void check(@Nullable String match, @Nullable Operator operator) {
+    if (operator != null && match == null) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "key 'operator' without the key 'match'; add it, or leave both out");
+    }
+  }
+
+  /** The query; any term matches unless an operator says otherwise. */
+  public static MatchQuery query(String match, @Nullable Operator operator) {
+    return new MatchQuery(match, Objects.requireNonNullElse(operator, Operator.ANY));
+  }
+
+  /** The key {@code match} of any query. */
+  public static @Nullable String match(SearchQuery query) {
+    return query instanceof MatchQuery terms ? terms.text() : null;
+  }
+
+  /** The key {@code operator} of any query. */
+  public static @Nullable Operator operator(SearchQuery query) {
+    return query instanceof MatchQuery terms ? terms.operator() : null;
+  }
+}

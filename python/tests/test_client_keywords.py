@@ -1,0 +1,60 @@
+"""Keyword searches, against BM25 as its paper defines it."""
+
+import math
+
+import pandas as pd
+import pytest
+import vicinal
+
+BODIES = ["red fox", "red red hen", None, "", "the quick red fox jumps", "fox red"]
+FRAME = pd.DataFrame({"id": range(6), "body": BODIES, "vector": [[1.0, n] for n in range(6)]})
+
+
+def bm25(query, k1=1.2, b=0.75):
+    texts = {key: body.split() for key, body in enumerate(BODIES) if body}
+    mean = sum(map(len, texts.values())) / len(texts)
+    scores = {}
+    for term in query.split():
+        having = {key: words for key, words in texts.items() if term in words}
+        idf = math.log(1 + (len(texts) - len(having) + 0.5) / (len(having) + 0.5))
+        for key, words in having.items():
+            count, length = words.count(term), k1 * (1 - b + b * len(words) / mean)
+            scores[key] = scores.get(key, 0) + idf * count / (count + length)
+    return scores
+
+
+def scores(result):
+    frame = result.to_pandas()
+    return dict(zip(frame["id"], -frame["_distance"], strict=True))
+
+
+def test_a_new_collection_is_searched_by_terms_phrases_and_in_a_hybrid_search(db, name):
+    notes = db.create_collection(name, FRAME, shards=3, text={"body": "standard"})
+
+    assert scores(notes.search(vicinal.Match("Fox hen"))) == pytest.approx(bm25("fox hen"))
+    assert list(scores(notes.search(vicinal.Match("red fox", "all")))) == [0, 5, 4]
+    assert list(scores(notes.search(vicinal.Match("red fox", "phrase"), filter="id > 0"))) == [4]
+    hybrid = notes.hybrid_search({"body": vicinal.Match("fox"), "vector": [1, 5]}, k=1)
+    assert hybrid.to_pandas()["id"].tolist() == [5]
+
+
+def test_an_index_is_added_changed_and_dropped(db, name):
+    notes = db.create_collection(name, FRAME)
+    notes.flush()
+
+    notes.set_text_index("body", "whitespace", k1=2, b=0.1)
+    assert scores(notes.search(vicinal.Match("red"))) == pytest.approx(bm25("red", 2, 0.1))
+    notes.set_text_index("body", "english")
+    assert list(scores(notes.search(vicinal.Match("jumping")))) == [4]
+    notes.set_text_index("body", None)
+    with pytest.raises(vicinal.InvalidInputError, match="without a text index"):
+        notes.search(vicinal.Match("red"))
+
+
+@pytest.mark.parametrize(
+    ("text", "message"),
+    [({"body": "klingon"}, r"'klingon'.*english"), ({"vector": "english"}, r"'vector'.*\[body\]")],
+)
+def test_a_wrong_index_is_refused_with_what_would_be_right(db, name, text, message):
+    with pytest.raises(vicinal.VicinalError, match=message):
+        db.create_collection(name, FRAME, text=text)
