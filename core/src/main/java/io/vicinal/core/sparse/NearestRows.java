@@ -42,8 +42,13 @@ public final class NearestRows {
     return FloatOrder.number((int) (entry >> 32));
   }
 
+  /** The distance beyond which no row can be among the nearest. */
+  public float bound() {
+    return bound;
+  }
+
   /** Whether a row at that distance cannot be among the nearest. */
-  public boolean isTooFar(float distance) {
+  boolean isTooFar(float distance) {
     return distance > bound;
   }
 

@@ -81,9 +81,9 @@ public final class TextSearch {
 
   private Runnable scorer(List<ScoredTerm> terms, Window window) {
     return switch (query.operator()) {
-      case ANY -> new Disjunction(terms, window)::score;
-      case ALL -> new Conjunction(terms, window)::scoreTerms;
-      case PHRASE -> new Conjunction(terms, window)::scorePhrase;
+      case ANY -> new TermScorer(terms, window)::scoreAny;
+      case ALL -> new TermScorer(terms, window)::scoreAll;
+      case PHRASE -> new PhraseScorer(terms, window)::score;
     };
   }
 }

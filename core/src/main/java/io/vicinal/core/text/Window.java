@@ -24,6 +24,9 @@ final class Window {
   private int from;
   private int to;
 
+  /** Of a competitive row. */
+  private float least;
+
   Window(TextIndex index, Bm25 scores, IntPredicate accept, NearestRows best) {
     this.index = index;
     this.scores = scores;
@@ -32,6 +35,11 @@ final class Window {
     this.marked = accept instanceof MarkedRows rows ? rows : null;
     this.norms = new byte[Math.min(ROWS, index.endRow() - index.firstRow())];
     this.to = index.firstRow();
+    this.least = leastScore();
+  }
+
+  private float leastScore() {
+    return Math.max(0, -best.bound());
   }
 
   /**
@@ -86,7 +94,7 @@ final class Window {
 
   /** Whether a row of that score may be among the best. */
   boolean isCompetitive(double score) {
-    return !best.isTooFar((float) -score);
+    return (float) score >= least;
   }
 
   /** False for a row that a filter rejects. */
@@ -98,6 +106,7 @@ final class Window {
   void offer(int row, double score) {
     if (isCompetitive(score) && (marked != null || accept.test(row))) {
       best.offer(row, score);
+      least = leastScore();
     }
   }
 }

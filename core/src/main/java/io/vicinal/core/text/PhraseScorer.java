@@ -2,14 +2,9 @@ package io.vicinal.core.text;
 
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.BooleanSupplier;
-import java.util.function.IntConsumer;
 
-/**
- * Scores the rows of a window that have all of some terms, or have them as a phrase. The rarest
- * term leads. For one thread.
- */
-final class Conjunction {
+/** Scores the rows of a window that have a phrase. The rarest term leads. For one thread. */
+final class PhraseScorer {
   private final ScoredTerm[] terms;
   private final Window window;
 
@@ -22,7 +17,7 @@ final class Conjunction {
   /** Where the phrase may begin in that row. */
   private int[] starts = new int[0];
 
-  Conjunction(List<ScoredTerm> terms, Window window) {
+  PhraseScorer(List<ScoredTerm> terms, Window window) {
     this.terms =
         terms.stream()
             .sorted(Comparator.comparingInt(term -> term.cursor.size()))
@@ -31,63 +26,47 @@ final class Conjunction {
     this.phraseWeight = (float) terms.stream().mapToDouble(term -> term.weight).sum();
   }
 
-  void scoreTerms() {
-    double others = 0;
-    for (int i = 1; i < terms.length; i++) {
-      others += terms[i].bound;
-    }
-    double rest = others;
-    if (window.isCompetitive(terms[0].bound + rest)) {
-      eachMatch(
-          () -> window.isCompetitive(window.score(terms[0]) + rest),
-          row -> {
-            double score = 0;
-            for (ScoredTerm term : terms) {
-              score += window.score(term);
-            }
-            window.offer(row, score);
-          });
-    }
-  }
-
   /** A row has a phrase no more often than any of its terms. */
-  void scorePhrase() {
+  void score() {
     float density = Float.POSITIVE_INFINITY;
     for (ScoredTerm term : terms) {
       density = Math.min(density, term.density);
     }
-    if (window.isCompetitive(Bm25.score(phraseWeight, density))) {
-      PostingCursor lead = terms[0].cursor;
-      eachMatch(
-          () -> window.isCompetitive(phraseScore(lead.row(), lead.frequency())),
-          row -> {
-            int occurrences = countPhrases();
-            if (occurrences > 0) {
-              window.offer(row, phraseScore(row, occurrences));
-            }
-          });
+    if (!window.isCompetitive(Bm25.score(phraseWeight, density))) {
+      return;
+    }
+    PostingCursor lead = terms[0].cursor;
+    int row = lead.advance(window.from());
+    while (row < window.to()) {
+      int next = row;
+      for (int i = 1; i < terms.length && next == row; i++) {
+        next = terms[i].cursor.advance(row);
+      }
+      if (next == row) {
+        scoreRow(row);
+        row = lead.next();
+      } else {
+        row = lead.advance(next);
+      }
+    }
+  }
+
+  /** Scores the row that all cursors stand at. */
+  private void scoreRow(int row) {
+    int most = Integer.MAX_VALUE;
+    for (ScoredTerm term : terms) {
+      most = Math.min(most, term.cursor.frequency());
+    }
+    if (window.isCompetitive(phraseScore(row, most)) && window.mayAccept(row)) {
+      int occurrences = countPhrases();
+      if (occurrences > 0) {
+        window.offer(row, phraseScore(row, occurrences));
+      }
     }
   }
 
   private float phraseScore(int row, int occurrences) {
     return Bm25.score(phraseWeight, window.density(row, occurrences));
-  }
-
-  /** Brings all cursors to each row that has all terms, if the leading one finds it promising. */
-  private void eachMatch(BooleanSupplier isPromising, IntConsumer match) {
-    PostingCursor lead = terms[0].cursor;
-    int row = lead.advance(window.from());
-    while (row < window.to()) {
-      int next = isPromising.getAsBoolean() && window.mayAccept(row) ? row : row + 1;
-      for (int i = 1; i < terms.length && next == row; i++) {
-        next = terms[i].cursor.advance(row);
-      }
-      if (next == row) {
-        match.accept(row);
-        next++;
-      }
-      row = lead.advance(next);
-    }
   }
 
   private int countPhrases() {
