@@ -9,7 +9,7 @@ import io.vicinal.api.SchemaChange.SetComment;
 import io.vicinal.api.SchemaChange.SetProperty;
 import io.vicinal.api.SchemaChange.Widen;
 import io.vicinal.api.SchemaChange.WidenVector;
-import io.vicinal.api.internal.TextProperties;
+import io.vicinal.api.internal.ColumnProperties;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -129,14 +129,7 @@ final class SchemaEditor {
     columns.remove(column);
     order.remove(name);
     comments.remove(name);
-    propertiesOf(name).forEach(properties::remove);
-  }
-
-  /** The names of the properties that belong to a column. */
-  private static List<String> propertiesOf(String column) {
-    List<String> names = new ArrayList<>(TextProperties.names(column));
-    names.add(EmbeddingModel.property(column));
-    return names;
+    ColumnProperties.names(name).forEach(properties::remove);
   }
 
   private Optional<String> role(TableColumn column) {
@@ -163,8 +156,8 @@ final class SchemaEditor {
     versionField = versionField.map(renaming);
     partitionKey = partitionKey.map(renaming);
     set(comments, name, Optional.ofNullable(comments.remove(former)));
-    Iterator<String> renamed = propertiesOf(name).iterator();
-    for (String property : propertiesOf(former)) {
+    Iterator<String> renamed = ColumnProperties.names(name).iterator();
+    for (String property : ColumnProperties.names(former)) {
       set(properties, renamed.next(), Optional.ofNullable(properties.remove(property)));
     }
   }

@@ -27,6 +27,8 @@ public record TextField(String name, TextAnalyzer analyzer, double k1, double b)
           ErrorCode.INVALID_ARGUMENT,
           "k1 %s and b %s; expected 0..%d and 0..1".formatted(k1, b, MAX_K1));
     }
+    // −0.0 would turn the bounds of scores around.
+    k1 = Math.abs(k1);
   }
 
   /** An index with the default k1 and b. */

@@ -27,6 +27,9 @@ import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.filter.FilterParser;
+import io.vicinal.api.internal.schema.SchemaHistory;
+import io.vicinal.api.internal.schema.SchemaRef;
+import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.encryption.Encryption;
 import io.vicinal.core.encryption.TestKeys;
 import io.vicinal.core.text.LuceneOracle;
@@ -268,6 +271,21 @@ class TextCollectionTest {
       setProperty(database, "text.body.b", "7");
       assertThat(failure.apply("body")).hasMessageContainingAll("text.body.*", "b 7.0", "0..1");
     }
+  }
+
+  @Test
+  void aSnapshotShowsALaterColumnWithItsIndex() {
+    SchemaVersion first = SchemaVersion.first(PLAIN);
+    SchemaVersion later =
+        first.after(
+            List.of(
+                new SchemaChange.Drop("shelf"),
+                new SchemaChange.Add(new Attribute("title", ScalarType.STRING)),
+                new SchemaChange.SetProperty("text.title.analyzer", Optional.of("english"))));
+
+    SchemaVersion extended = SchemaHistory.of(PLAIN).with(later).version(new SchemaRef(0, 1));
+
+    assertThat(extended.schema().textField("title")).isEqualTo(BODY.named("title"));
   }
 
   private static void setProperty(VectorDatabase database, String name, String value) {

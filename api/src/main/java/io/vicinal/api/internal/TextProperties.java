@@ -28,7 +28,7 @@ public final class TextProperties {
   private TextProperties() {}
 
   /** The names of the properties that may describe the index of a column. */
-  public static List<String> names(String column) {
+  static List<String> names(String column) {
     return Stream.of(ANALYZER, K1, B).map(setting -> name(column, setting)).toList();
   }
 
@@ -76,7 +76,8 @@ public final class TextProperties {
     if (label == null) {
       throw new VicinalException(
           ErrorCode.UNKNOWN_FIELD,
-          "Cannot match in '%s': it has no text index; set the property '%s', as to 'english'"
+          ("Cannot match in '%s': it has no text index; set the property '%s', as to 'english',"
+                  + " and then get the collection again")
               .formatted(column, name(column, ANALYZER)));
     }
     try {

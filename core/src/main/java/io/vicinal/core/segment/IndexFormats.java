@@ -34,7 +34,7 @@ public final class IndexFormats {
   public static final int SORTED_KEYS = 1 << 19;
 
   /** The tokens of a text column are inverted in so much heap, and more on disk. */
-  private static final long INVERTED_BYTES = 32 << 20;
+  public static final long INVERTED_BYTES = 32 << 20;
 
   static final VectorIndexFormat HNSW = new HnswFormat();
   static final VectorIndexFormat FLAT = new FlatFormat();

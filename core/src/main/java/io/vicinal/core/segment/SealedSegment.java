@@ -86,7 +86,7 @@ public final class SealedSegment implements Segment {
                     .orElse(StoredAttributes.NONE));
     Map<TextIndexes.Key, Supplier<TextIndex>> texts = new HashMap<>();
     files.texts(rows, inputs).forEach((key, index) -> texts.put(key, index::open));
-    this.textIndexes = new TextIndexes(texts);
+    this.textIndexes = TextIndexes.sealed(texts);
     rows.beforeFreed(textIndexes::close);
     rows.beforeFreed(attributeIndexes::close);
     rows.beforeFreed(projections::close);

@@ -2,7 +2,7 @@ package io.vicinal.core.text;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.MatchQuery;
-import io.vicinal.api.TextAnalyzer;
+import io.vicinal.api.TextField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.analysis.Tokens;
 import java.nio.ByteBuffer;
@@ -15,9 +15,10 @@ import java.util.Map;
 /**
  * Holds the distinct terms of a query, in the order of their first tokens. Immutable.
  *
+ * @param field that it searches
  * @param operator which rows match
  */
-public record QueryTerms(List<QueryTerm> terms, MatchQuery.Operator operator) {
+public record QueryTerms(TextField field, List<QueryTerm> terms, MatchQuery.Operator operator) {
   /** Each takes a cursor in each segment. */
   static final int MOST_TOKENS = 4096;
 
@@ -30,11 +31,11 @@ public record QueryTerms(List<QueryTerm> terms, MatchQuery.Operator operator) {
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if it has too many tokens
    */
-  public static QueryTerms of(MatchQuery query, TextAnalyzer analyzer) {
+  public static QueryTerms of(MatchQuery query, TextField field) {
     Map<ByteBuffer, QueryTerm> terms = new LinkedHashMap<>();
     int tokens =
         Tokens.split(
-            analyzer,
+            field.analyzer(),
             query.text(),
             (bytes, from, to, position) -> {
               byte[] term = Arrays.copyOfRange(bytes, from, to);
@@ -49,6 +50,16 @@ public record QueryTerms(List<QueryTerm> terms, MatchQuery.Operator operator) {
           ErrorCode.INVALID_ARGUMENT,
           "Cannot match a text of %d tokens; expected at most %d".formatted(tokens, MOST_TOKENS));
     }
-    return new QueryTerms(List.copyOf(terms.values()), query.operator());
+    return new QueryTerms(field, List.copyOf(terms.values()), query.operator());
+  }
+
+  /** See {@link TextStatistics#settings}. */
+  String settings() {
+    // By their bits, since releases of Java print a double differently.
+    return field.analyzer().label()
+        + " "
+        + Double.toHexString(field.k1())
+        + " "
+        + Double.toHexString(field.b());
   }
 }

@@ -98,11 +98,9 @@ public final class TextIndex {
         visibleRows >= endRow()
             ? deleted
             : RoaringBitmap.add(deleted, (long) visibleRows, endRow());
-    LiveCounts counts = lastCounts;
-    if (counts == null || !counts.isWithout(dead)) {
-      counts = new LiveCounts(this, dead);
-      lastCounts = counts;
-    }
+    LiveCounts last = lastCounts;
+    LiveCounts counts = last == null ? new LiveCounts(this, dead) : last.without(dead);
+    lastCounts = counts;
     return counts.of(query);
   }
 

@@ -1,13 +1,16 @@
 package io.vicinal.core.text;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.TextAnalyzer;
+import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.TextProperties;
 import io.vicinal.core.memory.MemoryBudget;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -18,6 +21,7 @@ public final class TextIndexes {
   private final Map<Key, Supplier<TextIndex>> stored;
   private final Map<Key, TextIndex> opened = new ConcurrentHashMap<>();
   private final Map<Key, HeapIndex> built = new ConcurrentHashMap<>();
+  private final boolean isGrowing;
   private volatile boolean closed;
 
   /** Names an index. */
@@ -37,9 +41,25 @@ public final class TextIndexes {
     }
   }
 
-  /** Those of a segment that stores these, each of which is opened at its first use. */
-  public TextIndexes(Map<Key, Supplier<TextIndex>> stored) {
+  private TextIndexes(Map<Key, Supplier<TextIndex>> stored, boolean isGrowing) {
     this.stored = Map.copyOf(stored);
+    this.isGrowing = isGrowing;
+  }
+
+  /** Those of a sealed segment that stores these, each of which is opened at its first use. */
+  public static TextIndexes sealed(Map<Key, Supplier<TextIndex>> stored) {
+    return new TextIndexes(stored, false);
+  }
+
+  /** Those of a growing segment. */
+  public static TextIndexes growing() {
+    return new TextIndexes(Map.of(), true);
+  }
+
+  /** How many of the first rows a search would have to analyze. */
+  public int unindexed(Key key, int rows) {
+    HeapIndex index = built.get(key);
+    return stores(key) ? 0 : Math.max(0, rows - (index == null ? 0 : index.rows()));
   }
 
   /** Whether the segment stores an index. */
@@ -58,14 +78,15 @@ public final class TextIndexes {
    * of these rows.
    *
    * @param budget what an index on the heap is charged to; the same in all calls
+   * @throws VicinalException {@link ErrorCode#OVERLOADED} if a sealed segment has no room for that
    */
   public List<TextIndex> covering(String name, TextColumn column, MemoryBudget budget) {
     Key key = new Key(name, column.analyzer());
     if (stores(key)) {
       return List.of(stored(key).orElseThrow());
     }
-    HeapIndex index =
-        built.computeIfAbsent(key, same -> new HeapIndex(budget, () -> built.remove(key)));
+    drop(other -> other.column().equals(name) && !other.equals(key));
+    HeapIndex index = built.computeIfAbsent(key, same -> new HeapIndex(name, budget, isGrowing));
     if (closed) {
       close();
     }
@@ -75,7 +96,11 @@ public final class TextIndexes {
   /** Gives the memory back. Readers that remain build what they need. */
   public void close() {
     closed = true;
-    for (Key key : List.copyOf(built.keySet())) {
+    drop(key -> true);
+  }
+
+  private void drop(Predicate<Key> isUnwanted) {
+    for (Key key : built.keySet().stream().filter(isUnwanted).toList()) {
       Optional.ofNullable(built.remove(key)).ifPresent(HeapIndex::close);
     }
   }

@@ -1,7 +1,6 @@
 package io.vicinal.core.text;
 
 import io.vicinal.api.MatchQuery;
-import io.vicinal.api.TextField;
 import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.sparse.NearestRows;
@@ -27,10 +26,10 @@ public final class TextSearch {
   private final float[] weights;
 
   /** A search by the statistics of the whole collection. */
-  public TextSearch(QueryTerms query, TextField field, TextStatistics statistics) {
-    statistics.requireTerms(query.terms().size());
+  public TextSearch(QueryTerms query, TextStatistics statistics) {
+    statistics.requireSettings(query.settings());
     this.query = query;
-    this.scores = new Bm25(field, statistics);
+    this.scores = new Bm25(query.field(), statistics);
     this.weights = new float[query.terms().size()];
     for (int term = 0; term < weights.length; term++) {
       int repetitions = query.terms().get(term).positions().size();

@@ -155,9 +155,8 @@ class IndexFormatsTest {
 
     @Override
     int find(TextIndex index, int value) {
-      QueryTerms terms = QueryTerms.of(MatchQuery.of("number " + value), field.analyzer());
-      return new TextSearch(
-              terms, field, index.statistics(terms, Integer.MAX_VALUE, new RoaringBitmap()))
+      QueryTerms terms = QueryTerms.of(MatchQuery.of("number " + value), field);
+      return new TextSearch(terms, index.statistics(terms, Integer.MAX_VALUE, new RoaringBitmap()))
           .best(List.of(index), 1, row -> true, RowOrder.BY_ORDINAL, Float.POSITIVE_INFINITY)
           .row(0);
     }

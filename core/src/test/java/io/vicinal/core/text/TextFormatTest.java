@@ -1,9 +1,11 @@
 package io.vicinal.core.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vicinal.api.MatchQuery;
 import io.vicinal.api.TextAnalyzer;
+import io.vicinal.api.TextField;
 import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.IndexOutput;
 import io.vicinal.core.index.IndexPart;
@@ -13,6 +15,7 @@ import io.vicinal.core.io.GoldenFile;
 import io.vicinal.core.io.HeapInput;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
+import io.vicinal.core.memory.Reservation;
 import io.vicinal.testkit.Seed;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,18 +145,66 @@ class TextFormatTest {
   @Test
   void anIndexOnTheHeapServesAnEarlierViewAndGivesItsMemoryBack() {
     MemoryBudget budget = MemoryBudget.ofHeap(1 << 30);
-    TextIndexes indexes = new TextIndexes(Map.of());
+    TextIndexes indexes = TextIndexes.growing();
     List<String> texts = List.of("cat", "dog", "cat dog", "cat");
-    QueryTerms cat = QueryTerms.of(MatchQuery.of("cat"), TextAnalyzer.ENGLISH);
+    QueryTerms cat =
+        QueryTerms.of(MatchQuery.of("cat"), TextField.of("body", TextAnalyzer.ENGLISH));
 
     indexes.covering("body", column(texts), budget);
     TextIndex index = indexes.covering("body", column(texts.subList(0, 3)), budget).get(0);
 
     assertThat(index.statistics(cat, 3, RoaringBitmap.bitmapOf(0)))
-        .isEqualTo(new TextStatistics(2, 3, List.of(1L)));
+        .isEqualTo(new TextStatistics(cat.settings(), 2, 3, List.of(1L)));
     assertThat(budget.used(MemoryPart.ATTRIBUTES)).isEqualTo(index.bytes());
     indexes.close();
     assertThat(indexes.covering("body", column(texts), budget)).hasSize(1);
     assertThat(budget.used(MemoryPart.ATTRIBUTES)).isZero();
+  }
+
+  @Test
+  void onlyASealedSegmentIsRefusedAnIndexOnTheHeap() {
+    MemoryBudget budget = MemoryBudget.ofHeap(64 << 20);
+    TextColumn column = column(texts(500));
+    try (Reservation others = budget.charge(MemoryPart.ATTRIBUTES, 0)) {
+      others.set(budget.limit(MemoryPart.ATTRIBUTES));
+      TextIndexes sealed = TextIndexes.sealed(Map.of());
+
+      assertThat(TextIndexes.growing().covering("body", column, budget)).isNotEmpty();
+      assertThatThrownBy(() -> sealed.covering("body", column, budget))
+          .hasMessageContainingAll("'body'", "rewritten");
+      others.set(0);
+      assertThat(sealed.covering("body", column, budget)).isNotEmpty();
+    }
+  }
+
+  @Test
+  void statisticsOfOtherSettingsAreNotMixed() {
+    TextIndex index = write(List.of("cat")).index;
+    Function<Double, QueryTerms> cat =
+        k1 ->
+            QueryTerms.of(MatchQuery.of("cat"), new TextField("body", TextAnalyzer.ENGLISH, k1, 1));
+    TextStatistics counted = index.statistics(cat.apply(0.0), 1, new RoaringBitmap());
+
+    assertThat(counted.plus(index.statistics(cat.apply(-0.0), 1, new RoaringBitmap())).documents())
+        .isEqualTo(2);
+    assertThatThrownBy(() -> counted.plus(index.statistics(cat.apply(2.0), 1, new RoaringBitmap())))
+        .hasMessageContaining("try again");
+    assertThatThrownBy(() -> new TextSearch(cat.apply(2.0), counted))
+        .hasMessageContaining("try again");
+  }
+
+  @Test
+  void countsLiveRowsAfterAnyOrderOfDeletesAndViews() {
+    List<String> texts = texts(4000);
+    TextIndex index = write(texts).index;
+    QueryTerms terms =
+        QueryTerms.of(MatchQuery.of("cat x w7 w2000"), TextField.of("body", TextAnalyzer.ENGLISH));
+
+    for (int deleted : new int[] {0, 5, 300, 301, 2000, 2001, 40}) {
+      RoaringBitmap dead = RoaringBitmap.bitmapOfRange(0, deleted);
+      TextIndex fresh = write(texts.subList(deleted, texts.size())).index;
+      assertThat(index.statistics(terms, texts.size(), dead))
+          .isEqualTo(fresh.statistics(terms, texts.size(), new RoaringBitmap()));
+    }
   }
 }

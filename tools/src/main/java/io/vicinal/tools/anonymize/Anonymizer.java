@@ -4,7 +4,6 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
-import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
@@ -12,6 +11,7 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.ColumnProperties;
 import io.vicinal.tools.parquet.ExportedTable;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -146,7 +146,8 @@ public final class Anonymizer {
     Map<String, String> comments = new HashMap<>(source.layout().comments());
     comments.keySet().retainAll(columns.keySet());
     schema =
-        schema.withLayout(schema.layout().withComments(comments).withProperties(models(schema)));
+        schema.withLayout(
+            schema.layout().withComments(comments).withProperties(searchProperties(schema)));
     schema =
         source
             .versionField()
@@ -163,13 +164,13 @@ public final class Anonymizer {
   }
 
   /** The properties that searches need. Others may tell where the records came from. */
-  private Map<String, String> models(CollectionSchema schema) {
+  private Map<String, String> searchProperties(CollectionSchema schema) {
     Map<String, String> properties = new HashMap<>(source.layout().properties());
     properties
         .keySet()
         .retainAll(
-            schema.vectorFields().stream()
-                .map(field -> EmbeddingModel.property(field.name()))
+            schema.layout().order().stream()
+                .flatMap(column -> ColumnProperties.names(column).stream())
                 .toList());
     return properties;
   }

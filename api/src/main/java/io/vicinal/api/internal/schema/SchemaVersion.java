@@ -1,19 +1,20 @@
 package io.vicinal.api.internal.schema;
 
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.TableLayout;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.ColumnProperties;
 import io.vicinal.api.internal.TombstoneRules;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.IntPredicate;
 
 /**
@@ -139,7 +140,7 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
       return later;
     }
     CollectionSchema added = schema;
-    List<SchemaChange> models = new ArrayList<>();
+    List<SchemaChange> properties = new ArrayList<>();
     Map<List<String>, Integer> allIds = new HashMap<>(later.ids.byPath());
     allIds.putAll(ids.byPath());
     for (TableColumn column : later.schema.columns()) {
@@ -149,13 +150,13 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
             column instanceof VectorField
                 ? added.withColumns(List.of(column))
                 : SchemaChange.applyAll(added, List.of(new SchemaChange.Add(column)));
-        models.add(
-            new SchemaChange.SetProperty(
-                EmbeddingModel.property(column.name()),
-                EmbeddingModel.nameIn(later.schema, column.name())));
+        for (String name : ColumnProperties.names(column.name())) {
+          String value = later.schema.layout().properties().get(name);
+          properties.add(new SchemaChange.SetProperty(name, Optional.ofNullable(value)));
+        }
       }
     }
-    CollectionSchema extended = SchemaChange.applyAll(added, models);
+    CollectionSchema extended = SchemaChange.applyAll(added, properties);
     return new SchemaVersion(
         new SchemaRef(id(), later.id()),
         extended,

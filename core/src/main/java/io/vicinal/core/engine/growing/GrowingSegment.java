@@ -59,7 +59,7 @@ public final class GrowingSegment implements Segment {
   private final Map<String, VectorOrdinals> ordinals = new ConcurrentHashMap<>();
   private final Map<String, GrowingPostings> sparseIndexes = new LinkedHashMap<>();
   private final AttributeIndexes attributeIndexes = new AttributeIndexes();
-  private final TextIndexes textIndexes = new TextIndexes(Map.of());
+  private final TextIndexes textIndexes = TextIndexes.growing();
   private final ProjectedSegment.Cache projections = new ProjectedSegment.Cache();
   private final KeyMap keys = new KeyMap();
   private final List<RowChunk> chunks = new ArrayList<>();

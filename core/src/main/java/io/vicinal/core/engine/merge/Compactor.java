@@ -146,7 +146,8 @@ public final class Compactor {
     SchemaVersion schema = state.schemas().version(saved.schemaId());
     IndexChoice indexes = state.indexChoice();
     List<SegmentView> outdated = indexes.outdated(schema, saved.segments());
-    MergeTarget target = new MergeTarget(schema, indexes.formats(schema, saved.segments()));
+    MergeTarget target =
+        new MergeTarget(schema, indexes.formats(schema, saved.segments()), indexes.texts(schema));
     Compaction chosen = memory.choose(saved.segments(), outdated, target, reservation);
     chosen.sources().forEach(source -> source.rows().retain());
     return new Job(chosen, target);
@@ -205,8 +206,7 @@ public final class Compactor {
                         this::requireWanted);
                 return mergeIndexes(sources, format, column, granted, output);
               },
-              new SegmentWriter.Texts(
-                  state.indexChoice().texts(schema), key -> textParts(sources, key)));
+              new SegmentWriter.Texts(target.texts(), key -> textParts(sources, key)));
     }
   }
 

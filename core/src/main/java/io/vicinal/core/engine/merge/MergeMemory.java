@@ -34,6 +34,9 @@ final class MergeMemory {
   /** Of a row while the keys are sorted. */
   private static final int KEY_BYTES = 64;
 
+  /** The length of a row in a text index, as it is collected and kept. */
+  private static final int TEXT_BYTES = 9;
+
   /** So many chunks of rows fit into the share of merges. */
   private static final int CHUNKS = 8;
 
@@ -195,6 +198,9 @@ final class MergeMemory {
       BuildMemory memory = target.converts(field, sources) ? BuildMemory.COPIES : least;
       bytes += target.format(field).mergeBytes(field, rows, memory);
     }
+    // Written after the other indexes, and perhaps analyzed again.
+    long text = (long) TEXT_BYTES * rows + Math.min(rowBytes, IndexFormats.INVERTED_BYTES);
+    bytes = target.texts().isEmpty() ? bytes : Math.max(bytes, text);
     return bytes + Math.min(rowBytes, limits(target.schema()).bytes());
   }
 }

@@ -6,6 +6,7 @@ import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.index.VectorIndexFormat;
 import io.vicinal.core.segment.SealedSegment;
+import io.vicinal.core.text.TextIndexes;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,8 +16,10 @@ import java.util.Objects;
  *
  * @param version the schema that it is in
  * @param formats of its dense fields, by name
+ * @param texts its text indexes
  */
-record MergeTarget(SchemaVersion version, Map<String, VectorIndexFormat> formats) {
+record MergeTarget(
+    SchemaVersion version, Map<String, VectorIndexFormat> formats, List<TextIndexes.Key> texts) {
   CollectionSchema schema() {
     return version.schema();
   }

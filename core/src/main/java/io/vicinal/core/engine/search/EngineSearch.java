@@ -7,6 +7,7 @@ import io.vicinal.api.SearchEffort;
 import io.vicinal.api.SearchExplanation.Source;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchRequest;
+import io.vicinal.api.TextField;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.RequestMeter;
@@ -37,6 +38,9 @@ public final class EngineSearch implements ShardSearcher {
 
   /** A search of a text takes the time of a distance for about so many rows. */
   private static final int MATCHED_PER_DISTANCE = 64;
+
+  /** Analyzing a row takes the time of about so many. */
+  private static final long DISTANCES_PER_ANALYSIS = 100;
 
   private final CollectionSchema schema;
   private final EngineView view;
@@ -160,7 +164,11 @@ public final class EngineSearch implements ShardSearcher {
   public long cost(QueryBatch batch) {
     SearchRequest request = batch.request();
     if (batch.isText()) {
-      return batch.isCounting() ? 0 : view.liveRows() / MATCHED_PER_DISTANCE;
+      TextField field = schema.textField(request.vectorField());
+      return batch.isCounting()
+          ? DISTANCES_PER_ANALYSIS
+              * view.segments().stream().mapToLong(each -> each.unindexedRows(field)).sum()
+          : view.liveRows() / MATCHED_PER_DISTANCE;
     }
     boolean isScan =
         request.mode() == SearchMode.EXACT || !(batch.queries().get(0) instanceof DenseVector);

@@ -29,7 +29,7 @@ final class ShardText {
 
   ShardText(QueryBatch batch, CollectionSchema schema, MemoryBudget budget) {
     this.field = schema.textField(batch.request().vectorField());
-    this.terms = QueryTerms.of((MatchQuery) batch.queries().get(0), field.analyzer());
+    this.terms = QueryTerms.of((MatchQuery) batch.queries().get(0), field);
     this.budget = budget;
   }
 
@@ -48,7 +48,7 @@ final class ShardText {
 
   /** Makes the search of each segment, by the statistics of the collection. */
   Function<SegmentView, InSegment> scoredBy(TextStatistics statistics) {
-    TextSearch search = new TextSearch(terms, field, statistics);
+    TextSearch search = new TextSearch(terms, statistics);
     return segment ->
         (k, accept, ties, farthest) ->
             search.best(segment.text(field, budget), k, accept, ties, farthest);

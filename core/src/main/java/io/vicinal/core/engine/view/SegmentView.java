@@ -13,6 +13,7 @@ import io.vicinal.core.segment.StringColumn;
 import io.vicinal.core.segment.VectorOrdinals;
 import io.vicinal.core.text.TextColumn;
 import io.vicinal.core.text.TextIndex;
+import io.vicinal.core.text.TextIndexes;
 import java.util.List;
 import java.util.Set;
 import org.roaringbitmap.RoaringBitmap;
@@ -51,6 +52,18 @@ public record SegmentView(Segment segment, Rows rows, RoaringBitmap deleted) {
         .storedName(field.name())
         .map(name -> segment.textIndexes().covering(name, column, budget))
         .orElse(List.of());
+  }
+
+  /** How many rows {@link #text} would have to analyze. */
+  public int unindexedRows(TextField field) {
+    return segment
+        .storedName(field.name())
+        .map(
+            name ->
+                segment
+                    .textIndexes()
+                    .unindexed(new TextIndexes.Key(name, field.analyzer()), rows.count()))
+        .orElse(0);
   }
 
   /** The size of its files; 0 unless it is sealed. */

@@ -16,7 +16,6 @@ import io.vicinal.core.sparse.SparseIndex;
 import io.vicinal.core.text.TextIndexes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Schema;
 import org.junit.jupiter.api.Test;
@@ -95,7 +94,7 @@ class CompactionChoiceTest {
 
     @Override
     public TextIndexes textIndexes() {
-      return new TextIndexes(Map.of());
+      return TextIndexes.growing();
     }
 
     @Override
