@@ -1,0 +1,1 @@
+"""The command bin/bench text: keyword search, beside Lucene and tantivy."""

@@ -1,0 +1,54 @@
+"""Measures keyword search, and writes its page."""
+
+import os
+import shutil
+import sys
+
+import kernels
+from ann import commandline, engines, environment, machine, options, tables
+from ann.commandline import positive
+
+PROG = "bin/bench text"
+WORK = kernels.WORK / "text"
+
+
+def parser() -> commandline.Parser:
+    made = commandline.Parser(
+        PROG,
+        "Measures the rankings of keyword search, and its CPU and size beside Lucene and tantivy.",
+        "Writes text.md. Takes about 5 minutes, and 4 GB of disk. Linux only.",
+    )
+    add = made.add_argument
+    add("--documents", type=positive, default=1_000_000, metavar="N", help="default 1000000")
+    options.add_out(add, "text.md goes")
+    return made
+
+
+def main() -> None:
+    settings = parser().parse_args()
+    environment.enter("text")
+    for distribution in ("pyarrow", "tantivy"):
+        environment.install(distribution)
+    from text import relevance, speed
+
+    WORK.mkdir(parents=True, exist_ok=True)
+    lines = [
+        *tables.table(*speed.measure(settings.documents, WORK)),
+        "",
+        *tables.table(["data", "analyzer", "nDCG@10"], relevance.measure(WORK)),
+    ]
+    shutil.rmtree(WORK)
+    facts = [
+        *machine.facts(),
+        ("Java", machine.java_version(os.environ["BENCH_JAVA"])),
+        ("Peers", f"Lucene 9.12, tantivy {engines.pinned('tantivy')}"),
+        ("Command", f"`{commandline.command(parser(), settings, {'out'})}`"),
+    ]
+    words = f"{settings.documents:,} English documents of {speed.SENTENCES} sentences, and k = 10."
+    page = tables.page("Keyword search", words, lines, facts, "keyword-search-binbench-text")
+    (settings.out / "text.md").write_text(page, encoding="utf-8")
+    print(page)
+
+
+if __name__ == "__main__":
+    sys.exit(commandline.run(PROG, main))
