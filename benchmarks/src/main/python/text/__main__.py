@@ -16,7 +16,7 @@ def parser() -> commandline.Parser:
     made = commandline.Parser(
         PROG,
         "Measures the rankings of keyword search, and its CPU and size beside Lucene and tantivy.",
-        "Writes text.md. Takes about 5 minutes, and 4 GB of disk. Linux only.",
+        "Writes text.md. Takes about 8 minutes, and 4 GB of disk. Linux only.",
     )
     add = made.add_argument
     add("--documents", type=positive, default=1_000_000, metavar="N", help="default 1000000")
