@@ -20,7 +20,7 @@ from vicinal._sql import checked_filter
 from vicinal.errors import InvalidInputError, VicinalError
 
 Query: TypeAlias = Any
-"""A vector, a text, a `Match` or a sparse vector; or a matrix, list or column of vectors or texts."""
+"""A vector, a text, a `Match` or a sparse vector; or many vectors or texts, as a batch."""
 
 MAX_BATCH_QUERIES = 1024
 _MAX_BATCH_BYTES = 1 << 20

@@ -34,6 +34,8 @@ final class TidyRules {
           Map.entry("JobDocument", "the body of an answer, whose keys are its parameters"),
           Map.entry("ScanDocument", "the body of a request, whose keys are its parameters"),
           Map.entry("StorageOptions", "options of storage, each with a method that changes it"),
+          Map.entry(
+              "FusedDocument.BranchDocument", "a part of a request, whose keys are its parameters"),
           Map.entry("SearchDocument", "the body of a request, whose keys are its parameters"),
           Map.entry("SearchOptions", "the same without its query vectors"),
           Map.entry(

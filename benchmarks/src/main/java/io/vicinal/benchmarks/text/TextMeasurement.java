@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  *
  * <pre>
  * load FILE            its lines are the texts
- * any|all|phrase FILE  its lines are queries; answers, in JSON, the thread's CPU nanoseconds and the
- *                      numbers of each query's ten best texts
+ * any|all|phrase FILE  its lines are queries; answers in JSON the thread's CPU nanoseconds, and
+ *                      the numbers of each query's ten best texts
  * </pre>
  */
 public final class TextMeasurement {

@@ -19,7 +19,7 @@ import java.util.stream.LongStream;
  * <pre>
  * block = terms | for each: bytes shared with the term before | other bytes | these bytes
  *       | rows | start − that of the term before | bytes of blocks | positions, likewise (varints)
- * index = for each block: its first 8 bytes as a big-endian number, its start (long) | blocks (long)
+ * index = for each block: its first 8 bytes, big-endian, and its start (long) | blocks (long)
  * </pre>
  */
 final class TermDictionary {

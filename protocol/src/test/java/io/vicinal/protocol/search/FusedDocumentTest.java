@@ -105,7 +105,7 @@ class FusedDocumentTest {
     refuses("{'k': 5}", "key 'branches' is missing");
     refuses("{" + BRANCHES + "}", "key 'k' is missing");
     refuses("{'branches': [{'vector': [1]}], 'k': 5}", "branch 0: no key 'field'", "[v, w]");
-    refuses("{'branches': [{'field': 'v'}], 'k': 5}", "keys 'vector' and 'sparse'");
+    refuses("{'branches': [{'field': 'v'}], 'k': 5}", "keys 'match', 'vector' and 'sparse'");
     refuses(
         "{'branches': [{'field': 'u', 'vector': [1]}], 'k': 5}",
         "branch 0: ",

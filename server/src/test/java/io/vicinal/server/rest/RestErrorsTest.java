@@ -408,7 +408,7 @@ class RestErrorsTest {
             "{'vector': [1, 0], 'recommend': {'positive': [1]}, 'k': 1}",
             400,
             "INVALID_ARGUMENT",
-            "exactly one of the keys 'match', 'text', 'vector', 'vectors', 'sparse' and 'recommend'"),
+            "one of the keys 'match', 'text', 'vector', 'vectors', 'sparse' and 'recommend'"),
         post(
             search,
             "{'recommend': {'negative': [1]}, 'k': 1}",
