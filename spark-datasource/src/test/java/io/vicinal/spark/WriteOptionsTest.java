@@ -3,12 +3,19 @@ package io.vicinal.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vicinal.api.MatchQuery;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.SearchRequest;
+import io.vicinal.core.IndexDirectory;
 import io.vicinal.spark.table.ForeignOptions;
 import io.vicinal.spark.write.ReplacedRows;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.analysis.NoSuchTableException;
@@ -166,6 +173,28 @@ final class WriteOptionsTest {
 
     assertThatThrownBy(() -> save.accept(rows.drop("note")))
         .hasMessageContaining("lack the column note");
+  }
+
+  @Test
+  void givesADirectoryTheTextIndexOfItsOptions(@TempDir Path folder) throws IOException {
+    spark
+        .sql("SELECT id, array(1f) AS v, if(id = 2, 'White whales', 'ships') AS Body FROM range(4)")
+        .write()
+        .format("vicinal")
+        .option("text.Body.analyzer", "english")
+        .mode("overwrite")
+        .save(folder.toString());
+
+    try (IndexDirectory directory = IndexDirectory.open(folder);
+        Stream<Path> files = Files.walk(folder)) {
+      assertThat(files).anyMatch(file -> file.endsWith("Body.terms"));
+      assertThat(
+              directory
+                  .search(SearchRequest.nearest("Body", MatchQuery.of("whale"), 9))
+                  .neighbors())
+          .extracting(hit -> hit.record().id())
+          .containsExactly(RecordId.of(2));
+    }
   }
 
   /** The vectors of these records would take more than 512 MiB. */

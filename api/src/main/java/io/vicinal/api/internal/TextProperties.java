@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,37 @@ public final class TextProperties {
   private static final String K1 = "k1";
   private static final String B = "b";
 
+  private static final Pattern NAME = Pattern.compile("(?s)text\\..+\\.(analyzer|k1|b)");
+
   private TextProperties() {}
+
+  /** Whether a property may be a setting of some column's index. */
+  public static boolean isSetting(String property) {
+    return NAME.matcher(property).matches();
+  }
+
+  /** The properties of the attributes that name an analyzer. */
+  public static Map<String, String> settings(CollectionSchema schema) {
+    Map<String, String> settings = new HashMap<>(schema.layout().properties());
+    settings
+        .keySet()
+        .retainAll(declared(schema).stream().flatMap(column -> names(column).stream()).toList());
+    return settings;
+  }
+
+  /**
+   * For an error: a sentence on the properties that look like settings and have no effect, if any.
+   */
+  public static String ignored(CollectionSchema schema) {
+    Map<String, String> used = settings(schema);
+    List<String> ignored =
+        schema.layout().properties().keySet().stream()
+            .filter(name -> name.startsWith("text.") && !used.containsKey(name))
+            .toList();
+    return ignored.isEmpty()
+        ? ""
+        : ". The properties " + Printable.of(ignored.toString()) + " have no effect";
+  }
 
   /** The names of the properties that may describe the index of a column. */
   static List<String> names(String column) {
@@ -77,8 +108,8 @@ public final class TextProperties {
       throw new VicinalException(
           ErrorCode.UNKNOWN_FIELD,
           ("Cannot match in '%s': it has no text index; set the property '%s', as to 'english',"
-                  + " and then get the collection again")
-              .formatted(column, name(column, ANALYZER)));
+                  + " and then get the collection again%s")
+              .formatted(column, name(column, ANALYZER), ignored(schema)));
     }
     try {
       return new TextField(

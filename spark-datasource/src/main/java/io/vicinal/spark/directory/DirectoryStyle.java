@@ -5,6 +5,7 @@ import io.vicinal.api.IndexType;
 import io.vicinal.core.bulk.SegmentStyle;
 import io.vicinal.core.directory.DirectoryManifest;
 import io.vicinal.core.directory.ShippedSegment;
+import io.vicinal.core.text.TextIndexes;
 import io.vicinal.spark.connection.SerialSpec;
 import io.vicinal.spark.write.SegmentSizes;
 import java.util.Optional;
@@ -33,7 +34,7 @@ record DirectoryStyle(SegmentSizes sizes, SegmentSizes bySize) {
   static DirectoryStyle of(
       SegmentSizes bySize, CollectionSchema schema, Supplier<Optional<SegmentStyle>> present) {
     Optional<SegmentStyle> fixed;
-    if (asksForIvf(schema)) {
+    if (needsRanges(schema)) {
       fixed = Optional.of(SegmentStyle.RANGED);
     } else if (bySize.isChosen()) {
       fixed = Optional.empty();
@@ -58,12 +59,13 @@ record DirectoryStyle(SegmentSizes sizes, SegmentSizes bySize) {
       return Optional.empty();
     }
     // A small segment has no block checksums, even with IVF.
-    boolean isRanged = !ranged.isEmpty() || asksForIvf(manifest.spec().schema());
+    boolean isRanged = !ranged.isEmpty() || needsRanges(manifest.spec().schema());
     return Optional.of(isRanged ? SegmentStyle.RANGED : SegmentStyle.WHOLE);
   }
 
-  private static boolean asksForIvf(CollectionSchema schema) {
-    return schema.vectorFields().stream().anyMatch(field -> field.index() == IndexType.IVF);
+  private static boolean needsRanges(CollectionSchema schema) {
+    return schema.vectorFields().stream().anyMatch(field -> field.index() == IndexType.IVF)
+        || !TextIndexes.Key.of(schema).isEmpty();
   }
 
   /** Warns if only the directory's style keeps a job of so many bytes from being large. */

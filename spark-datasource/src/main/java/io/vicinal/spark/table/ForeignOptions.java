@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TextProperties;
 import io.vicinal.spark.connection.Spelling;
 import io.vicinal.spark.connection.TableOption;
 import java.util.Arrays;
@@ -113,6 +114,7 @@ public final class ForeignOptions {
   private static boolean isKnown(String name) {
     return TableOption.isOption(name)
         || TableProperties.isDefining(name)
+        || TextProperties.isSetting(name)
         || REFUSED.containsKey(plain(name))
         || OF_SPARK.matcher(name).matches()
         || OF_HADOOP.matcher(name).matches();

@@ -8,6 +8,7 @@ import io.vicinal.api.LogicalType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.internal.TextProperties;
 import io.vicinal.spark.connection.Spelling;
 import io.vicinal.spark.connection.TableOption;
 import java.util.HashMap;
@@ -95,7 +96,7 @@ public final class TableProperties {
   /** Those options of a write that are properties. No other is ever stored. */
   public static Map<String, String> inOptions(CaseInsensitiveStringMap options) {
     Map<String, String> properties = new HashMap<>(options.asCaseSensitiveMap());
-    properties.keySet().removeIf(key -> !isDefining(key));
+    properties.keySet().removeIf(key -> !isDefining(key) && !TextProperties.isSetting(key));
     return properties;
   }
 
