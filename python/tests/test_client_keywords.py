@@ -39,14 +39,20 @@ def test_a_new_collection_is_searched_by_terms_phrases_and_in_a_hybrid_search(db
 
 
 def test_an_index_is_added_changed_and_dropped(db, name):
-    notes = db.create_collection(name, FRAME)
+    notes = db.create_collection(name, FRAME, vectors={"vector": vicinal.Vector(index="ivf")})
     notes.flush()
 
     notes.set_text_index("body", "whitespace", k1=2, b=0.1)
     assert scores(notes.search(vicinal.Match("red"))) == pytest.approx(bm25("red", 2, 0.1))
     notes.set_text_index("body", "english")
     assert list(scores(notes.search(vicinal.Match("jumping")))) == [4]
+    for column, analyzer in [("body", "klingon"), ("nope", "english")]:
+        with pytest.raises(vicinal.VicinalError, match=f"'({column}|{analyzer})'"):
+            notes.set_text_index(column, analyzer)
+    notes.create_snapshot("english")
     notes.set_text_index("body", None)
+    assert list(scores(notes.at("english").search(vicinal.Match("jumping")))) == [4]
+    assert notes.describe()["collection"]["vectors"]["vector"]["index"] == "ivf"
     with pytest.raises(vicinal.InvalidInputError, match="without a text index"):
         notes.search(vicinal.Match("red"))
 

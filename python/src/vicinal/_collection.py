@@ -401,7 +401,14 @@ class Collection:
         self, column: str, analyzer: str | None, *, k1: float | None = None, b: float | None = None
     ) -> None:
         """Indexes a string column for `Match` queries, as with ``"english"``; None ends that."""
-        self._change(_schema_changes.text_index(column, analyzer=analyzer, k1=k1, b=b))
+        if analyzer is None:
+            self._change(_schema_changes.without_text_index(column))
+            return
+        # The node checks the key "text" of a definition, and stores any property.
+        present = self._action("describe-collection")["collection"]
+        index = _json.request({"analyzer": analyzer, "k1": k1, "b": b})
+        alteration = {"from": present, "to": {**present, "text": {column: index}}}
+        self._connection.action("alter-collection", Effect.UNREPEATABLE, **alteration)
 
     def flush(self) -> None:
         """Seals the growing segments. Neither durability nor searches need this."""

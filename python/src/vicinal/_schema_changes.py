@@ -68,13 +68,9 @@ def widenings(definition: Definition, types: Mapping[Any, str | pa.DataType]) ->
     ]
 
 
-def text_index(column: str, **settings: object) -> list[Change]:
-    """A setting that is None is removed."""
-    return [
-        {"op": "set-property", "name": f"text.{column}.{name}"}
-        | ({} if value is None else {"value": str(value)})
-        for name, value in settings.items()
-    ]
+def without_text_index(column: str) -> list[Change]:
+    names = (f"text.{column}.{setting}" for setting in ("analyzer", "k1", "b"))
+    return [{"op": "set-property", "name": name} for name in names]
 
 
 def _declared(column: Column, kind: str | pa.DataType | Vector) -> Change:

@@ -88,6 +88,8 @@ def is_single(query: Query) -> bool:
             " column of a frame. To search by a record's key, call recommend()"
         )
     first = _first(query)
+    if isinstance(first, Match):
+        raise InvalidInputError("a batch of Match queries; search for one at a time")
     return first is not None and not isinstance(first, str) and _columns.is_scalar(first)
 
 

@@ -264,6 +264,8 @@ class TextCollectionTest {
       assertThat(failure.apply("body"))
           .hasMessageContainingAll("no text index", "text.body.analyzer");
       assertThat(failure.apply("shelf")).hasMessageContainingAll("'shelf'", "[body]");
+      setProperty(database, "text.Body.analyzer", "english");
+      assertThat(failure.apply("body")).hasMessageContaining("[text.Body.analyzer] have no effect");
       setProperty(database, "text.body.analyzer", "englsh");
       database.collection("notes").flush();
       assertThat(failure.apply("body")).hasMessageContainingAll("'englsh'", "english");

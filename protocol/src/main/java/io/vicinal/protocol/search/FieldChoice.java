@@ -74,7 +74,8 @@ public final class FieldChoice {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           "Cannot match in a collection without a text index; set the property"
-              + " 'text.COLUMN.analyzer' of a string column, as to 'english'");
+              + " 'text.COLUMN.analyzer' of a string column, as to 'english'"
+              + TextProperties.ignored(schema));
     }
     if (fields.size() > 1) {
       throw notNamed("of a collection with several text fields", fields);

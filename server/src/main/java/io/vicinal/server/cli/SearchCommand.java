@@ -49,6 +49,12 @@ final class SearchCommand extends ReadCommand {
   @Option(names = "--exact", description = "Compare with every record.")
   private boolean exact;
 
+  @Option(
+      names = "--operator",
+      paramLabel = "NAME",
+      description = "Of --match: any, all or phrase. Default: any.")
+  private @Nullable String operator;
+
   /** Exactly one of these is given. */
   static final class Query {
     @Option(
@@ -57,10 +63,7 @@ final class SearchCommand extends ReadCommand {
         description = "A text for the field's model to embed.")
     private @Nullable String text;
 
-    @Option(
-        names = "--match",
-        paramLabel = "TEXT",
-        description = "Words to find by a text index, of which any may match.")
+    @Option(names = "--match", paramLabel = "TEXT", description = "Words to find by a text index.")
     private @Nullable String match;
 
     @Option(
@@ -106,6 +109,9 @@ final class SearchCommand extends ReadCommand {
             .put("ef", ef)
             .put("mode", exact ? "exact" : "approximate")
             .putPOJO("fields", fields.projection());
+    if (operator != null) {
+      search.put("operator", operator);
+    }
     show(
         "/search", search, answer -> table(answer.at("/results/0/neighbors"), fields.projection()));
   }

@@ -8,6 +8,7 @@ import io.vicinal.api.TableLayout;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.ColumnProperties;
+import io.vicinal.api.internal.TextProperties;
 import io.vicinal.api.internal.TombstoneRules;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -80,7 +81,8 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
 
   /**
    * Properties, storage and the defaults of searches change within a version. The retention of
-   * tombstones does not: replicas must change it at the same entry.
+   * tombstones does not: replicas must change it at the same entry. Nor do text indexes, whose
+   * settings a snapshot keeps.
    */
   private SchemaVersion successor(CollectionSchema next, ColumnIds nextIds, Origin cause) {
     if (!Objects.equals(
@@ -91,6 +93,7 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
     boolean hasSameColumns =
         nextIds.equals(ids)
             && next.tombstoneRetention().equals(schema.tombstoneRetention())
+            && TextProperties.settings(next).equals(TextProperties.settings(schema))
             && next.continues(schema)
             && next.layout().withProperties(Map.of()).equals(layoutWithoutProperties());
     return hasSameColumns
