@@ -290,6 +290,22 @@ class TextCollectionTest {
     assertThat(extended.schema().textField("title")).isEqualTo(BODY.named("title"));
   }
 
+  @Test
+  void aSnapshotKeepsItsAnalyzer() {
+    try (EmbeddedDatabase database = EmbeddedDatabase.open(folder, DatabaseOptions.DEFAULT)) {
+      EmbeddedCollection notes =
+          database.createCollection(CollectionSpec.of("notes", PLAIN.withTextField(BODY)));
+      notes.upsert(List.of(note(1, "Whales")));
+      notes.createSnapshot("english", Optional.empty());
+
+      setProperty(database, "text.body.analyzer", "whitespace");
+
+      assertThat(find(database.collection("notes"), "body", MatchQuery.of("whale"))).isEmpty();
+      assertThat(find(database.collection("notes@english"), "body", MatchQuery.of("whale")))
+          .containsExactly(1L);
+    }
+  }
+
   private static void setProperty(VectorDatabase database, String name, String value) {
     database.updateSchema("notes", List.of(new SchemaChange.SetProperty(name, Optional.of(value))));
   }

@@ -139,7 +139,7 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
    * This version with the columns of a later one that were added since, if their names are free.
    */
   SchemaVersion extendedTo(SchemaVersion later) {
-    if (later.continues(this)) {
+    if (later.continues(this) && hasTextIndexesOf(later)) {
       return later;
     }
     CollectionSchema added = schema;
@@ -165,6 +165,15 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
         extended,
         new ColumnIds(allIds, later.ids.last()).fitting(extended),
         origin);
+  }
+
+  /**
+   * Whether its own columns have the text indexes that they have in a version which continues it.
+   */
+  private boolean hasTextIndexesOf(SchemaVersion later) {
+    TableLayout layout = schema.layout().withProperties(later.schema.layout().properties());
+    return TextProperties.settings(schema.withLayout(layout))
+        .equals(TextProperties.settings(schema));
   }
 
   /** SQL engines ignore the case of names. */
