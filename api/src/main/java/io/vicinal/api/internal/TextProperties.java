@@ -96,7 +96,12 @@ public final class TextProperties {
     String label = schema.layout().properties().get(name(column, ANALYZER));
     return label == null || schema.findAttribute(column).filter(TextProperties::isText).isEmpty()
         ? Optional.empty()
-        : Stream.of(TextAnalyzer.values()).filter(each -> each.label().equals(label)).findAny();
+        : analyzer(label);
+  }
+
+  /** The analyzer of a {@linkplain TextAnalyzer#label label}, if this release has it. */
+  public static Optional<TextAnalyzer> analyzer(String label) {
+    return Stream.of(TextAnalyzer.values()).filter(each -> each.label().equals(label)).findAny();
   }
 
   /** See {@link CollectionSchema#textField}. */

@@ -75,7 +75,7 @@ public record Alterations(CollectionLifecycle lifecycle, SplitCoordinator splits
   private SplitAlteration forOlderNodes(CatalogEntry entry, UnaryOperator<SchemaVersion> change) {
     SchemaVersion from = entry.schemas().current();
     SchemaVersion to = change.apply(from);
-    if (!to.continues(from) || SpecJson.namesIndexOrPrecision(to.schema())) {
+    if (!to.continues(from) || SpecJson.needsIndexTypes(to.schema())) {
       lifecycle.peers().requireAllKnow(EntryHeader.WITH_SCHEMA_IDS, "this change of columns");
       throw new VicinalException(
           ErrorCode.UNAVAILABLE,

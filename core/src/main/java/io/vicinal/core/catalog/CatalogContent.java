@@ -161,7 +161,7 @@ record CatalogContent(
   private int version() {
     if (entries.stream().anyMatch(entry -> entry.schemas().hasEvolved())
         || externals.stream().anyMatch(AttachmentEntry.class::isInstance)
-        || specs().anyMatch(spec -> SpecJson.namesIndexOrPrecision(spec.schema()))) {
+        || specs().anyMatch(spec -> SpecJson.needsIndexTypes(spec.schema()))) {
       return WITH_HISTORY;
     }
     if (!keys.stream().allMatch(ApiKey::isPlain)) {

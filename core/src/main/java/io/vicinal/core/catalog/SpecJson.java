@@ -69,7 +69,7 @@ public final class SpecJson {
 
   /** The oldest version that has every field of a specification. */
   public static int version(CollectionSpec spec) {
-    if (namesIndexOrPrecision(spec.schema())) {
+    if (needsIndexTypes(spec.schema())) {
       return WITH_INDEX_TYPES;
     }
     if (StagedName.is(spec.name())
@@ -87,7 +87,7 @@ public final class SpecJson {
   }
 
   /** Whether a schema needs {@link #WITH_INDEX_TYPES}. */
-  public static boolean namesIndexOrPrecision(CollectionSchema schema) {
+  public static boolean needsIndexTypes(CollectionSchema schema) {
     return schema.vectorFields().stream()
             .anyMatch(
                 field -> field.index() != IndexType.AUTO || field.precision() != Precision.FLOAT32)

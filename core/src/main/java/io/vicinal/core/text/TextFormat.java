@@ -2,6 +2,7 @@ package io.vicinal.core.text;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.vicinal.api.TextAnalyzer;
+import io.vicinal.api.internal.TextProperties;
 import io.vicinal.core.analysis.Tokens;
 import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.IndexFault;
@@ -22,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Stores a {@link TextIndex} in two files. Rows are inverted in runs of bounded size, which wait in
@@ -55,10 +55,8 @@ public final class TextFormat implements IndexFormat<TextColumn, TextIndex> {
 
   /** The analyzer of an index; empty if this release would give its rows other terms. */
   public static Optional<TextAnalyzer> analyzer(StoredJson metadata) {
-    return Stream.of(TextAnalyzer.values())
-        .filter(each -> each.label().equals(metadata.text(ANALYZER)))
-        .filter(each -> metadata.integer(REVISION) == Tokens.REVISION)
-        .findAny();
+    return TextProperties.analyzer(metadata.text(ANALYZER))
+        .filter(each -> metadata.integer(REVISION) == Tokens.REVISION);
   }
 
   @Override

@@ -24,7 +24,7 @@ public final class ExternalEntries {
   }
 
   private static int version(CollectionSpec spec) {
-    if (SpecJson.namesIndexOrPrecision(spec.schema())) {
+    if (SpecJson.needsIndexTypes(spec.schema())) {
       return EntryHeader.WITH_INDEX_TYPES;
     }
     return SpecJson.version(spec) >= SpecJson.WITH_TABLES

@@ -62,7 +62,7 @@ public final class MetadataEntries {
       if (schemas.hasEvolved()) {
         return EntryHeader.WITH_SCHEMA_IDS;
       }
-      if (SpecJson.namesIndexOrPrecision(spec.schema())) {
+      if (SpecJson.needsIndexTypes(spec.schema())) {
         return EntryHeader.WITH_INDEX_TYPES;
       }
       if (SpecJson.version(spec) >= SpecJson.WITH_TABLES) {
