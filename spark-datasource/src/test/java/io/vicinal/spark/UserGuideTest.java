@@ -57,6 +57,7 @@ final class UserGuideTest {
         new TreeSet<>(TableProperties.of(CollectionSpec.of("c", schema)).keySet());
     properties.add("attribute.COLUMN.type");
     properties.add("primary-key");
+    properties.addAll(List.of("text.COLUMN.analyzer", "text.COLUMN.k1", "text.COLUMN.b"));
     properties.add("partition-key");
     properties.add("vector.COLUMN.index");
     properties.add("vector.COLUMN.nullable");
