@@ -1,7 +1,6 @@
 package io.vicinal.embedding;
 
 import io.vicinal.api.EmbeddingModel;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntConsumer;
 
@@ -11,17 +10,19 @@ import java.util.function.IntConsumer;
  * SentenceEmbedder#embedAll(List)} does.
  */
 public final class FieldEmbedder {
-  private final SentenceEmbedder embedder;
-  private final EmbeddingModel model;
-  private final TextRules document;
-  private final TextRules query;
+  /** Embeds one kind of text, and reports the index of each that it truncates. */
+  interface Encoder {
+    List<float[]> embed(List<String> texts, IntConsumer truncated);
+  }
 
-  FieldEmbedder(
-      SentenceEmbedder embedder, EmbeddingModel model, TextRules document, TextRules query) {
-    this.embedder = embedder;
+  private final EmbeddingModel model;
+  private final Encoder documents;
+  private final Encoder queries;
+
+  FieldEmbedder(EmbeddingModel model, Encoder documents, Encoder queries) {
     this.model = model;
-    this.document = document;
-    this.query = query;
+    this.documents = documents;
+    this.queries = queries;
   }
 
   /** The name and dimension to {@linkplain EmbeddingModel#register register} for the field. */
@@ -36,16 +37,11 @@ public final class FieldEmbedder {
 
   /** Returns the vectors to store, and reports the index of each text that was truncated. */
   public List<float[]> embedDocuments(List<String> texts, IntConsumer truncated) {
-    return shortened(embedder.embed(texts, document, truncated));
+    return documents.embed(texts, truncated);
   }
 
   /** Returns the vectors to search with, in the order of the texts. */
   public List<float[]> embedQueries(List<String> texts) {
-    return shortened(embedder.embed(texts, query, index -> {}));
-  }
-
-  /** Like the library, does not normalize them again. */
-  private List<float[]> shortened(List<float[]> vectors) {
-    return vectors.stream().map(vector -> Arrays.copyOf(vector, model.dimension())).toList();
+    return queries.embed(texts, index -> {});
   }
 }

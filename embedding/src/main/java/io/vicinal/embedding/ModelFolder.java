@@ -7,15 +7,9 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.vicinal.api.VicinalException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.DigestInputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,7 +26,6 @@ final class ModelFolder {
   private static final String TRANSFORMER_SETTINGS = "sentence_bert_config.json";
   private static final String MODEL_SETTINGS = "config_sentence_transformers.json";
   private static final List<String> GRAPHS = List.of("onnx/model.onnx", "model.onnx");
-  private static final int FINGERPRINT_BYTES = 6;
 
   /** Room for the markers of any tokenizer, and some text. */
   private static final int LEAST_TOKENS = 8;
@@ -84,7 +77,7 @@ final class ModelFolder {
     files.addAll(weights(graph));
     return new ModelParts(
         folder.toString(),
-        names(fingerprint(settings, files), encoding),
+        names(Fingerprint.of(settings, files), encoding),
         encoding,
         maxTokens -> NativeTokenizer.open(tokenizer, maxTokens),
         (environment, options) -> environment.createSession(graph.toString(), options),
@@ -226,9 +219,9 @@ final class ModelFolder {
             document.maxTokens() + "," + document.strip() + "," + encoding.maxDimension(),
             document.prompt());
     boolean same = encoding.omittedBy(encoding.base()).isEmpty();
-    String label = folder.toAbsolutePath().normalize().getFileName() + "@";
+    String label = Fingerprint.label(folder);
     return new ModelParts.Names(
-        label + base, label + (same ? base : fingerprint(settings, List.of())));
+        label + base, label + (same ? base : Fingerprint.of(settings, List.of())));
   }
 
   /** Reads the type alone, since the file's vocabulary can take many megabytes. */
@@ -238,25 +231,6 @@ final class ModelFolder {
     } catch (JsonProcessingException e) {
       throw ModelParts.refused(
           tokenizer.toString(), "the tokenizer is damaged: " + e.getOriginalMessage(), e);
-    }
-  }
-
-  private static String fingerprint(String settings, List<Path> files) throws IOException {
-    MessageDigest digest = sha256();
-    digest.update(settings.getBytes(StandardCharsets.UTF_8));
-    for (Path file : files) {
-      try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {
-        in.transferTo(OutputStream.nullOutputStream());
-      }
-    }
-    return HexFormat.of().formatHex(digest.digest(), 0, FINGERPRINT_BYTES);
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
     }
   }
 

@@ -26,20 +26,19 @@ final class ModelVariants {
   private final FieldEmbedder full;
   private final Set<String> warnings = ConcurrentHashMap.newKeySet();
 
-  ModelVariants(SentenceEmbedder embedder, ModelParts parts, int dimension) {
+  ModelVariants(OnnxModel runner, ModelParts parts, int dimension) {
+    int shortened = Math.min(dimension, parts.encoding().maxDimension());
     this.encoding = parts.encoding();
     this.base =
         new FieldEmbedder(
-            embedder,
             new EmbeddingModel(parts.names().base(), dimension),
-            encoding.base(),
-            encoding.base().withPrompt(encoding.query().prompt()));
+            runner.encoder(encoding.base(), dimension),
+            runner.encoder(encoding.base().withPrompt(encoding.query().prompt()), dimension));
     this.full =
         new FieldEmbedder(
-            embedder,
-            new EmbeddingModel(parts.names().full(), Math.min(dimension, encoding.maxDimension())),
-            encoding.document(),
-            encoding.query());
+            new EmbeddingModel(parts.names().full(), shortened),
+            runner.encoder(encoding.document(), shortened),
+            runner.encoder(encoding.query(), shortened));
   }
 
   List<EmbeddingModel> models() {

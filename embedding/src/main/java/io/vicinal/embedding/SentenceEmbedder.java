@@ -6,14 +6,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import java.io.File;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.IntConsumer;
 
 /**
@@ -39,27 +32,10 @@ public final class SentenceEmbedder implements AutoCloseable {
   /** The most threads of an embedder. */
   public static final int MAX_THREADS = 1024;
 
-  /** By the number of tokens that they read. */
-  private final Map<Integer, Tokenizer> tokenizers;
+  private final Model loaded;
 
-  private final OnnxEncoder encoder;
-  private final boolean normalized;
-  private final EmbeddingModel model;
-  private final ModelVariants variants;
-  private final TruncationLog truncations;
-
-  // Calls hold the read lock, close the write lock: native memory outlives every call.
-  private final ReadWriteLock lifecycle = new ReentrantReadWriteLock();
-  private boolean closed;
-
-  private SentenceEmbedder(
-      ModelParts parts, Map<Integer, Tokenizer> tokenizers, OnnxEncoder encoder, int dimension) {
-    this.tokenizers = tokenizers;
-    this.encoder = encoder;
-    this.normalized = parts.normalized();
-    this.model = new EmbeddingModel(parts.names().base(), dimension);
-    this.truncations = new TruncationLog(parts.source());
-    this.variants = new ModelVariants(this, parts, dimension);
+  private SentenceEmbedder(Model loaded) {
+    this.loaded = loaded;
   }
 
   /**
@@ -77,31 +53,12 @@ public final class SentenceEmbedder implements AutoCloseable {
           ErrorCode.INVALID_ARGUMENT,
           "threads of an embedder: expected 1 to " + MAX_THREADS + ", found " + threads);
     }
-    ModelParts parts = parts(model);
-    Map<Integer, Tokenizer> tokenizers = new HashMap<>();
-    OnnxEncoder encoder = null;
-    try {
-      for (TextRules rules : parts.encoding().rules()) {
-        tokenizers.computeIfAbsent(rules.maxTokens(), parts.tokenizer()::apply);
-      }
-      encoder = OnnxEncoder.load(parts, threads);
-      // Graphs need not declare their dimension.
-      Tokenizer any = tokenizers.values().iterator().next();
-      int dimension = encoder.embed(List.of(any.tokens("text").ids()))[0].length;
-      return new SentenceEmbedder(parts, tokenizers, encoder, dimension);
-    } catch (RuntimeException e) {
-      tokenizers.values().forEach(Tokenizer::close);
-      if (encoder == null) {
-        throw e;
-      }
-      encoder.close();
-      throw parts.refused("it does not run: " + e.getMessage(), e);
-    }
+    return new SentenceEmbedder(load(model, threads));
   }
 
-  private static ModelParts parts(String model) {
+  private static Model load(String model, int threads) {
     if (model.equals(BUILT_IN)) {
-      return ModelParts.builtIn();
+      return OnnxModel.load(ModelParts.builtIn(), threads);
     }
     if (!new File(model).isDirectory()) {
       throw ModelParts.refused(
@@ -110,7 +67,7 @@ public final class SentenceEmbedder implements AutoCloseable {
               .formatted(BUILT_IN),
           null);
     }
-    return ModelFolder.read(Path.of(model));
+    return OnnxModel.load(ModelFolder.read(Path.of(model)), threads);
   }
 
   /**
@@ -119,12 +76,12 @@ public final class SentenceEmbedder implements AutoCloseable {
    * e5-small-v2@3f9c01a2b7de}.
    */
   public EmbeddingModel model() {
-    return model;
+    return loaded.model();
   }
 
   /** The models that a field may name for {@link #forField} to accept it. */
   public List<EmbeddingModel> fieldModels() {
-    return variants.models();
+    return loaded.fieldModels();
   }
 
   /**
@@ -135,7 +92,7 @@ public final class SentenceEmbedder implements AutoCloseable {
    *     {@link #forNewField} do
    */
   public FieldEmbedder forField(CollectionSchema schema, String field) {
-    return variants.forField(schema, field);
+    return loaded.forField(schema, field);
   }
 
   /**
@@ -146,7 +103,7 @@ public final class SentenceEmbedder implements AutoCloseable {
    *     applied, such as a chat template
    */
   public FieldEmbedder forNewField() {
-    return variants.forNewField();
+    return loaded.forNewField();
   }
 
   /**
@@ -166,76 +123,12 @@ public final class SentenceEmbedder implements AutoCloseable {
    * As {@link #embedAll(List)}, and passes the index of each truncated text to {@code truncated}.
    */
   public List<float[]> embedAll(List<String> texts, IntConsumer truncated) {
-    return embed(texts, variants.withoutField(), truncated);
-  }
-
-  List<float[]> embed(List<String> texts, TextRules rules, IntConsumer truncated) {
-    lifecycle.readLock().lock();
-    try {
-      checkOpen();
-      int[][] tokens = new int[texts.size()][];
-      Arrays.setAll(tokens, i -> tokens(texts, i, rules, truncated));
-      return Arrays.asList(vectors(tokens));
-    } finally {
-      lifecycle.readLock().unlock();
-    }
+    return loaded.embedAll(texts, truncated);
   }
 
   /** Releases the native memory after running calls have ended. Idempotent. */
   @Override
   public void close() {
-    lifecycle.writeLock().lock();
-    try {
-      if (!closed) {
-        closed = true;
-        truncations.summarize();
-        tokenizers.values().forEach(Tokenizer::close);
-        encoder.close();
-      }
-    } finally {
-      lifecycle.writeLock().unlock();
-    }
-  }
-
-  private float[][] vectors(int[][] tokens) {
-    float[][] vectors = new float[tokens.length][];
-    for (int[] batch : BatchPlan.of(tokens)) {
-      List<int[]> rows = new ArrayList<>(batch.length);
-      for (int text : batch) {
-        rows.add(tokens[text]);
-      }
-      float[][] embedded = encoder.embed(rows);
-      for (int row = 0; row < batch.length; row++) {
-        if (normalized) {
-          Pooling.normalize(embedded[row]);
-        }
-        vectors[batch[row]] = embedded[row];
-      }
-    }
-    return vectors;
-  }
-
-  private int[] tokens(List<String> texts, int index, TextRules rules, IntConsumer truncated) {
-    Tokenizer tokenizer = Objects.requireNonNull(tokenizers.get(rules.maxTokens()));
-    String text = texts.get(index);
-    Tokenizer.Tokens tokens = text == null ? null : tokenizer.tokens(rules.prepare(text));
-    if (tokens == null || tokens.ids().length == 0) {
-      throw new VicinalException(
-          ErrorCode.INVALID_ARGUMENT,
-          "text %d of %d to embed: expected a string, found %s"
-              .formatted(index, texts.size(), text == null ? "null" : "nothing that has a token"));
-    }
-    if (tokens.truncated()) {
-      truncations.add(tokens.ids().length);
-      truncated.accept(index);
-    }
-    return tokens.ids();
-  }
-
-  private void checkOpen() {
-    if (closed) {
-      throw new VicinalException(
-          ErrorCode.UNAVAILABLE, "embedder: expected it open, but close() was called");
-    }
+    loaded.close();
   }
 }
