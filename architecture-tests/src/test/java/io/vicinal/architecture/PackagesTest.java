@@ -69,7 +69,7 @@ class PackagesTest {
           "io.netty");
 
   private static final Set<String> WITHOUT_NETWORK =
-      Set.of("api", "arrow", "core", "simd", "protocol", "embedding");
+      Set.of("api", "arrow", "core", "simd", "protocol");
 
   /** Modules with a cycle of packages that stays, and why. */
   private static final Map<String, String> CYCLES =
@@ -106,6 +106,13 @@ class PackagesTest {
     Classes.modules(REACTOR, WITHOUT_NETWORK)
         .forEach(module -> offenders.addAll(naming(module, NETWORK)));
     assertThat(offenders).isEmpty();
+  }
+
+  @Test
+  void namesTheNetworkInOnePackageOfEmbedding() {
+    assertThat(Classes.modules(REACTOR, Set.of("embedding")))
+        .flatMap(module -> naming(module, NETWORK))
+        .allMatch(each -> each.startsWith("io.vicinal.embedding.endpoint."));
   }
 
   @Test

@@ -23,20 +23,29 @@ final class Fingerprint {
     return folder.toAbsolutePath().normalize().getFileName() + "@";
   }
 
+  static String of(String settings) {
+    return hex(digest(settings));
+  }
+
   static String of(String settings, List<Path> files) throws IOException {
-    MessageDigest digest = sha256();
-    digest.update(settings.getBytes(StandardCharsets.UTF_8));
+    MessageDigest digest = digest(settings);
     for (Path file : files) {
       try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {
         in.transferTo(OutputStream.nullOutputStream());
       }
     }
+    return hex(digest);
+  }
+
+  private static String hex(MessageDigest digest) {
     return HexFormat.of().formatHex(digest.digest(), 0, BYTES);
   }
 
-  private static MessageDigest sha256() {
+  private static MessageDigest digest(String settings) {
     try {
-      return MessageDigest.getInstance("SHA-256");
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      digest.update(settings.getBytes(StandardCharsets.UTF_8));
+      return digest;
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java platform has SHA-256", e);
     }

@@ -3,6 +3,7 @@ package io.vicinal.embedding;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingModel;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.IntConsumer;
 
 /** Does the work of a {@link SentenceEmbedder}, which documents each method. Thread-safe. */
@@ -16,6 +17,8 @@ interface Model {
   FieldEmbedder forNewField();
 
   List<float[]> embedAll(List<String> texts, IntConsumer truncated);
+
+  OptionalInt textsPerRequest();
 
   void close();
 }

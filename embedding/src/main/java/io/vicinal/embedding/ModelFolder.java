@@ -209,7 +209,7 @@ final class ModelFolder {
     return files;
   }
 
-  private ModelParts.Names names(String base, Encoding encoding) throws IOException {
+  private ModelParts.Names names(String base, Encoding encoding) {
     TextRules document = encoding.document();
     // Stored with collections, like the base fingerprint.
     String settings =
@@ -220,8 +220,7 @@ final class ModelFolder {
             document.prompt());
     boolean same = encoding.omittedBy(encoding.base()).isEmpty();
     String label = Fingerprint.label(folder);
-    return new ModelParts.Names(
-        label + base, label + (same ? base : Fingerprint.of(settings, List.of())));
+    return new ModelParts.Names(label + base, label + (same ? base : Fingerprint.of(settings)));
   }
 
   /** Reads the type alone, since the file's vocabulary can take many megabytes. */

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.IntConsumer;
@@ -35,7 +36,7 @@ final class OnnxModel implements Model {
     this.encoder = encoder;
     this.normalized = parts.normalized();
     this.model = new EmbeddingModel(parts.names().base(), dimension);
-    this.truncations = new TruncationLog(parts.source());
+    this.truncations = new TruncationLog(parts.source(), "tokens");
     this.variants = new ModelVariants(this, parts, dimension);
   }
 
@@ -84,6 +85,11 @@ final class OnnxModel implements Model {
   @Override
   public List<float[]> embedAll(List<String> texts, IntConsumer truncated) {
     return embed(texts, variants.withoutField(), truncated);
+  }
+
+  @Override
+  public OptionalInt textsPerRequest() {
+    return OptionalInt.empty();
   }
 
   /** Keeps the first components. Like the library, does not normalize them again. */

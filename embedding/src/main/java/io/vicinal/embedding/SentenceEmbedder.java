@@ -4,9 +4,12 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.embedding.endpoint.EndpointFile;
 import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.IntConsumer;
 
 /**
@@ -17,11 +20,14 @@ import java.util.function.IntConsumer;
  * {@code onnx/model.onnx} or {@code model.onnx}. Other modules than Pooling and Normalize, such as
  * Dense, must be part of the graph.
  *
+ * <p>A folder with {@code endpoint.json} instead stands for a model behind an OpenAI-compatible
+ * endpoint, to which the texts are sent.
+ *
  * <p>Use {@link #forField} to fill or search a collection: it applies the model's prompts for
  * documents and queries. {@link #embedAll(List)} applies only the default prompt.
  *
  * <p>Thread-safe. A call runs on its caller's thread plus {@code threads - 1} of the embedder's
- * own. {@link #close} waits for running calls.
+ * own. {@link #close} waits for running calls of a local model.
  *
  * <p>Paper: Reimers and Gurevych, <a href="https://arxiv.org/abs/1908.10084">Sentence-BERT</a>.
  */
@@ -67,7 +73,10 @@ public final class SentenceEmbedder implements AutoCloseable {
               .formatted(BUILT_IN),
           null);
     }
-    return OnnxModel.load(ModelFolder.read(Path.of(model)), threads);
+    Path folder = Path.of(model);
+    return Files.exists(folder.resolve(EndpointFile.NAME))
+        ? EndpointModel.open(folder)
+        : OnnxModel.load(ModelFolder.read(folder), threads);
   }
 
   /**
@@ -113,7 +122,9 @@ public final class SentenceEmbedder implements AutoCloseable {
    * is counted and logged as a warning.
    *
    * @throws VicinalException {@code INVALID_ARGUMENT} if a text is null or gives the model no
-   *     token; {@code UNAVAILABLE} if the embedder is closed
+   *     token; {@code UNAVAILABLE} if the embedder is closed. An endpoint is tried once: {@code
+   *     UNAVAILABLE} or {@code OVERLOADED} if it is down, refuses the key or asks for a pause, and
+   *     {@code INVALID_CONFIGURATION} if it refuses the request or its response is wrong
    */
   public List<float[]> embedAll(List<String> texts) {
     return embedAll(texts, index -> {});
@@ -124,6 +135,15 @@ public final class SentenceEmbedder implements AutoCloseable {
    */
   public List<float[]> embedAll(List<String> texts, IntConsumer truncated) {
     return loaded.embedAll(texts, truncated);
+  }
+
+  /**
+   * The most texts in one request to the model's endpoint; empty if the model runs in this process.
+   * A call that fails loses the responses that it had, so a caller that retries should pass no
+   * more.
+   */
+  public OptionalInt textsPerRequest() {
+    return loaded.textsPerRequest();
   }
 
   /** Releases the native memory after running calls have ended. Idempotent. */

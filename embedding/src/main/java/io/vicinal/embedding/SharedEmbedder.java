@@ -5,6 +5,7 @@ import io.vicinal.api.EmbeddingModel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.function.IntConsumer;
 
 /**
@@ -69,6 +70,11 @@ public final class SharedEmbedder implements AutoCloseable {
   /** As {@link SentenceEmbedder#forNewField}. */
   public FieldEmbedder forNewField() {
     return loaded.embedder.forNewField();
+  }
+
+  /** As {@link SentenceEmbedder#textsPerRequest}. */
+  public OptionalInt textsPerRequest() {
+    return loaded.embedder.textsPerRequest();
   }
 
   /** Gives the share back. Idempotent. */

@@ -8,16 +8,18 @@ final class TruncationLog {
   private static final System.Logger LOG = System.getLogger(TruncationLog.class.getName());
 
   private final String model;
+  private final String unit;
   private long count;
   private long reported;
-  private int maxTokens;
+  private int limit;
 
-  TruncationLog(String model) {
+  TruncationLog(String model, String unit) {
     this.model = model;
+    this.unit = unit;
   }
 
-  synchronized void add(int tokensRead) {
-    maxTokens = tokensRead;
+  synchronized void add(int unitsRead) {
+    limit = unitsRead;
     if (++count >= 10 * reported) {
       summarize();
     }
@@ -29,9 +31,9 @@ final class TruncationLog {
       reported = count;
       LOG.log(
           Level.WARNING,
-          ("Truncated %d %s so far: model %s reads only the first %d tokens, so the rest does not"
+          ("Truncated %d %s so far: model %s reads only the first %d %s, so the rest does not"
                   + " affect the vector. Split long texts, or use a model that reads more")
-              .formatted(count, count == 1 ? "text" : "texts", model, maxTokens));
+              .formatted(count, count == 1 ? "text" : "texts", model, limit, unit));
     }
   }
 }

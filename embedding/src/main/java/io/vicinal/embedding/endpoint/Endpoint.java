@@ -1,0 +1,39 @@
+package io.vicinal.embedding.endpoint;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import java.net.URI;
+import java.time.Duration;
+
+/**
+ * Describes a model behind an endpoint, as an {@link EndpointFile} does. Holds no secret.
+ *
+ * @param url that takes the requests
+ * @param model as the endpoint calls it
+ * @param sendsDimensions whether requests ask for the dimension, which only some models allow
+ */
+public record Endpoint(
+    URI url,
+    KeySource key,
+    String model,
+    int dimension,
+    boolean sendsDimensions,
+    Prompts prompts,
+    Limits limits) {
+  /** What goes before the two kinds of text. */
+  public record Prompts(String document, String query) {}
+
+  /**
+   * The bounds of a request.
+   *
+   * @param textBytes of UTF-8, with the prompt
+   * @param timeout for the whole response to a request with documents
+   */
+  public record Limits(int texts, int textBytes, Duration timeout, Duration queryTimeout) {}
+
+  /** An error that begins with the model and its address. */
+  VicinalException failure(ErrorCode code, String problem) {
+    return new VicinalException(
+        code, "Cannot embed with model '%s' at %s: %s".formatted(model, url, problem));
+  }
+}

@@ -1,0 +1,12 @@
+/**
+ * A client of OpenAI's embeddings API, and of the servers that copy it. Internal, and the only part
+ * of this module that uses the network.
+ *
+ * <p>The key is read from a file or variable for each request. Whatever may quote it, be that a
+ * response, a parser or the HTTP client, never becomes the cause of an error, and enters a message
+ * only through {@link EndpointKey#hideIn}.
+ */
+@NullMarked
+package io.vicinal.embedding.endpoint;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,178 @@
+package io.vicinal.testkit;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
+
+/**
+ * Serves OpenAI's embeddings API on the loopback address. It wants {@link #KEY}, echoes a wrong
+ * one, and lists its vectors backwards, as their indexes allow.
+ */
+public final class MockEndpoint implements AutoCloseable {
+  /** The key that it takes. */
+  public static final String KEY = "sk-0a1b2c3d4e5f6g7h8i9j";
+
+  /** That of its vectors. */
+  public static final int DIMENSION = 3;
+
+  private static final Pattern STRING = Pattern.compile("\"((?:[^\"\\\\]++|\\\\.)*+)\"");
+
+  /** What it does with a request. */
+  private interface Reaction {
+    void to(HttpExchange exchange, String body) throws IOException;
+  }
+
+  private final HttpServer server;
+  private final Queue<Reaction> planned = new ConcurrentLinkedQueue<>();
+  private final List<String> requests = new CopyOnWriteArrayList<>();
+
+  private MockEndpoint(HttpServer server) {
+    this.server = server;
+  }
+
+  /** On a free port. */
+  public static MockEndpoint start() throws IOException {
+    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    MockEndpoint endpoint = new MockEndpoint(HttpServer.create(any, 0));
+    endpoint.server.createContext("/v1/embeddings", endpoint::serve);
+    endpoint.server.start();
+    return endpoint;
+  }
+
+  /** The vector that it gives a text. */
+  public static float[] vector(String text) {
+    return new float[] {1, text.length(), text.hashCode() % 1000};
+  }
+
+  /** Its base address. */
+  public String url() {
+    return "http://127.0.0.1:" + server.getAddress().getPort() + "/v1";
+  }
+
+  /**
+   * Writes the folder of its model, with the key in the file {@code key}.
+   *
+   * @param settings further ones, as in {@code 'max_texts': 2}
+   */
+  public Path folder(Path folder, String... settings) throws IOException {
+    List<String> all = new ArrayList<>(List.of(settings));
+    all.add("'url': '%s', 'model': 'mock', 'key_file': 'key'".formatted(url()));
+    all.add("'dimension': " + DIMENSION);
+    Files.createDirectories(folder);
+    Files.writeString(folder.resolve("key"), KEY + "\n");
+    Files.writeString(folder.resolve("endpoint.json"), json("{" + String.join(", ", all) + "}"));
+    return folder;
+  }
+
+  /** Plans the response to one more request: JSON with single quotes, or any text. */
+  public MockEndpoint thenResponds(int status, String body, Map<String, String> headers) {
+    planned.add(
+        (exchange, request) -> {
+          headers.forEach(exchange.getResponseHeaders()::add);
+          respond(exchange, status, body);
+        });
+    return this;
+  }
+
+  /** Plans to serve one more request as usual. */
+  public MockEndpoint thenEmbeds() {
+    planned.add(MockEndpoint::embed);
+    return this;
+  }
+
+  /** Plans to close the connection of one more request. */
+  public MockEndpoint thenHangsUp() {
+    planned.add((exchange, request) -> exchange.close());
+    return this;
+  }
+
+  /** Plans to send one more request the headers of a response, and never its body. */
+  public MockEndpoint thenStalls() {
+    planned.add((exchange, request) -> exchange.sendResponseHeaders(200, 0));
+    return this;
+  }
+
+  /** The bodies of all requests so far. */
+  public List<String> requests() {
+    return List.copyOf(requests);
+  }
+
+  /** The texts of each of them. */
+  public List<List<String>> inputs() {
+    return requests.stream().map(MockEndpoint::inputsOf).toList();
+  }
+
+  private void serve(HttpExchange exchange) throws IOException {
+    String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+    requests.add(body);
+    Reaction reaction = planned.poll();
+    if (reaction == null) {
+      embed(exchange, body);
+    } else {
+      reaction.to(exchange, body);
+    }
+  }
+
+  private static void embed(HttpExchange exchange, String request) throws IOException {
+    String given = exchange.getRequestHeaders().getFirst("Authorization");
+    if (!("Bearer " + KEY).equals(given)) {
+      respond(exchange, 401, "{'error': {'message': 'Incorrect API key: %s'}}".formatted(given));
+      return;
+    }
+    List<String> data = new ArrayList<>();
+    for (String text : inputsOf(request)) {
+      ByteBuffer bytes = ByteBuffer.allocate(DIMENSION * Float.BYTES);
+      bytes.order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().put(vector(text));
+      data.add(
+          0,
+          "{'object': 'embedding', 'index': %d, 'embedding': '%s'}"
+              .formatted(data.size(), Base64.getEncoder().encodeToString(bytes.array())));
+    }
+    String usage = "'usage': {'prompt_tokens': 1, 'total_tokens': 1}";
+    respond(
+        exchange,
+        200,
+        "{'object': 'list', 'model': 'mock', 'data': %s, %s}".formatted(data, usage));
+  }
+
+  /** The strings between the brackets, of which a request has one pair. */
+  private static List<String> inputsOf(String request) {
+    return STRING
+        .matcher(request.substring(request.indexOf('['), request.lastIndexOf(']')))
+        .results()
+        .map(string -> string.group(1).translateEscapes())
+        .toList();
+  }
+
+  private static void respond(HttpExchange exchange, int status, String body) throws IOException {
+    try (exchange) {
+      exchange.getResponseHeaders().add("Content-Type", "application/json");
+      exchange.sendResponseHeaders(status, 0);
+      exchange.getResponseBody().write(json(body).getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  private static String json(String singleQuoted) {
+    return singleQuoted.replace('\'', '"');
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+  }
+}
