@@ -17,13 +17,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 
 /**
  * The embedding models of a node: those that its operator names, and the built-in one from its
- * first use on. A collection's property only chooses among them, and is never opened as a path.
- * Thread safe.
+ * first use on. A collection's property only chooses among them, and is never opened as a path or
+ * an address. Thread safe.
  */
 final class TextModels implements QueryEmbedder, AutoCloseable {
   private static final int MOST_TEXTS = 256;
@@ -66,7 +68,20 @@ final class TextModels implements QueryEmbedder, AutoCloseable {
     RequestMeter meter = RequestMeter.current();
     meter.take(COMPONENT_BYTES * schema.vectorField(field).dimension() * texts.size());
     String name = EmbeddingModel.nameIn(schema, field).orElseThrow(() -> withoutModel(field));
-    FieldEmbedder embedder = find(name).forField(schema, field);
+    SentenceEmbedder model = find(name);
+    FieldEmbedder embedder = model.forField(schema, field);
+    if (model.textsPerRequest().isPresent()) {
+      // Takes no turn: a silent endpoint must hold up neither local models nor its next search.
+      meter.requireWanted();
+      return embedder.embedQueries(texts.stream().map(TextQuery::text).toList()).stream()
+          .map(DenseVector::of)
+          .toList();
+    }
+    return embedInTurns(embedder, texts, meter);
+  }
+
+  private List<DenseVector> embedInTurns(
+      FieldEmbedder embedder, List<TextQuery> texts, RequestMeter meter) {
     List<DenseVector> vectors = new ArrayList<>();
     while (vectors.size() < texts.size()) {
       List<String> some =
@@ -110,8 +125,17 @@ final class TextModels implements QueryEmbedder, AutoCloseable {
     }
     throw new VicinalException(
         ErrorCode.INVALID_CONFIGURATION,
-        "this node lacks the model '%s'; put its folder into the directory %s, or pass a vector"
-            .formatted(name, Options.EMBEDDING_MODELS.key()));
+        ("this node lacks the model '%s'; put its folder into the directory %s, name one of %s,"
+                + " or pass a vector")
+            .formatted(name, Options.EMBEDDING_MODELS.key(), names()));
+  }
+
+  private Set<String> names() {
+    Set<String> names = new TreeSet<>(Set.of(SentenceEmbedder.BUILT_IN));
+    for (SentenceEmbedder each : loaded) {
+      each.fieldModels().forEach(model -> names.add(model.name()));
+    }
+    return names;
   }
 
   private SentenceEmbedder load(String model) {

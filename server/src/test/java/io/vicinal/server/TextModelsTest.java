@@ -1,14 +1,20 @@
 package io.vicinal.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.DenseVector;
 import io.vicinal.api.TextQuery;
 import io.vicinal.testkit.BuiltInFolder;
+import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +34,29 @@ class TextModelsTest {
       assertFirstComponent(models, "moved@a859f33462e5", 0.05740f);
       assertFirstComponent(models, "prompted@f629118785d7", 0.05740f);
       assertFirstComponent(models, "plain@f629118785d7", 0.03324f);
+    }
+  }
+
+  @Test
+  void asksOnlyAnEndpointOfItsOwnDirectoryAndOnlyOnce(@TempDir Path volume) throws IOException {
+    List<TextQuery> queries = Collections.nCopies(20, new TextQuery("tides"));
+    try (MockEndpoint endpoint = MockEndpoint.start();
+        TextModels models = new TextModels()) {
+      Path folder = endpoint.folder(volume.resolve("hosted"));
+      models.loadAll(volume);
+      CollectionSchema schema = BuiltInFolder.schema(3, "hosted@0c2d64809310");
+
+      for (String foreign : List.of(endpoint.url(), folder.toString())) {
+        assertThatThrownBy(() -> models.embed(BuiltInFolder.schema(3, foreign), "v", queries))
+            .hasMessageContainingAll("lacks the model", "hosted@0c2d64809310");
+      }
+      endpoint.thenResponds(503, "{'error': 'loading'}", Map.of());
+      assertThatThrownBy(() -> models.embed(schema, "v", queries))
+          .hasMessageContaining("responded with 503, \"loading\"");
+      assertThat(models.embed(schema, "v", queries))
+          .hasSize(20)
+          .containsOnly(DenseVector.of(MockEndpoint.vector("tides")));
+      assertThat(endpoint.requests()).hasSize(2);
     }
   }
 
