@@ -84,10 +84,13 @@ final class Batch {
     next = offset;
   }
 
-  /** Gives the changes the vectors that they lack. */
+  /** Gives the changes the vectors that they lack. A failure keeps those that it has by then. */
   void embed(Embedding embedding) {
-    changes.addAll(embedding.complete(unembedded));
-    unembedded.clear();
+    while (!unembedded.isEmpty()) {
+      List<Unembedded> some = unembedded.subList(0, embedding.changesPerCall(unembedded.size()));
+      changes.addAll(embedding.complete(some));
+      some.clear();
+    }
   }
 
   void seal() {

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
@@ -69,9 +70,19 @@ final class Embedding implements AutoCloseable {
     return !unnamed.isEmpty();
   }
 
+  /**
+   * How many of so many changes to complete at a time, so that their texts fit one request to an
+   * endpoint. Otherwise a retry would repeat requests, and might never get past a rate limit.
+   */
+  int changesPerCall(int changes) {
+    OptionalInt texts = byField.isEmpty() ? OptionalInt.empty() : embedder().textsPerRequest();
+    return texts.isEmpty()
+        ? changes
+        : Math.min(changes, Math.max(1, texts.getAsInt() / byField.size()));
+  }
+
   /** The changes with their vectors, computed in batches. Equal texts are computed once. */
   List<Mutation> complete(List<Unembedded> changes) {
-
     Map<FieldEmbedder, List<String>> batches =
         changes.stream()
             .flatMap(change -> change.texts().entrySet().stream())

@@ -119,6 +119,8 @@ final class PartitionPipeline<M> {
     if (studying) {
       return;
     }
+    // Retries what an endpoint has failed, or this attempt would pass for the end of the outage.
+    batch.embed(embedding);
     batch.skipTo(received, now);
     if (batch.isFull(limits) || batch.isAsOldAs(age, now)) {
       commit();

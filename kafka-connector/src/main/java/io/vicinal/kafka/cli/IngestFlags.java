@@ -127,7 +127,8 @@ final class IngestFlags {
       names = "--embed-model",
       paramLabel = "FOLDER",
       description =
-          "A sentence-transformers model in ONNX. Default: the built-in "
+          "A sentence-transformers model in ONNX, or a folder with the endpoint.json of an"
+              + " OpenAI-compatible endpoint. Default: the built-in "
               + SentenceEmbedder.BUILT_IN
               + ".")
   private @Nullable String embedModel;

@@ -29,7 +29,8 @@ final class EmbedSettings {
             ConfigDef.Type.STRING,
             null,
             Importance.MEDIUM,
-            "The folder of a sentence-transformers model in ONNX, on every worker. Default: "
+            "The folder of a sentence-transformers model in ONNX, or with the endpoint.json of an"
+                + " OpenAI-compatible endpoint, on every worker. Default: "
                 + SentenceEmbedder.BUILT_IN)
         .define(
             THREADS,

@@ -7,15 +7,23 @@ import static io.vicinal.kafka.Texts.assertEmbedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vicinal.api.DenseVector;
 import io.vicinal.api.Metric;
 import io.vicinal.api.VectorField;
 import io.vicinal.kafka.Books;
+import io.vicinal.kafka.CapturedLog;
 import io.vicinal.kafka.Platform;
 import io.vicinal.kafka.Texts;
+import io.vicinal.testkit.MockEndpoint;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 @ExtendWith(Platform.Shared.class)
 class EmbedSettingsTest {
@@ -43,5 +51,44 @@ class EmbedSettingsTest {
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("vicinal.embed is 'title'; expected FIELD=VECTOR_FIELD");
     platform.dropCollections();
+  }
+
+  @Test
+  void stallsWhileItsEndpointFailsAndRepeatsNoRequestThatSucceeded(
+      Platform platform, @TempDir Path folder) throws IOException {
+    Books books = Texts.books(platform, VectorField.of("v", MockEndpoint.DIMENSION, Metric.COSINE));
+    try (MockEndpoint endpoint = MockEndpoint.start();
+        CapturedLog log = CapturedLog.open();
+        FakeWorker worker = worker(books, endpoint.folder(folder, "'max_texts': 2"))) {
+      worker.puts();
+      endpoint.thenEmbeds().thenHangsUp().thenResponds(401, MockEndpoint.KEY, Map.of());
+      endpoint.thenResponds(429, "slow down, " + MockEndpoint.KEY, Map.of());
+      List.of("a", "b", "c").forEach(id -> worker.reads(id, Map.of("title", id)));
+
+      for (int attempt = 0; attempt < 3; attempt++) {
+        worker.putsAfter(Duration.ofSeconds(10));
+        assertThat(books.records()).isEmpty();
+      }
+      worker.putsAfter(Duration.ofSeconds(10));
+
+      assertThat(Texts.vectors(books.records().get("c")))
+          .containsEntry("v", DenseVector.of(MockEndpoint.vector("c")));
+      assertThat(endpoint.inputs()).hasSize(5).containsOnlyOnce(List.of("a", "b"));
+      assertThat(String.join("\n", log.lines()))
+          .contains("stalled: attempt 3", "refuses the key")
+          .doesNotContain(MockEndpoint.KEY);
+
+      endpoint.thenResponds(200, "{'data': [{'index': 0, 'embedding': [1, 2]}]}", Map.of());
+      assertThatThrownBy(() -> worker.reads("d", Map.of("title", "d")).puts())
+          .hasMessageContaining("a vector of dimension 2; expected 3");
+      assertThat(worker.reported).isEmpty();
+    }
+    assertThat(books.records()).containsOnlyKeys("a", "b", "c");
+    platform.dropCollections();
+  }
+
+  private static FakeWorker worker(Books books, Path model) {
+    return new FakeWorker(
+        books, Map.of("vicinal.embed", "title=v", "vicinal.embed.model", model.toString()), 0);
   }
 }
