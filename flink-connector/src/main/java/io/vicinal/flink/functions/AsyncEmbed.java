@@ -1,19 +1,12 @@
 package io.vicinal.flink.functions;
 
-import io.vicinal.flink.connection.Patience;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import org.apache.flink.table.annotation.DataTypeHint;
 import org.apache.flink.table.annotation.FunctionHint;
 import org.apache.flink.table.data.ArrayData;
-import org.apache.flink.table.data.GenericArrayData;
 import org.apache.flink.table.functions.AsyncScalarFunction;
 import org.apache.flink.table.functions.FunctionContext;
-import org.apache.flink.util.concurrent.ExecutorThreadFactory;
-import org.apache.flink.util.concurrent.FutureUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +19,7 @@ public final class AsyncEmbed extends AsyncScalarFunction {
   private static final long serialVersionUID = 1L;
 
   private final Embedders embedders;
-  private transient @Nullable ExecutorService thread;
+  private transient @Nullable EmbedQueue queue;
 
   AsyncEmbed(Embedders embedders) {
     this.embedders = embedders;
@@ -34,8 +27,8 @@ public final class AsyncEmbed extends AsyncScalarFunction {
 
   @Override
   public void open(FunctionContext context) {
-    if (thread == null) {
-      thread = Executors.newSingleThreadExecutor(new ExecutorThreadFactory("vicinal-embed"));
+    if (queue == null) {
+      queue = new EmbedQueue(embedders);
     }
   }
 
@@ -74,22 +67,16 @@ public final class AsyncEmbed extends AsyncScalarFunction {
       vector.complete(null);
       return;
     }
-    FutureUtils.forward(
-        FutureUtils.supplyAsync(
-            () -> new GenericArrayData(embedders.embed(call, text)),
-            Objects.requireNonNull(thread, "called before open")),
-        vector);
+    Objects.requireNonNull(queue, "called before open").add(call, text, vector);
   }
 
   /** Texts that still wait get no vector: their task has failed, or was cancelled. */
   @Override
   public void close() throws InterruptedException {
     try {
-      if (thread != null) {
-        thread.shutdownNow();
-        thread.awaitTermination(
-            Patience.OF_JOINS.requestTimeout().toMillis(), TimeUnit.MILLISECONDS);
-        thread = null;
+      if (queue != null) {
+        queue.close();
+        queue = null;
       }
     } finally {
       embedders.close();

@@ -47,12 +47,30 @@ final class Embedders implements Serializable {
     this.queries = queries;
   }
 
+  /** The vector of one text. */
+  float[] embed(EmbedCall call, String text) throws InterruptedException {
+    return embedAll(call, List.of(text)).get(0);
+  }
+
   /**
-   * The vector of a text, computed alone. In a batch it would depend on the other texts, and Flink
-   * drops a retraction whose vector differs in any bit from that of the row it retracts.
+   * How many texts to embed together. A local model gets each alone: in a batch its vector would
+   * depend on the other texts, and Flink drops a retraction whose vector differs in any bit from
+   * that of the row it retracts. An endpoint promises no equal bits either way.
    */
-  synchronized float[] embed(EmbedCall call, String text) throws InterruptedException {
-    requireAvailable(text);
+  synchronized int batchSize(EmbedCall call) throws InterruptedException {
+    return opened(call).share().textsPerRequest().orElse(1);
+  }
+
+  /** Waits for an endpoint that is away, as for a node. */
+  synchronized List<float[]> embedAll(EmbedCall call, List<String> texts)
+      throws InterruptedException {
+    texts.forEach(Embedders::requireAvailable);
+    Opened embedder = opened(call);
+    return new Retries(Patience.OF_JOINS.retryTimeout(), System::nanoTime)
+        .run(() -> embedder.embed().apply(texts));
+  }
+
+  private Opened opened(EmbedCall call) throws InterruptedException {
     if (opened == null) {
       opened = new HashMap<>();
     }
@@ -61,7 +79,7 @@ final class Embedders implements Serializable {
       embedder = open(call);
       opened.put(call, embedder);
     }
-    return embedder.embed().apply(List.of(text)).get(0);
+    return embedder;
   }
 
   /** Logs at each power of two. The embedder's own warning does not reach Flink's log file. */

@@ -14,17 +14,21 @@ import io.vicinal.flink.SmallCluster;
 import io.vicinal.flink.TestNode;
 import io.vicinal.flink.Warnings;
 import io.vicinal.testkit.BuiltInFolder;
+import io.vicinal.testkit.MockEndpoint;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.apache.flink.api.common.typeinfo.TypeInformation;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.table.api.EnvironmentSettings;
 import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.table.api.bridge.java.StreamTableEnvironment;
+import org.apache.flink.table.data.ArrayData;
 import org.apache.flink.test.junit5.MiniClusterExtension;
 import org.apache.flink.types.Row;
 import org.apache.flink.types.RowKind;
@@ -178,6 +182,48 @@ final class EmbedFunctionsTest {
     assertThat(first)
         .containsExactly(
             new float[] {0.03072f, 0.05740f, 0.05740f, EATING[0], EATING[0]}, within(2e-5f));
+  }
+
+  @Test
+  void waitsForAnEndpointAndKeepsItsKeyOutOfPlanAndLog(@TempDir Path folder) throws Exception {
+    TableEnvironment sql = catalog(EnvironmentSettings.inStreamingMode());
+    try (MockEndpoint endpoint = MockEndpoint.start();
+        Warnings warnings = Warnings.of("io.vicinal.flink")) {
+      String query = "SELECT embed(body, '%s') FROM %s".formatted(endpoint.folder(folder), TEXTS);
+      endpoint.thenHangsUp().thenResponds(401, MockEndpoint.KEY, Map.of());
+
+      List<Row> rows = select(sql, query);
+
+      assertThat(unboxed(rows.get(0).getFieldAs(0)))
+          .isEqualTo(MockEndpoint.vector("Someone eats a meal."));
+      assertThat(warnings.containing("Cannot embed with model 'mock'")).hasSize(2);
+      assertThat(warnings.containing(MockEndpoint.KEY)).isEmpty();
+      assertThat(sql.explainSql(query)).doesNotContain(MockEndpoint.KEY);
+    }
+  }
+
+  @Test
+  void sendsAnEndpointTheTextsThatHaveQueuedUp(@TempDir Path folder) throws Exception {
+    Embedders embedders = new Embedders(node.uri(), null, false);
+    EmbedQueue queue = new EmbedQueue(embedders);
+    try (MockEndpoint endpoint = MockEndpoint.start()) {
+      EmbedCall call = EmbedCall.of(endpoint.folder(folder, "'max_texts': 2").toString());
+      Map<String, CompletableFuture<ArrayData>> vectors = new LinkedHashMap<>();
+      List.of("a", "b", "c").forEach(text -> vectors.put(text, new CompletableFuture<>()));
+
+      // The queue's thread needs this lock, so all texts wait together.
+      synchronized (embedders) {
+        vectors.forEach((text, vector) -> queue.add(call, text, vector));
+      }
+
+      vectors.forEach(
+          (text, vector) ->
+              assertThat(vector.join().toFloatArray()).isEqualTo(MockEndpoint.vector(text)));
+      assertThat(endpoint.inputs()).containsExactly(List.of("a", "b"), List.of("c"));
+    } finally {
+      queue.close();
+      embedders.close();
+    }
   }
 
   @Test
