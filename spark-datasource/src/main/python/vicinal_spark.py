@@ -174,7 +174,7 @@ def sync(spark: SparkSession, source: str, collection: str | os.PathLike[str],
     Returns the `action` that was taken, the `reason` of a reload, the source's `version`, and the
     counts `upserted`, `deleted`, `embedded` and `skipped`. With `every`, as in "1 minute", it syncs
     once and returns a streaming query that goes on. Keywords are `options` with underscores for
-    hyphens: `primary_key`, `columns`, `embed`, `embed_into`, `reload`, `on_error` and so on.
+    hyphens: `primary_key`, `columns`, `embed`, `embed_into`, `embed_model`, `reload` and so on.
     """
     if every is not None and not isinstance(every, str):
         raise TypeError(f"every is {every!r}; expected a text with a unit, as '1 minute'")

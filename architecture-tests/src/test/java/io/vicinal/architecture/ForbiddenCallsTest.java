@@ -46,6 +46,7 @@ class ForbiddenCallsTest {
           "java.lang.Thread.sleep(long)",
           Map.of(
               "io.vicinal.flink.connection.Retries", "between attempts; an interrupt ends it",
+              "io.vicinal.spark.functions.FolderModel", "between attempts; an interrupt ends it",
               "io.vicinal.spark.neighbors.NodeChannel", "between attempts; an interrupt ends it",
               "io.vicinal.examples.flinkjob.SynsetsToVicinal", "Flink has nothing to wait on"),
           "java.lang.System.exit(int)",

@@ -180,8 +180,9 @@ public final class TableSync {
   }
 
   /**
-   * With an option: {@code columns}, {@code embed}, {@code embed-into}, {@code reload}, a table
-   * property such as {@code primary-key}, or an option of writes such as {@code on-error}.
+   * With an option: {@code columns}, {@code embed}, {@code embed-into}, {@code embed-model}, {@code
+   * reload}, a table property such as {@code primary-key}, or an option of writes such as {@code
+   * on-error}.
    */
   public TableSync option(String name, String value) {
     Map<String, String> more = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);

@@ -18,7 +18,10 @@ import io.vicinal.spark.sync.SyncMetrics;
 import io.vicinal.spark.sync.SyncOptions;
 import io.vicinal.spark.sync.SyncOutcome;
 import io.vicinal.spark.table.SystemProcedures;
+import io.vicinal.testkit.MockEndpoint;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +37,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -279,6 +283,28 @@ final class SyncTest {
     commit("id, text, n, secret", "(1, 'a cat', 8, 0), (2, 'a boat', 2, 0), (3, 'rain', 3, 1)");
     assertThat(run(lake::open, Map.of())).isEqualTo(new SyncOutcome("update", null, 3, 2, 0, 1, 0));
     assertThat(spark.rows("SELECT id FROM vec." + name + " WHERE e = vec.embed(text)")).hasSize(3);
+  }
+
+  @Test
+  void embedsInBatchesThroughAnEndpointThatOnlyTheCallNames(@TempDir Path models)
+      throws IOException {
+    try (MockEndpoint endpoint = MockEndpoint.start()) {
+      String folder = endpoint.folder(models.resolve("hosted"), "'max_texts': 2").toString();
+      commit("id, body", "(1, 'a cat'), (2, NULL), (3, 'a dog'), (4, 'rain')");
+      endpoint.thenEmbeds().thenHangsUp();
+
+      assertThat(sync(Map.of("embed", "body", "embed-model", folder, "write-tasks", "1")))
+          .isEqualTo("load +4 -0");
+
+      assertThat(endpoint.inputs()).map(List::size).containsExactly(2, 1, 1);
+      String embedded = "SELECT id FROM vec.%s WHERE embedding = vec.embed(body, '%s')";
+      assertThat(spark.rows(embedded.formatted(name, folder))).hasSize(3);
+      assertThat(sync(Map.of("embed-model", folder))).isEqualTo("none +0 -0");
+      assertThatThrownBy(this::sync).hasMessageContainingAll("model 'hosted@", "'embed-model'");
+      endpoint.thenHangsUp();
+      assertThatThrownBy(() -> spark.rows("SELECT vec.embed('a query', '" + folder + "')"))
+          .hasMessageContaining("Cannot embed with model 'mock'");
+    }
   }
 
   @ParameterizedTest

@@ -36,6 +36,9 @@ public record Embed() implements SystemFunction<ArrayData> {
   /** Refuses a query at once if there is no model, which is not loaded for that. */
   @Override
   public BoundFunction bind(StructType arguments) {
+    if (arguments.size() == 2) {
+      return new EmbedByFolder().bind(arguments);
+    }
     provider();
     return this;
   }

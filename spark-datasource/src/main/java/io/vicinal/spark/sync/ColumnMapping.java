@@ -24,7 +24,7 @@ import org.apache.spark.sql.types.StructType;
  * @param columns their names, separated by commas; empty for all, also future ones
  * @param text the column that is embedded, or empty
  * @param vector the column of the collection that has those embeddings
- * @param model see {@link ModelProbe#identity}
+ * @param model see {@link SyncModel#identity}
  */
 record ColumnMapping(String columns, String text, String vector, String model)
     implements Serializable {
@@ -76,14 +76,24 @@ record ColumnMapping(String columns, String text, String vector, String model)
     return now.equalsIgnoreCase(name.strip()) ? name : now;
   }
 
-  /** The same with what a call sets, and the model on the class path. */
+  /** The same with what a call sets, and its model. */
   ColumnMapping with(SyncOptions options) {
     String embedded = options.given().getOrDefault(SyncOptions.EMBED, text);
+    SyncModel embedder = SyncModel.of(options);
+    if (embedded.isEmpty() && embedder.folder() != null) {
+      throw invalid(
+          SyncOptions.EMBED_MODEL,
+          embedder.folder().folder(),
+          "which has no effect; expected it with the option 'embed'");
+    }
+    if (!embedded.isEmpty() && !options.reloads()) {
+      embedder.requireFolderFor(model);
+    }
     return new ColumnMapping(
         options.given().getOrDefault(SyncOptions.COLUMNS, columns).strip(),
         embedded,
         options.given().getOrDefault(SyncOptions.EMBED_INTO, vector),
-        embedded.isEmpty() ? "" : ModelProbe.identity(model));
+        embedded.isEmpty() ? "" : embedder.identity(model));
   }
 
   boolean embedsLike(ColumnMapping other) {

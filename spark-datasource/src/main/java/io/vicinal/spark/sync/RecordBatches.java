@@ -1,19 +1,19 @@
 package io.vicinal.spark.sync;
 
-import io.vicinal.api.DenseVector;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.connection.Connections;
-import io.vicinal.spark.functions.Embed;
 import io.vicinal.spark.write.NumberedJob;
 import java.io.IOException;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,13 +46,14 @@ final class RecordBatches implements NumberedJob.Task {
    *
    * @param earlier the collection in which ids are looked up, if any
    * @param copied the first columns of each row
-   * @param embedded counts the calls of the model
+   * @param embedded counts the texts that the model is given
    * @param growth for a directory: counts inserts less deletes
    */
   record Settings(
       @Nullable Earlier earlier,
       StructType copied,
       ColumnMapping mapping,
+      SyncModel model,
       LongAccumulator embedded,
       @Nullable LongAccumulator growth)
       implements Serializable {
@@ -127,11 +128,12 @@ final class RecordBatches implements NumberedJob.Task {
       if (pending.isNew() && record.isPresent()) {
         throw new ReloadException(record.get().id());
       }
-      InternalRow row = copiedColumns(pending.row());
+    }
+    Map<Integer, ArrayData> vectors = settings.mapping().embeds() ? embeddings(stored) : Map.of();
+    for (int i = 0; i < batch.size(); i++) {
+      InternalRow row = copiedColumns(batch.get(i).row());
       if (settings.mapping().embeds()) {
-        row =
-            new JoinedRow(
-                row, new GenericInternalRow(new Object[] {embedding(pending.row(), record)}));
+        row = new JoinedRow(row, new GenericInternalRow(new Object[] {vectors.get(i)}));
       }
       output.upsert(row);
     }
@@ -159,27 +161,41 @@ final class RecordBatches implements NumberedJob.Task {
     return found;
   }
 
-  private @Nullable ArrayData embedding(InternalRow row, Optional<VectorRecord> stored) {
+  /** By the index in the batch of each row that has a text. New texts are embedded together. */
+  private Map<Integer, ArrayData> embeddings(Map<RecordId, VectorRecord> stored) {
     int ordinal = settings.copied().fieldIndex(textColumn());
-    if (row.isNullAt(ordinal)) {
-      return null;
+    Map<Integer, ArrayData> vectors = new HashMap<>();
+    Map<Integer, UTF8String> texts = new LinkedHashMap<>();
+    for (int i = 0; i < batch.size(); i++) {
+      Pending pending = batch.get(i);
+      if (pending.row().isNullAt(ordinal)) {
+        continue;
+      }
+      UTF8String text = pending.row().getUTF8String(ordinal);
+      Optional<ArrayData> kept = keptEmbedding(pending.row(), text, pending.id().map(stored::get));
+      if (kept.isPresent()) {
+        vectors.put(i, kept.get());
+      } else {
+        texts.put(i, text);
+      }
     }
+    Iterator<ArrayData> computed = settings.model().embed(List.copyOf(texts.values())).iterator();
+    texts.keySet().forEach(index -> vectors.put(index, computed.next()));
+    settings.embedded().add(texts.size());
+    return vectors;
+  }
+
+  private Optional<ArrayData> keptEmbedding(
+      InternalRow row, UTF8String text, Optional<VectorRecord> stored) {
     if (settings.isForDirectory() && !row.isNullAt(settings.copied().size())) {
-      return row.getArray(settings.copied().size());
+      return Optional.of(row.getArray(settings.copied().size()));
     }
-    UTF8String text = row.getUTF8String(ordinal);
-    Optional<DenseVector> kept =
-        stored
-            .filter(
-                record ->
-                    isKeyedByText()
-                        || text.toString().equals(record.attributes().get(textColumn())))
-            .map(record -> record.vectors().get(settings.mapping().vector()));
-    if (kept.isPresent()) {
-      return UnsafeArrayData.fromPrimitiveArray(kept.get().toArray());
-    }
-    settings.embedded().add(1);
-    return Embed.invoke(text);
+    return stored
+        .filter(
+            record ->
+                isKeyedByText() || text.toString().equals(record.attributes().get(textColumn())))
+        .map(record -> record.vectors().get(settings.mapping().vector()))
+        .map(vector -> UnsafeArrayData.fromPrimitiveArray(vector.toArray()));
   }
 
   private String textColumn() {

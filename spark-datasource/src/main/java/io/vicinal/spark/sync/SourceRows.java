@@ -157,7 +157,7 @@ record SourceRows(
         column ->
             names().contains(column)
                 ? Dimensions.in(all()).of(column)
-                : OptionalInt.of(ModelProbe.dimension());
+                : OptionalInt.of(SyncModel.of(options).dimension());
     return new WantedTable(collection, stored(), properties, dimensions);
   }
 

@@ -23,11 +23,12 @@ public record SyncOptions(CaseInsensitiveStringMap given, WriteSettings write) {
   static final String COLUMNS = "columns";
   static final String EMBED = "embed";
   static final String EMBED_INTO = "embed-into";
+  static final String EMBED_MODEL = "embed-model";
 
   /** Whether all rows are loaded, whatever the collection holds. */
   public static final String RELOAD = "reload";
 
-  private static final List<String> OWN = List.of(COLUMNS, EMBED, EMBED_INTO, RELOAD);
+  private static final List<String> OWN = List.of(COLUMNS, EMBED, EMBED_INTO, EMBED_MODEL, RELOAD);
   private static final List<TableOption> OF_WRITES =
       List.of(
           TableOption.ON_ERROR,

@@ -111,7 +111,8 @@ final class SyncRun {
   /** What the tasks need; see {@link RecordBatches.Settings}. */
   RecordBatches.Settings tasks(
       RecordBatches.@Nullable Earlier earlier, @Nullable LongAccumulator growth) {
-    return new RecordBatches.Settings(earlier, source.copied(), source.mapping(), embedded, growth);
+    return new RecordBatches.Settings(
+        earlier, source.copied(), source.mapping(), SyncModel.of(options), embedded, growth);
   }
 
   /** Takes the number of rows that an update has left out, before it commits. */

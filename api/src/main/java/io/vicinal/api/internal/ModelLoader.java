@@ -1,0 +1,28 @@
+package io.vicinal.api.internal;
+
+import io.vicinal.api.EmbeddingModel;
+import java.util.List;
+
+/**
+ * Opens the folder of an embedding model, for connectors whose jars lack the module that reads it.
+ * They find it through {@link java.util.ServiceLoader}.
+ */
+public interface ModelLoader {
+  /** A model that stays open as long as its process runs. Thread safe. */
+  interface Loaded {
+    /** Name and dimension of the vectors of {@link #embedDocuments}. */
+    EmbeddingModel model();
+
+    /** The vector of a text that may be a document or a query. */
+    float[] embed(String text);
+
+    /** The vectors to store, in the order of the texts. */
+    List<float[]> embedDocuments(List<String> texts);
+
+    /** The most documents of a call that is to be retried as a whole. */
+    int batchSize();
+  }
+
+  /** Loads a model, or throws {@link io.vicinal.api.ErrorCode#INVALID_CONFIGURATION}. */
+  Loaded load(String folder);
+}

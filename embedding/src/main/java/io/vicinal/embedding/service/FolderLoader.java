@@ -1,0 +1,39 @@
+package io.vicinal.embedding.service;
+
+import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.internal.ModelLoader;
+import io.vicinal.embedding.SentenceEmbedder;
+import java.util.List;
+
+/** Offers {@link SentenceEmbedder} as a service. It computes on the threads that call it. */
+public final class FolderLoader implements ModelLoader {
+  private record Opened(SentenceEmbedder embedder) implements Loaded {
+    @Override
+    public EmbeddingModel model() {
+      return embedder.forNewField().model();
+    }
+
+    @Override
+    public float[] embed(String text) {
+      return embedder.embedAll(List.of(text)).get(0);
+    }
+
+    @Override
+    public List<float[]> embedDocuments(List<String> texts) {
+      return embedder.forNewField().embedDocuments(texts);
+    }
+
+    @Override
+    public int batchSize() {
+      return embedder.textsPerRequest().orElse(Integer.MAX_VALUE);
+    }
+  }
+
+  /** {@link java.util.ServiceLoader} calls it. */
+  public FolderLoader() {}
+
+  @Override
+  public Loaded load(String folder) {
+    return new Opened(SentenceEmbedder.open(folder, 1));
+  }
+}

@@ -1,0 +1,98 @@
+package io.vicinal.spark.functions;
+
+import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.ModelLoader;
+import io.vicinal.client.RetryPolicy;
+import java.io.Serializable;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.ServiceLoader;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.apache.spark.TaskContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Embeds with the model of a folder, which may stand for an endpoint. Only the path travels with a
+ * task: each process reads the folder, and so the endpoint's key, once it needs the model.
+ */
+public record FolderModel(String folder) implements Serializable {
+  private static final long serialVersionUID = 1L;
+  private static final Logger LOG = LoggerFactory.getLogger(FolderModel.class);
+  private static final Map<String, ModelLoader.Loaded> LOADED = new ConcurrentHashMap<>();
+
+  /** About three minutes, which outlasts the longest pause that an endpoint can ask for. */
+  private static final RetryPolicy OF_TASKS =
+      new RetryPolicy(
+          32, Duration.ofMillis(200), Duration.ofSeconds(10), RetryPolicy.UnknownOutcome.FAIL);
+
+  /** Name and dimension of the vectors of {@link #embedDocuments}. Asks no endpoint. */
+  public EmbeddingModel model() {
+    return loaded().model();
+  }
+
+  float[] embed(String text) {
+    return retried(() -> loaded().embed(text));
+  }
+
+  /** The vectors to store, in the order of the texts. */
+  public List<float[]> embedDocuments(List<String> texts) {
+    List<float[]> vectors = new ArrayList<>();
+    while (vectors.size() < texts.size()) {
+      List<String> batch = texts.stream().skip(vectors.size()).limit(loaded().batchSize()).toList();
+      vectors.addAll(retried(() -> loaded().embedDocuments(batch)));
+    }
+    return vectors;
+  }
+
+  /** The driver embeds constants while it plans a search, whose user is waiting: it tries once. */
+  private static <T> T retried(Supplier<T> call) {
+    TaskContext task = TaskContext.get();
+    if (task == null) {
+      return call.get();
+    }
+    SplittableRandom jitter = new SplittableRandom(task.taskAttemptId());
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return call.get();
+      } catch (VicinalException e) {
+        if (!OF_TASKS.isRetryable(e) || attempt == OF_TASKS.attempts() || task.isInterrupted()) {
+          throw e;
+        }
+        pause(OF_TASKS.pauseAfter(attempt, jitter.nextDouble()), e);
+      }
+    }
+  }
+
+  private static void pause(Duration pause, VicinalException failure) {
+    LOG.warn("an attempt to embed failed, next in {}: {}", pause, failure.getMessage());
+    try {
+      Thread.sleep(pause.toMillis());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      failure.addSuppressed(e);
+      throw failure;
+    }
+  }
+
+  private ModelLoader.Loaded loaded() {
+    return LOADED.computeIfAbsent(folder, path -> loader().load(path));
+  }
+
+  static ModelLoader loader() {
+    return ServiceLoader.load(ModelLoader.class)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new VicinalException(
+                    ErrorCode.INVALID_CONFIGURATION,
+                    "Cannot read the folder of a model; expected the package"
+                        + " io.vicinal:vicinal-embedding of the connector's version (--packages)"));
+  }
+}

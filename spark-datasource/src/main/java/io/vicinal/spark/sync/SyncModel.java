@@ -1,0 +1,60 @@
+package io.vicinal.spark.sync;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
+import io.vicinal.spark.functions.Embed;
+import io.vicinal.spark.functions.FolderModel;
+import java.io.Serializable;
+import java.util.List;
+import java.util.Objects;
+import org.apache.spark.sql.catalyst.expressions.UnsafeArrayData;
+import org.apache.spark.sql.catalyst.util.ArrayData;
+import org.apache.spark.unsafe.types.UTF8String;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Embeds the texts of a sync.
+ *
+ * @param folder null for the model on the class path. Only the call names it: a target's properties
+ *     must not choose where texts are sent
+ */
+record SyncModel(@Nullable FolderModel folder) implements Serializable {
+  private static final long serialVersionUID = 1L;
+
+  static SyncModel of(SyncOptions options) {
+    String folder = options.given().get(SyncOptions.EMBED_MODEL);
+    return new SyncModel(folder == null ? null : new FolderModel(folder));
+  }
+
+  int dimension() {
+    return folder == null ? ModelProbe.dimension() : folder.model().dimension();
+  }
+
+  /** What the target keeps to tell models apart: the earlier value, if that is of this model. */
+  String identity(String earlier) {
+    if (folder == null) {
+      return ModelProbe.identity(earlier);
+    }
+    return folder.model().isNamed(earlier) ? earlier : folder.model().name();
+  }
+
+  /** Keeps a forgotten option from replacing all vectors with those of the default model. */
+  void requireFolderFor(String earlier) {
+    if (folder == null && earlier.contains("@")) {
+      throw new VicinalException(
+          ErrorCode.INVALID_CONFIGURATION,
+          ("the target has vectors of model '%s'; expected its folder in the option '%s', or '%s'"
+                  + " to embed all rows with the default model")
+              .formatted(earlier, SyncOptions.EMBED_MODEL, SyncOptions.RELOAD));
+    }
+  }
+
+  List<ArrayData> embed(List<UTF8String> texts) {
+    if (folder == null) {
+      return texts.stream().map(text -> Objects.requireNonNull(Embed.invoke(text))).toList();
+    }
+    return folder.embedDocuments(texts.stream().map(UTF8String::toString).toList()).stream()
+        .<ArrayData>map(UnsafeArrayData::fromPrimitiveArray)
+        .toList();
+  }
+}
