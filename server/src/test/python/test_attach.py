@@ -3,6 +3,7 @@
 import itertools
 import json
 import os
+import re
 import subprocess
 import threading
 import urllib.request
@@ -18,7 +19,8 @@ from s3_store import KEY, SECRET, Store
 pytestmark = pytest.mark.slow
 
 TARGET = Path(__file__).resolve().parents[3] / "target"
-LOCATION = "s3://backups/lake/day=1"
+LOCATION = "s3://backups/lake/day=1 10%3A00/Bücher c++"
+NAMED = re.escape(LOCATION)
 
 
 class Lake:
@@ -140,7 +142,7 @@ def test_faults_cause_retries_or_errors_and_never_wrong_neighbors(
         books = cold()
         for file in lake.files(1)[:-1]:
             store.client.delete_file(lake.key(file))
-        with pytest.raises(vicinal.VicinalError, match=f"damaged file {LOCATION}/segments-"):
+        with pytest.raises(vicinal.VicinalError, match=f"damaged file {NAMED}/segments-"):
             nearest(books)
         lake.publish(2)
         assert min(each for each, _ in nearest(books)) >= 10_000
@@ -148,7 +150,7 @@ def test_faults_cause_retries_or_errors_and_never_wrong_neighbors(
     store.fault = always(503)
     with start_node(*lake.settings) as node, vicinal.connect(node.flight, retry_for=0) as database:
         assert urllib.request.urlopen(f"{node.rest}/readyz").status == 200
-        with pytest.raises(vicinal.UnavailableError, match=f"cannot list {LOCATION}"):
+        with pytest.raises(vicinal.UnavailableError, match=f"cannot list {NAMED}"):
             nearest(database["books0"])
         store.fault = always(None)
         assert len(nearest(database["books0"])) == 20

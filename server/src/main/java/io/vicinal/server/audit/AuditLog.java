@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.server.config.LakeLocation;
 import io.vicinal.server.config.Options;
 import io.vicinal.server.logging.Redaction;
 import java.io.IOException;
@@ -183,7 +184,8 @@ public final class AuditLog {
         kept.put(name, text(Redaction.of(String.join(",", elements), request.authorization())));
       } else if (value.isValueNode() && !value.isNull()) {
         // A location with credentials is refused, but only after it was logged.
-        String given = name.equals("location") ? Redaction.ofUri(value.asText()) : value.asText();
+        boolean isRefused = name.equals("location") && LakeLocation.parse(value.asText()).isEmpty();
+        String given = isRefused ? Redaction.ofUri(value.asText()) : value.asText();
         kept.put(name, text(Redaction.of(given, request.authorization())));
       }
     }

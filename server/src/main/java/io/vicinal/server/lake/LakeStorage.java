@@ -87,8 +87,13 @@ final class LakeStorage implements AutoCloseable {
   private static VicinalException outside(LakeLocation location, String verb) {
     return new VicinalException(
         ErrorCode.INVALID_ARGUMENT,
-        "%s %s outside this node's %s; add it or a parent there, and restart the node"
-            .formatted(location, verb, Options.LAKE_LOCATIONS.key()));
+        "%s %s outside this node's %s; add it or a parent there, and restart the node%s"
+            .formatted(location, verb, Options.LAKE_LOCATIONS.key(), hint(location.toString())));
+  }
+
+  /** For those who have copied a URI. */
+  private static String hint(String path) {
+    return path.contains("%") ? ". A path is not decoded: write a space, not %20" : "";
   }
 
   /** Shows a location as it is now, if it is allowed. */
@@ -118,7 +123,8 @@ final class LakeStorage implements AutoCloseable {
     } catch (NoSuchFileException e) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          "no folder " + folder + "; expected a directory that is mounted on every node",
+          "no folder %s; expected a directory that is mounted on every node%s"
+              .formatted(folder, hint(folder.toString())),
           e);
     } catch (IOException e) {
       throw new VicinalException(ErrorCode.STORAGE_FAILURE, "cannot read " + folder + ": " + e, e);

@@ -12,7 +12,10 @@ class LakeLocationTest {
     "s3://lake, s3://lake",
     "s3a://lake/a/day=1.x/, s3://lake/a/day=1.x",
     "file:///mnt/lake/, file:/mnt/lake",
-    "file:/, file:/"
+    "file:/, file:/",
+    "s3a://lake/my books/c++/100%/, s3://lake/my books/c++/100%",
+    "s3://lake/day=1%2F2 10%3A00/a%20b, s3://lake/day=1%2F2 10%3A00/a%20b",
+    "file:///mnt/Bücher/本𠮷/a@b (#1)/..a, file:/mnt/Bücher/本𠮷/a@b (#1)/..a"
   })
   void hasOneSpelling(String given, String spelled) {
     assertThat(LakeLocation.parse(given).orElseThrow()).hasToString(spelled);
@@ -37,7 +40,15 @@ class LakeLocationTest {
         "s3://a/b//",
         "s3://a//",
         "s3://a/%2e%2e/b",
-        "s3://a/b%2fc",
+        "s3://a/b/.%2E",
+        "s3://a/b/%252e%252e",
+        "s3://a/b/..%2fc",
+        "s3://a/b/c%2F..%2F..",
+        "s3://a/b/..%5Cc",
+        "s3://a b/c",
+        "s3://id:se/cret@a/b",
+        "file:/a\0b",
+        "file:/a\uD800",
         "s3://a/b\\..\\c",
         "s3://a/b\n"
       })
@@ -51,6 +62,11 @@ class LakeLocationTest {
     "s3://a, s3://a/b/c, true",
     "s3://a/b, s3://a/bc, false",
     "s3://a/b, s3://a, false",
+    "s3://a/b c, s3://a/b c/d, true",
+    "s3://a/b, s3://a/b c, false",
+    "s3://a/b, s3://a/b%2fc, false",
+    "s3://a/b c, s3://a/b%20c, false",
+    "s3://a/b c, s3://a/b+c, false",
     "s3://a, s3://ab, false",
     "file:/, s3://a/b, false"
   })

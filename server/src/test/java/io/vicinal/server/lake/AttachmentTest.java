@@ -84,7 +84,7 @@ class AttachmentTest {
 
   AttachmentTest(@TempDir Path folder) throws IOException {
     this.folder = folder;
-    this.lake = Files.createDirectory(folder.resolve("lake"));
+    this.lake = Files.createDirectory(folder.resolve("the lake"));
     this.node =
         start("node", "lake.poll-interval=24h", "audit.directory=" + folder.resolve("audit"));
     this.client = node.connect();
@@ -350,10 +350,23 @@ class AttachmentTest {
   }
 
   @Test
+  void takesAPathLiterally() throws IOException {
+    TestDirectory directory = directory("c++ 100% a%20b@c");
+    directory.publish(directory.segment(books(0, 10)));
+
+    VectorCollection attached = client.attachCollection("literal", directory.location());
+
+    assertThat(scan(attached, ScanRequest.ALL)).isEqualTo(books(0, 10));
+    assertThat(attached.attachment().orElseThrow().location()).isEqualTo(directory.location());
+    assertThat(Files.readString(folder.resolve("audit/administration.jsonl")))
+        .contains(directory.location());
+  }
+
+  @Test
   void attachesOnlyDirectoriesBelowItsLocations() throws IOException {
-    TestDirectory beside = new TestDirectory(folder.resolve("lake-2"), BOOKS);
+    TestDirectory beside = new TestDirectory(folder.resolve("the lake-2"), BOOKS);
     beside.publish();
-    Files.createSymbolicLink(lake.resolve("link"), folder.resolve("lake-2"));
+    Files.createSymbolicLink(lake.resolve("link"), folder.resolve("the lake-2"));
     Files.createDirectory(lake.resolve("empty"));
 
     Map.of(
@@ -361,8 +374,12 @@ class AttachmentTest {
             "is outside this node's lake.locations",
             "file:" + lake + "/link",
             "links to a folder outside",
-            "file:" + lake + "/../lake-2",
+            "file:" + lake + "/../the lake-2",
             "expected s3://",
+            "file:" + lake + "/%2e%2e/the lake-2",
+            "expected s3://",
+            "file:" + folder + "/the%20lake/empty",
+            "write a space, not %20",
             "file:" + lake + "/empty",
             "no manifest",
             "file:" + lake + "/absent",
