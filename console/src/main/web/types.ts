@@ -65,7 +65,11 @@ export interface SegmentExplanation {
   segment: number;
   records: number;
   matching: number;
-  plan: { way: string; costs: { way: string; distances: number }[]; width?: { ef?: number } };
+  plan: {
+    way: string;
+    costs: { way: string; distances: number }[];
+    width?: { ef?: number; recall?: number; observedRecall?: number };
+  };
   work: { distanceComputations: number; filterMicros: number; searchMicros: number };
 }
 

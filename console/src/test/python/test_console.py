@@ -76,6 +76,7 @@ def test_movies_are_listed_with_schema_size_and_health(tab: Tab, movies: pd.Data
     tab.check_accessibility()
     tab.click("movies")
     assert tab.column("Vector fields", "Dimension") == ["384"]
+    assert tab.column("Vector fields", "Observed recall") == ["–"]
     assert tab.column("Key and attributes", "Name") == ["id", *movies.columns.drop("plot")]
     tab.check_accessibility()
 

@@ -2,7 +2,7 @@
 import { collectionHealth } from "../health.js";
 import { own } from "../json.js";
 import { h } from "../ui/dom.js";
-import { bytes, count } from "../ui/format.js";
+import { bytes, count, share } from "../ui/format.js";
 import { loading } from "../ui/outlet.js";
 import { badge, figures, foldedCode, section, table } from "../ui/widgets.js";
 
@@ -48,7 +48,10 @@ export function overviewPage(collection) {
 }
 
 /** @param {Collection} collection */
-function fieldTable({ fields, statistics }) {
+function fieldTable({ api, path, fields, statistics }) {
+  /** @type {Promise<{observedRecall: Record<string, number>}> | undefined} */
+  let answer;
+  const checked = () => (answer ??= api.json(`${path}/recall`));
   const rows = fields.map((field) => ({ ...field, ...own(statistics.fields, field.name) }));
   return table("Vector fields", rows, [
     ["Name", ({ name }) => name],
@@ -66,7 +69,12 @@ function fieldTable({ fields, statistics }) {
     ["Quantization", ({ dimension, quantization = "auto" }) => (dimension ? quantization : "–")],
     ["Model", ({ model }) => model ?? "–"],
     ["Memory", ({ memory }) => (memory ? bytes(d3.sum(Object.values(memory))) : "–"), "number"],
-    ["Recall", ({ triedRecall }) => (triedRecall ? Number(triedRecall).toFixed(3) : "–"), "number"],
+    ["Calibrated recall", ({ triedRecall }) => share(triedRecall), "number"],
+    [
+      "Observed recall",
+      ({ name }) => loading(async () => share(own((await checked()).observedRecall, name))),
+      "number",
+    ],
   ]);
 }
 

@@ -23,3 +23,7 @@ export const bytes = (/** @type {number} */ value) =>
 
 export const duration = (/** @type {number} */ millis) =>
   scaled(millis, { ms: 1, s: 1000, min: 60_000, h: 3_600_000, d: 86_400_000 });
+
+/** A recall, or a dash if it is not known. */
+export const share = (/** @type {number | undefined} */ value) =>
+  value ? Number(value).toFixed(3) : "–";

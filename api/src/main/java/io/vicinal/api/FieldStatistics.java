@@ -9,7 +9,7 @@ package io.vicinal.api;
  * @param triedRows rows of the segments in which searches were tried
  * @param triedRecall the share of the 10 nearest neighbours that searches found there which try as
  *     hard as the {@linkplain VectorField#effort field} says, weighted by rows; 0 if none was
- *     tried. For a recall target it is that of real queries, once some were checked
+ *     tried. The queries are the segments' own rows, not real ones
  */
 public record FieldStatistics(IndexMemory memory, long triedRows, double triedRecall) {
   /** Those of no index. */

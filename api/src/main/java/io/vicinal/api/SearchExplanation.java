@@ -81,11 +81,23 @@ public record SearchExplanation(int rounds, List<Segment> segments) {
    *     is wanted, so that every match is compared
    * @param recallTarget what the width is to find; empty if it was given itself
    * @param source who gave width or target
-   * @param recall the share of the neighbours that is found without a filter, on average: as checks
-   *     of real queries say, or else trials of the segment; empty if it was not tried
+   * @param recall the share of the neighbours that is found without a filter, on average, as
+   *     calibrated on the segment's own rows; empty if it was not tried
+   * @param observedRecall the same for the whole shard, as exact checks of real queries with this
+   *     target and k have found it; empty if there were none
    */
   public record Width(
-      OptionalInt ef, OptionalDouble recallTarget, Source source, OptionalDouble recall) {}
+      OptionalInt ef,
+      OptionalDouble recallTarget,
+      Source source,
+      OptionalDouble recall,
+      OptionalDouble observedRecall) {
+    /** A width for which no real queries were checked. */
+    public Width(
+        OptionalInt ef, OptionalDouble recallTarget, Source source, OptionalDouble recall) {
+      this(ef, recallTarget, source, recall, OptionalDouble.empty());
+    }
+  }
 
   /** Who says how hard a search tries. */
   public enum Source {

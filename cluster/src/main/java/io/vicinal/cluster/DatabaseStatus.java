@@ -143,6 +143,19 @@ public final class DatabaseStatus {
     return all;
   }
 
+  /** The lowest recall of real queries among this node's replicas, by collection and field. */
+  public Map<String, Map<String, Double>> observedRecall() {
+    Map<String, Map<String, Double>> all = new TreeMap<>();
+    for (OpenCollection each : collections.all()) {
+      Map<String, Double> lowest = new TreeMap<>();
+      each.shards().stream()
+          .flatMap(shard -> shard.engine().reader().observedRecall().entrySet().stream())
+          .forEach(field -> lowest.merge(field.getKey(), field.getValue(), Math::min));
+      all.put(each.entry().spec().name(), lowest);
+    }
+    return all;
+  }
+
   /** Vectors on this node that searches scan, since they are in no graph yet. */
   public long unindexedRows() {
     return collections.shards().stream().mapToLong(shard -> shard.engine().unindexedRows()).sum();

@@ -28,6 +28,14 @@ public record NearestProgress(
     @Nullable String plan,
     @Nullable ExplanationDocument explanation,
     @Nullable ReportDocument read) {
+  /** The keys of an explanation that a client knows; it refuses others. */
+  public enum Keys {
+    /** Those of release 0.2.0, which lack the observed recall. */
+    EARLIER,
+    /** Those of this release. */
+    ALL
+  }
+
   /** The metadata of a batch of searches that are not explained. */
   public NearestProgress(long answered, long distanceComputations, @Nullable String plan) {
     this(answered, distanceComputations, plan, null, null);
@@ -37,9 +45,10 @@ public record NearestProgress(
    * The metadata of some results.
    *
    * @param command of the client; one that sends no read options would refuse a report
+   * @param keys those of an explanation that the client knows
    */
   public static NearestProgress of(
-      long answered, List<SearchResult> results, NearestDocument command) {
+      long answered, List<SearchResult> results, NearestDocument command, Keys keys) {
     long computations = 0;
     for (SearchResult result : results) {
       computations += result.statistics().distanceComputations();
@@ -60,7 +69,10 @@ public record NearestProgress(
         answered,
         computations,
         one.plan(),
-        one.explanation().map(ExplanationDocument::of).orElse(null),
+        one.explanation()
+            .map(ExplanationDocument::of)
+            .map(all -> keys == Keys.ALL ? all : all.withoutObservedRecall())
+            .orElse(null),
         read);
   }
 

@@ -110,6 +110,7 @@ public final class Node implements AutoCloseable {
     this.metrics.observeCluster(configuration.cluster().node(), this::status);
     this.metrics.observeUnindexedRows(() -> status().map(DatabaseStatus::unindexedRows).orElse(0L));
     this.metrics.observeStaging(() -> status().map(DatabaseStatus::stagedUse).orElse(Map.of()));
+    this.metrics.observeRecall(() -> status().map(DatabaseStatus::observedRecall).orElse(Map.of()));
     this.metrics.observeJobs(
         this::jobs, () -> Optional.ofNullable(backups).map(NodeBackups::stores).orElse(List.of()));
     this.metrics.observeMemory(this::memoryUse, configuration.engine().within(budget).storage());

@@ -35,6 +35,12 @@ public record ExplanationDocument(int rounds, List<SegmentDocument> segments) {
         explanation.rounds(), explanation.segments().stream().map(SegmentDocument::of).toList());
   }
 
+  /** This document for a client or a node of 0.2.0 or earlier, which refuses unknown keys. */
+  public ExplanationDocument withoutObservedRecall() {
+    return new ExplanationDocument(
+        rounds, segments.stream().map(SegmentDocument::withoutObservedRecall).toList());
+  }
+
   /** The explanation. */
   public SearchExplanation toExplanation() {
     return new SearchExplanation(
@@ -58,6 +64,17 @@ public record ExplanationDocument(int rounds, List<SegmentDocument> segments) {
           segment.matching(),
           PlanDocument.of(segment.plan()),
           WorkDocument.of(segment.work()));
+    }
+
+    SegmentDocument withoutObservedRecall() {
+      WidthDocument width = plan.width();
+      if (width == null) {
+        return this;
+      }
+      WidthDocument known =
+          new WidthDocument(width.ef(), width.recallTarget(), width.source(), width.recall(), null);
+      PlanDocument shown = new PlanDocument(plan.way(), plan.costs(), known, plan.codes());
+      return new SegmentDocument(shard, segment, records, matching, shown, work);
     }
 
     Segment toSegment() {
@@ -97,10 +114,15 @@ public record ExplanationDocument(int rounds, List<SegmentDocument> segments) {
    * @param ef the width; absent if every match is compared
    * @param recallTarget what the width is to find; absent if it was given itself
    * @param source who said so
-   * @param recall what is expected; absent if it is not known
+   * @param recall what the calibration expects; absent if it is not known
+   * @param observedRecall what real queries have found in the shard; absent if none were checked
    */
   public record WidthDocument(
-      @Nullable Integer ef, @Nullable Double recallTarget, Source source, @Nullable Double recall) {
+      @Nullable Integer ef,
+      @Nullable Double recallTarget,
+      Source source,
+      @Nullable Double recall,
+      @Nullable Double observedRecall) {
     /** Refuses a document without a source. */
     public WidthDocument {
       source = Required.present(source, "source");
@@ -111,7 +133,8 @@ public record ExplanationDocument(int rounds, List<SegmentDocument> segments) {
           width.ef().isPresent() ? width.ef().getAsInt() : null,
           value(width.recallTarget()),
           width.source(),
-          value(width.recall()));
+          value(width.recall()),
+          value(width.observedRecall()));
     }
 
     Width toWidth() {
@@ -119,7 +142,8 @@ public record ExplanationDocument(int rounds, List<SegmentDocument> segments) {
           ef == null ? OptionalInt.empty() : OptionalInt.of(ef),
           optional(recallTarget),
           source,
-          optional(recall));
+          optional(recall),
+          optional(observedRecall));
     }
 
     private static @Nullable Double value(OptionalDouble number) {

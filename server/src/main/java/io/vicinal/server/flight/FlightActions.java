@@ -18,6 +18,7 @@ import io.vicinal.protocol.CollectionCall;
 import io.vicinal.protocol.CountDocument;
 import io.vicinal.protocol.EmbedDocument;
 import io.vicinal.protocol.FacetsDocument;
+import io.vicinal.protocol.NearestProgress;
 import io.vicinal.protocol.collection.AlterationDocument;
 import io.vicinal.protocol.collection.AttachDocument;
 import io.vicinal.protocol.collection.AttributeAddition;
@@ -118,10 +119,15 @@ final class FlightActions {
     return TYPES;
   }
 
+  /** A client that knows the ids of schemas is newer than 0.2.0. */
+  static NearestProgress.Keys knownKeys(boolean knowsSchemaIds) {
+    return knowsSchemaIds ? NearestProgress.Keys.ALL : NearestProgress.Keys.EARLIER;
+  }
+
   /** The result of an action. */
   byte[] run(String type, byte[] body) {
     return switch (type) {
-      case Actions.SEARCH -> SearchAction.run(batches, body, allocator);
+      case Actions.SEARCH -> SearchAction.run(batches, body, knownKeys(tellsSchemaIds), allocator);
       case Actions.EMBED -> call(body, Remedy.ANY, EmbedDocument.class, EmbedDocument::applyTo);
       case Actions.COUNT -> call(body, Remedy.COUNT, CountDocument.class, CountDocument::applyTo);
       case Actions.FACETS ->

@@ -20,6 +20,7 @@ import io.vicinal.cluster.admission.Remedy;
 import io.vicinal.cluster.admission.RequestAccount;
 import io.vicinal.protocol.FlightCommand;
 import io.vicinal.protocol.FlightCommand.NearestDocument;
+import io.vicinal.protocol.NearestProgress;
 import io.vicinal.protocol.PageDocument;
 import io.vicinal.protocol.ScanDocument;
 import io.vicinal.protocol.StageCommand;
@@ -247,7 +248,8 @@ final class VicinalFlightProducer implements FlightProducer {
             }
             VectorCollection collection =
                 reading(batches.records(nearest.collection()), nearest.read());
-            NearestStream.answer(collection, nearest, call, queries, writer, limits);
+            NearestProgress.Keys keys = FlightActions.knownKeys(CallOrigin.knowsSchemaIds(context));
+            NearestStream.answer(collection, nearest, call, queries, writer, limits, keys);
           }
           return true;
         });

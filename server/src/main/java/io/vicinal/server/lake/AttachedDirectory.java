@@ -12,6 +12,7 @@ import io.vicinal.core.engine.collection.DirectoryVersion;
 import io.vicinal.core.io.DamageRemedy;
 import io.vicinal.core.io.DamagedFileException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -186,7 +187,9 @@ record AttachedDirectory(AttachmentEntry entry, DirectoryFollower follower) {
     Optional<DirectoryVersion> present = follower.acquire();
     try {
       return new Attachments.Status(
-          present.map(version -> version.reader().statistics()), follower.failure().isPresent());
+          present.map(version -> version.reader().statistics()),
+          follower.failure().isPresent(),
+          present.map(version -> version.reader().observedRecall()).orElse(Map.of()));
     } finally {
       present.ifPresent(DirectoryVersion::close);
     }

@@ -56,8 +56,12 @@ public final class Attachments implements AutoCloseable {
    *
    * @param statistics empty while no version is open
    * @param isFailing whether the last check for a new version has failed
+   * @param observedRecall of real queries, by the fields that were checked
    */
-  public record Status(Optional<CollectionStatistics> statistics, boolean isFailing) {}
+  public record Status(
+      Optional<CollectionStatistics> statistics,
+      boolean isFailing,
+      Map<String, Double> observedRecall) {}
 
   private Attachments(
       ShardedDatabase database,

@@ -145,7 +145,7 @@ final class CollectionMetrics implements MultiCollector {
     GaugeSnapshot.Builder gauge =
         GaugeSnapshot.builder()
             .name("vicinal_collection_tried_recall")
-            .help("Calibrated or observed recall of a vector field's default search.");
+            .help("Recall of a vector field's default search, as calibrated on its own rows.");
     forEachField(
         statistics,
         (labels, field) ->

@@ -37,6 +37,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,6 +73,7 @@ public final class NodeMetrics {
   private final Counter distances;
   private final Counter partial;
   private volatile Supplier<Map<String, Attachments.Status>> attached = Map::of;
+  private volatile Supplier<Map<String, Map<String, Double>>> recallOfShards = Map::of;
   private volatile SlowSearchLog slowSearches = new SlowSearchLog(Optional.empty());
 
   private NodeMetrics() {
@@ -162,6 +164,19 @@ public final class NodeMetrics {
       Supplier<Map<String, Attachments.Status>> status, Supplier<RangeCache.Statistics> cache) {
     attached = status;
     registry.register(new LakeMetrics(status, cache));
+  }
+
+  /** Adds the recall of real queries in this node's replicas, by collection and field. */
+  public void observeRecall(Supplier<Map<String, Map<String, Double>>> ofShards) {
+    recallOfShards = ofShards;
+    registry.register(new RecallMetrics(this::observedRecall));
+  }
+
+  /** The recall of real queries by collection and field, with that of attached collections. */
+  public Map<String, Map<String, Double>> observedRecall() {
+    Map<String, Map<String, Double>> all = new HashMap<>(recallOfShards.get());
+    attached.get().forEach((name, status) -> all.put(name, status.observedRecall()));
+    return all;
   }
 
   /** Adds the metrics of access, with the expiry of these keys. */

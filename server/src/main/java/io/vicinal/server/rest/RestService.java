@@ -92,6 +92,7 @@ public final class RestService implements AutoCloseable {
             new JobRoutes(() -> served.admin().get().jobs()).routes(),
             new SampleRoutes(served.database()).routes(),
             new WriterRoutes(served.database(), served.admin()).routes(),
+            new RecallRoutes(served.database(), () -> metrics.observedRecall()).routes(),
             ConsoleRoutes.routes(),
             new KeyRoutes(served.keys(), () -> served.admin().get().aliases()).routes(),
             new ClusterRoutes(served.cluster(), served.admin()).routes(),

@@ -303,6 +303,7 @@ class AccessTest {
       assertThat(
               List.of(
                   get(reader, path + "/writers"),
+                  get(reader, path + "/recall"),
                   send(reader, "POST", path + "/sample", "{'size': 1}"),
                   send(reader, "POST", path + "/records/vectors", "{'field': 'v', 'ids': [1]}")))
           .extracting(Answer::status)

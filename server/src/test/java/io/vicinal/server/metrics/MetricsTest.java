@@ -7,20 +7,35 @@ import io.vicinal.api.DenseVector;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScanRequest;
+import io.vicinal.api.SearchExplanation;
 import io.vicinal.api.SearchRequest;
+import io.vicinal.api.SearchResult;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
+import io.vicinal.protocol.Actions;
+import io.vicinal.protocol.SearchOptions;
+import io.vicinal.protocol.search.SearchMessage;
 import io.vicinal.server.TestNode;
 import io.vicinal.server.config.NodeVersion;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.arrow.flight.Action;
+import org.apache.arrow.flight.FlightClient;
+import org.apache.arrow.flight.Location;
+import org.apache.arrow.flight.Result;
+import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.memory.RootAllocator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -200,6 +215,69 @@ class MetricsTest {
     assertThat(value(recall.formatted("points"))).isNaN();
     assertThat(value(recall.formatted("many"), node.get("/metrics").body().lines().toList()))
         .isBetween(0.95, 1.0);
+  }
+
+  @Test
+  void tellsObservedFromCalibratedRecallButNotToReleasedClients() throws InterruptedException {
+    node.post(
+        "/v1/collections",
+        "{'name': 'asked', 'vectors': {'v': {'dimension': 2, 'metric': 'euclidean',"
+            + " 'recallTarget': 0.9}}}");
+    String path = "/v1/collections/asked";
+    String search = "{'vector': [1, 1], 'k': 10, 'explain': true}";
+    String gauge = "vicinal_collection_observed_recall{collection=\"asked\",field=\"v\"}";
+    SearchRequest near = SearchRequest.nearest("v", DenseVector.of(1, 1), 10);
+    try (RemoteDatabase remote = node.connect()) {
+      RemoteCollection asked = remote.collection("asked");
+      asked.upsert(
+          IntStream.range(0, 2100)
+              .mapToObj(i -> VectorRecord.of(RecordId.of(i), "v", DenseVector.of(i % 47, i % 53)))
+              .toList());
+      asked.flush();
+      assertThat(node.post(path + "/search", search).body())
+          .contains("\"recall\"")
+          .doesNotContain("observedRecall");
+      assertThat(node.get(path + "/recall").body()).isEqualTo("{\"observedRecall\":{}}");
+      assertThat(node.get("/metrics").body()).doesNotContain(gauge);
+
+      asked.searchEach(
+          near, IntStream.range(0, 128).mapToObj(i -> DenseVector.of(i / 3f, 7.3f)).toList());
+      await().until(() -> node.get("/metrics").body().contains(gauge));
+
+      double observed = value(gauge, node.get("/metrics").body().lines().toList());
+      assertThat(node.get(path + "/recall").json().at("/observedRecall/v").asDouble())
+          .isEqualTo(observed);
+      assertThat(node.post(path + "/search", search).json().findValue("observedRecall").asDouble())
+          .isEqualTo(observed);
+      SearchExplanation told =
+          asked.search(near.explain()).statistics().explanation().orElseThrow();
+      assertThat(told.segments().get(0).plan().width().orElseThrow().observedRecall())
+          .hasValue(observed);
+      SearchResult streamed =
+          asked.searchEach(near.explain(), List.of(DenseVector.of(1, 1))).get(0);
+      assertThat(streamed.statistics().explanation().orElseThrow().segments().get(0).plan())
+          .isEqualTo(told.segments().get(0).plan());
+    }
+    assertThat(searchWithoutHeaders("asked", near.explain()))
+        .contains("\"recall\"")
+        .doesNotContain("observedRecall");
+  }
+
+  /** The answer as a released client gets it, for the query (0, 0). */
+  @SuppressWarnings("try") // Flight's close() may throw InterruptedException, which is passed on.
+  private static String searchWithoutHeaders(String collection, SearchRequest request)
+      throws InterruptedException {
+    Map<String, Object> command =
+        Map.of("collection", collection, "search", SearchOptions.of(request));
+    byte[] body = SearchMessage.encode(command, ByteBuffer.allocate(2 * Float.BYTES));
+    Location location = new Location(URI.create(node.node().flightUri()));
+    try (BufferAllocator allocator = new RootAllocator();
+        FlightClient client = FlightClient.builder(allocator, location).build()) {
+      Iterator<Result> results = client.doAction(new Action(Actions.SEARCH, body));
+      byte[] answer = SearchMessage.of(results.next().getBody()).document();
+      assertThat(results.hasNext()).isFalse();
+      return new String(answer, StandardCharsets.UTF_8);
+    }
   }
 
   @Test

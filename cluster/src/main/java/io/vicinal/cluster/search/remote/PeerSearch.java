@@ -31,13 +31,15 @@ import org.jspecify.annotations.Nullable;
  * @param reported whether the response says how current each replica is
  * @param cache whether the cache may be used
  * @param schema as in a {@link ShardRequest}
+ * @param observedRecall true if explanations may have it; absent while a node would refuse the key
  */
 record PeerSearch(
     List<Shard> shards,
     List<Batch> batches,
     boolean reported,
     boolean cache,
-    @Nullable SchemaRef schema) {
+    @Nullable SchemaRef schema,
+    @Nullable Boolean observedRecall) {
 
   /** A shard, and the state of it to read, as in a {@link ShardRequest}. */
   record Shard(
@@ -102,13 +104,15 @@ record PeerSearch(
   /** The request for some batches. */
   static ByteBuffer encode(List<RemoteTarget> targets, Collection<QueryBatch> batches) {
     RemoteTarget first = targets.get(0);
+    boolean isExplained = batches.stream().anyMatch(batch -> batch.request().explained());
     PeerSearch document =
         new PeerSearch(
             targets.stream().map(RemoteTarget::document).toList(),
             batches.stream().map(batch -> Batch.of(batch, first.reader().schema())).toList(),
             first.trace().isReported(),
             first.trace().usesCache(),
-            first.schema());
+            first.schema(),
+            (isExplained && first.replicas().tellObservedRecall()) ? true : null);
     List<SearchQuery> queries = new ArrayList<>();
     batches.forEach(batch -> queries.addAll(batch.queries()));
     ByteBuffer body = ShardMessage.of(document, PackedVectors.encode(queries)).encode();

@@ -45,13 +45,13 @@ record PeerSearchResponse(
 
   /** A {@link ShardPlan}. */
   record Plan(int shard, String text, @Nullable ExplanationDocument explanation) {
-    static Plan of(ShardPlan plan) {
+    static Plan of(ShardPlan plan, boolean tellsObservedRecall) {
+      if (plan.segments().isEmpty()) {
+        return new Plan(plan.shard(), plan.text(), null);
+      }
+      ExplanationDocument all = ExplanationDocument.of(new SearchExplanation(1, plan.segments()));
       return new Plan(
-          plan.shard(),
-          plan.text(),
-          plan.segments().isEmpty()
-              ? null
-              : ExplanationDocument.of(new SearchExplanation(1, plan.segments())));
+          plan.shard(), plan.text(), tellsObservedRecall ? all : all.withoutObservedRecall());
     }
 
     ShardPlan toPlan() {
@@ -66,7 +66,8 @@ record PeerSearchResponse(
       List<Shard> shards,
       List<QueryBatch> batches,
       List<Hits> found,
-      Function<Projection, RowMessages> rows) {
+      Function<Projection, RowMessages> rows,
+      boolean tellsObservedRecall) {
     Map<List<ShardPlan>, Integer> plans = new LinkedHashMap<>();
     List<ByteBuffer> parts = new ArrayList<>();
     Iterator<Hits> queries = found.iterator();
@@ -95,7 +96,9 @@ record PeerSearchResponse(
         ByteBuffer.allocate(Math.toIntExact(parts.stream().mapToLong(ByteBuffer::remaining).sum()));
     parts.forEach(data::put);
     List<List<Plan>> documents =
-        plans.keySet().stream().map(each -> each.stream().map(Plan::of).toList()).toList();
+        plans.keySet().stream()
+            .map(each -> each.stream().map(plan -> Plan.of(plan, tellsObservedRecall)).toList())
+            .toList();
     return ShardMessage.of(
         new PeerSearchResponse(shards, documents, counted.isEmpty() ? null : counted), data.flip());
   }

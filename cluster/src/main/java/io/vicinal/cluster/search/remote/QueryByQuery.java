@@ -111,7 +111,7 @@ final class QueryByQuery {
             .toBatch(vector, schema);
     try (ShardSearcher searcher = shard.openSearcher(reader, trace).orElseThrow()) {
       Hits hits = searcher.nearest(batch).get(0);
-      PeerSearchResponse.Plan plan = PeerSearchResponse.Plan.of(hits.plans().get(0));
+      PeerSearchResponse.Plan plan = PeerSearchResponse.Plan.of(hits.plans().get(0), false);
       return ShardMessage.of(
           new ShardResponse.Nearest(
               hits.nearest().size(),

@@ -36,6 +36,9 @@ final class ReplicaClient {
   /** The format version with which nodes came to order and count records for each other. */
   private static final int WITH_ORDER_AND_COUNT = 15;
 
+  /** The version from which nodes tell each other the observed recall. */
+  private static final int WITH_OBSERVED_RECALL = 16;
+
   private final Place place;
   private final Peers peers;
   private final PeerLoads loads;
@@ -279,6 +282,11 @@ final class ReplicaClient {
   /** Whether every node can say where an answer came from, which some may not during an upgrade. */
   boolean tellOrigins() {
     return peers.allKnow(WITH_ORIGINS);
+  }
+
+  /** Whether every node knows the observed recall of explanations. */
+  boolean tellObservedRecall() {
+    return peers.allKnow(WITH_OBSERVED_RECALL);
   }
 
   /** Whether every node knows ordered scans and counts. */

@@ -143,7 +143,8 @@ public final class ShardRequestHandler implements AutoCloseable {
         reports.stream().map(Supplier::get).toList(),
         batches,
         found,
-        fields -> new RowMessages(schema, fields, memory));
+        fields -> new RowMessages(schema, fields, memory),
+        Boolean.TRUE.equals(call.observedRecall()));
   }
 
   /** What is read of a shard; the commit number of a snapshot is 0. */

@@ -13,6 +13,7 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.Projection;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.SearchExplanation;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
@@ -33,18 +34,23 @@ import io.vicinal.cluster.shard.ReadPoint;
 import io.vicinal.cluster.shard.ServedShard;
 import io.vicinal.cluster.shard.ShardAccess;
 import io.vicinal.core.engine.memory.DatabaseMemory;
+import io.vicinal.core.engine.search.ShardPlan;
 import io.vicinal.core.io.FaultyDirectory;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryLimits;
 import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.memory.Reservation;
+import io.vicinal.protocol.json.Json;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -123,6 +129,25 @@ class RemoteSearchTest {
   void asksEachPeerOnceFor256Queries() {
     assertFindsAsOneNode(batch(NEAR, 256));
     assertThat(asked).containsExactly("b SEARCH", "f SEARCH");
+  }
+
+  @Test
+  void tellsTheObservedRecallOnlyToAPeerThatKnowsIt() {
+    OptionalDouble recall = OptionalDouble.of(0.9);
+    SearchExplanation.Width width =
+        new SearchExplanation.Width(
+            OptionalInt.of(20), recall, SearchExplanation.Source.FIELD, recall, recall);
+    SearchExplanation.Plan walk =
+        new SearchExplanation.Plan(
+            SearchExplanation.Way.GRAPH_WALK, List.of(), Optional.of(width), Optional.empty());
+    SearchExplanation.Work work = new SearchExplanation.Work(1, 1, Duration.ZERO, Duration.ZERO);
+    ShardPlan plan =
+        new ShardPlan(0, "walk", List.of(new SearchExplanation.Segment(0, 1, 9, 9, walk, work)));
+
+    assertThat(PeerSearchResponse.Plan.of(plan, true).toPlan()).isEqualTo(plan);
+    assertThat(Json.writeString(PeerSearchResponse.Plan.of(plan, false)))
+        .contains("\"recall\"")
+        .doesNotContain("observedRecall");
   }
 
   @Test

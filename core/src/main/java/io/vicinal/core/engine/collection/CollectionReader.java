@@ -323,8 +323,6 @@ public final class CollectionReader implements ShardReader {
           fields.merge(field.name(), segment.segment().statistics(field), FieldStatistics::plus);
         }
       }
-      fields.replaceAll(
-          (name, own) -> observer.recall().observedIn(version, schema.vectorField(name), own));
       return new CollectionStatistics(
           view.liveRows(),
           view.deletedRows(),
@@ -333,6 +331,11 @@ public final class CollectionReader implements ShardReader {
           view.sequenceNumber(),
           fields);
     }
+  }
+
+  /** The recall of real queries at the fields' own targets, by the fields that were checked. */
+  public Map<String, Double> observedRecall() {
+    return observer.recall().observedIn(version);
   }
 
   @Override

@@ -1,14 +1,12 @@
 package io.vicinal.core.engine.search;
 
 import io.vicinal.api.ErrorCode;
-import io.vicinal.api.FieldStatistics;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -76,18 +74,16 @@ public final class RecallMonitor {
         columnId(schema, field), id -> new FieldRecall(System::nanoTime, Map.of()));
   }
 
-  /** The statistics of a field, with the observed recall of its target if there is one. */
-  public FieldStatistics observedIn(
-      SchemaVersion schema, VectorField field, FieldStatistics calibrated) {
-    FieldRecall known = fields.get(columnId(schema, field.name()));
-    OptionalDouble recall =
-        known == null
-            ? OptionalDouble.empty()
-            : field.recallTarget().map(known::recall).orElse(OptionalDouble.empty());
-    return new FieldStatistics(
-        calibrated.memory(),
-        calibrated.triedRows(),
-        calibrated.triedRows() == 0 ? 0 : recall.orElse(calibrated.triedRecall()));
+  /** The recall of real queries at the fields' own targets, by the fields that were checked. */
+  public Map<String, Double> observedIn(SchemaVersion schema) {
+    Map<String, Double> all = new TreeMap<>();
+    for (VectorField field : schema.schema().vectorFields()) {
+      FieldRecall known = fields.get(columnId(schema, field.name()));
+      if (known != null && field.recallTarget().isPresent()) {
+        known.recall(field.recallTarget().get()).ifPresent(recall -> all.put(field.name(), recall));
+      }
+    }
+    return all;
   }
 
   private static int columnId(SchemaVersion schema, String field) {

@@ -67,12 +67,7 @@ final class SegmentExplainer {
         new Plan(
             way(by),
             costs,
-            Optional.of(
-                new Width(
-                    forecast.ef(),
-                    target,
-                    source,
-                    observed.isPresent() ? observed : forecast.recall())),
+            Optional.of(new Width(forecast.ef(), target, source, forecast.recall(), observed)),
             forecast.codes().map(codes -> new Codes(codes.components(), codes.bits())));
   }
 

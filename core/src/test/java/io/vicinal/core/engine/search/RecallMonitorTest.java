@@ -104,10 +104,10 @@ class RecallMonitorTest {
       assertThat(recall(engine, FieldRecall.QUERIES - 1)).isLessThan(TARGET - 0.1);
       assertThat(background).isEmpty();
       engine.reader().search(foreign());
+      assertThat(engine.reader().observedRecall()).isEmpty();
       background.remove().run();
 
-      double reported =
-          Objects.requireNonNull(engine.reader().statistics().fields().get("v")).triedRecall();
+      double reported = Objects.requireNonNull(engine.reader().observedRecall().get("v"));
       SearchExplanation.Plan plan =
           engine
               .reader()
@@ -119,7 +119,7 @@ class RecallMonitorTest {
               .get(0)
               .plan();
       assertThat(plan.way()).isNotEqualTo(SearchExplanation.Way.EXACT_SCAN);
-      assertThat(plan.width().orElseThrow().recall()).hasValue(reported);
+      assertThat(plan.width().orElseThrow().observedRecall()).hasValue(reported);
       assertThat(recall(engine, 200))
           .isGreaterThan(TARGET - 0.02)
           .isCloseTo(reported, within(0.05));

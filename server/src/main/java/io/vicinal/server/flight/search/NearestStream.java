@@ -61,6 +61,7 @@ public final class NearestStream {
   private final SearchOptions options;
   private final @Nullable String filterColumn;
   private final NearestDocument command;
+  private final NearestProgress.Keys keys;
   private final ClientBatches queries;
   private final RunningCalls.Call call;
   private final ServerStreamListener client;
@@ -83,11 +84,13 @@ public final class NearestStream {
       RunningCalls.Call call,
       ClientBatches queries,
       ServerStreamListener client,
-      FlightLimits limits) {
+      FlightLimits limits,
+      NearestProgress.Keys keys) {
     this.collection = collection;
     this.options = command.search();
     this.filterColumn = command.filterColumn();
     this.command = command;
+    this.keys = keys;
     this.call = call;
     this.queries = queries;
     this.client = client;
@@ -108,8 +111,9 @@ public final class NearestStream {
       RunningCalls.Call call,
       ClientBatches queries,
       ServerStreamListener client,
-      FlightLimits limits) {
-    new NearestStream(collection, command, call, queries, client, limits).run();
+      FlightLimits limits,
+      NearestProgress.Keys keys) {
+    new NearestStream(collection, command, call, queries, client, limits, keys).run();
   }
 
   private void run() {
@@ -254,7 +258,7 @@ public final class NearestStream {
   private void send(List<SearchResult> results, NeighborBatch neighbors) {
     neighbors.load(Math.toIntExact(answered), results);
     answered += results.size();
-    client.putNext(Metadata.of(NearestProgress.of(answered, results, command), allocator));
+    client.putNext(Metadata.of(NearestProgress.of(answered, results, command, keys), allocator));
   }
 
   /** The next queries, or null after the last and when nobody wants answers any more. */

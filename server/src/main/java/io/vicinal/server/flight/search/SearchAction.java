@@ -27,7 +27,8 @@ public final class SearchAction {
   private SearchAction() {}
 
   /** The result for a body; both are {@link SearchMessage}s. */
-  public static byte[] run(BatchDatabase database, byte[] body, BufferAllocator allocator) {
+  public static byte[] run(
+      BatchDatabase database, byte[] body, NearestProgress.Keys keys, BufferAllocator allocator) {
     CallMemory.current().account().advise(Remedy.SEARCH);
     SearchMessage message = SearchMessage.of(body);
     NearestDocument command = Json.readRequest(message.document(), NearestDocument.class, "search");
@@ -45,7 +46,7 @@ public final class SearchAction {
         command.search().toRequest(schema, query(command.search(), message.data(), schema));
     SearchResult result = collection.search(request);
     return SearchMessage.encode(
-        NearestProgress.of(1, List.of(result), command),
+        NearestProgress.of(1, List.of(result), command, keys),
         PackedNeighbors.encode(result.neighbors(), schema, request.projection(), allocator));
   }
 

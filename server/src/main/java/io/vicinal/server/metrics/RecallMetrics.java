@@ -1,0 +1,46 @@
+package io.vicinal.server.metrics;
+
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/** Reports the recall that exact checks of this node's real queries have found. */
+final class RecallMetrics implements MultiCollector {
+  private final Supplier<Map<String, Map<String, Double>>> observed;
+  private final StableLabels labels = new StableLabels();
+
+  RecallMetrics(Supplier<Map<String, Map<String, Double>>> observed) {
+    this.observed = observed;
+  }
+
+  /** One scrape at a time: a collection keeps its label for as long as it is there. */
+  @Override
+  public synchronized MetricSnapshots collect() {
+    Map<String, Map<String, Double>> all = new TreeMap<>(observed.get());
+    all.values().removeIf(Map::isEmpty);
+    labels.update(all.keySet());
+    Map<Labels, Double> lowest = new TreeMap<>();
+    all.forEach(
+        (name, fields) ->
+            fields.forEach((field, recall) -> lowest.merge(of(name, field), recall, Math::min)));
+    GaugeSnapshot.Builder gauge =
+        GaugeSnapshot.builder()
+            .name("vicinal_collection_observed_recall")
+            .help("Recall of real queries at a field's target; the lowest of this node's shards.");
+    lowest.forEach(
+        (names, recall) ->
+            gauge.dataPoint(GaugeDataPointSnapshot.builder().labels(names).value(recall).build()));
+    return MetricSnapshots.of(gauge.build());
+  }
+
+  private Labels of(String collection, String field) {
+    String label = labels.of(collection);
+    return Labels.of(
+        "collection", label, "field", label.equals(StableLabels.OTHERS) ? label : field);
+  }
+}
