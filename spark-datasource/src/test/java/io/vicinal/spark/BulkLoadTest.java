@@ -97,7 +97,9 @@ final class BulkLoadTest {
     byte[] intact = Files.readAllBytes(keys);
 
     Files.write(keys, new byte[intact.length]);
-    assertThatThrownBy(() -> spark.sql(load)).hasStackTraceContaining("damaged file file:" + keys);
+    assertThatThrownBy(() -> spark.sql(load))
+        .hasStackTraceContaining("damaged file file:" + keys)
+        .hasStackTraceContaining("put the file back");
     assertThat(table.census()).isEqualTo("[[1,10]]");
 
     Files.write(keys, intact);

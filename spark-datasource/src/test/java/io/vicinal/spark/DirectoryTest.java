@@ -49,6 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Directories of segments, which no node has a part in. */
 @ExtendWith(SparkFixture.Extension.class)
 final class DirectoryTest {
+  private static final String REMEDY = "; put the file back from a copy, or write the directory";
 
   private final SparkFixture spark;
   private final Path folder;
@@ -490,15 +491,16 @@ final class DirectoryTest {
 
     flipBit(segment.resolve("v.hnsw"));
     assertThatThrownBy(() -> scan.shipment(scan.segments()).open())
-        .hasMessageContaining("damaged file file:" + segment.resolve("v.hnsw"));
+        .hasMessageContainingAll("damaged file file:" + segment.resolve("v.hnsw"), REMEDY);
     assertThatThrownBy(() -> IndexDirectory.open(directory))
         .hasMessageContaining("damaged file " + segment.resolve("v.hnsw"));
     flipBit(segment.resolve("rows.arrow"));
     assertThatThrownBy(() -> read().count())
-        .hasStackTraceContaining("damaged file file:" + segment.resolve("rows.arrow"));
+        .hasStackTraceContaining("damaged file file:" + segment.resolve("rows.arrow"))
+        .hasStackTraceContaining(REMEDY);
     Path manifest = directory.resolve(names(directory).get(0));
     flipBit(manifest);
-    assertThatThrownBy(this::read).hasMessageContaining("damaged file file:" + manifest);
+    assertThatThrownBy(this::read).hasMessageContainingAll("damaged file file:" + manifest, REMEDY);
 
     writer(points(0)).mode("overwrite").option("keep-versions-hours", 0).save(directory.toString());
     assertThat(read().count()).isZero();
@@ -579,7 +581,12 @@ final class DirectoryTest {
     Path file = directory.resolve(scan(read()).segments().get(0).folder()).resolve("rows.arrow");
     flipBit(file);
     assertThatThrownBy(() -> read().collectAsList())
-        .hasStackTraceContaining("damaged file file:" + file);
+        .hasStackTraceContaining("damaged file file:" + file)
+        .hasStackTraceContaining(REMEDY);
+    assertThatThrownBy(
+            () -> KnnJoin.of(queries, "q").with(read(), "v").k(12_000).join().collectAsList())
+        .hasStackTraceContaining("damaged file file:" + file)
+        .hasStackTraceContaining(REMEDY);
     Files.delete(file);
     assertThatThrownBy(() -> read().count()).hasStackTraceContaining("load it again");
   }

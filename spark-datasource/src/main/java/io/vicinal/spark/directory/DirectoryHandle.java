@@ -25,7 +25,7 @@ record DirectoryHandle(HadoopDirectory files, long version, DirectoryManifest ma
    */
   static DirectoryHandle find(HadoopDirectory files) {
     Edition edition = files.latest().orElseThrow(() -> Edition.noneIn(files.toString()));
-    return of(files, edition);
+    return DirectoryDamage.advising(() -> of(files, edition));
   }
 
   /** Reads the manifest of a version that is still kept. */
@@ -34,7 +34,7 @@ record DirectoryHandle(HadoopDirectory files, long version, DirectoryManifest ma
     return editions.stream()
         .filter(edition -> Long.toString(edition.number()).equals(version.strip()))
         .max(Edition::compareTo)
-        .map(edition -> of(files, edition))
+        .map(edition -> DirectoryDamage.advising(() -> of(files, edition)))
         .orElseThrow(
             () ->
                 new VicinalException(

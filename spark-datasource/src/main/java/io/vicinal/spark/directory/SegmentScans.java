@@ -39,7 +39,10 @@ record SegmentScans(SegmentSource source, ArrowColumns columns, @Nullable String
 
   @Override
   public PartitionReader<ColumnarBatch> createColumnarReader(InputPartition partition) {
-    ShippedSegment segment = ((Partition) partition).segment();
+    return DirectoryDamage.advising(() -> open(((Partition) partition).segment()));
+  }
+
+  private Batches open(ShippedSegment segment) {
     RoaringBitmap deleted = source.deleted(segment);
     BatchScan scan =
         source.withRows(
@@ -63,7 +66,7 @@ record SegmentScans(SegmentSource source, ArrowColumns columns, @Nullable String
       implements PartitionReader<ColumnarBatch> {
     @Override
     public boolean next() {
-      boolean loaded = scan.loadNext();
+      boolean loaded = DirectoryDamage.advising(scan::loadNext);
       batch.setNumRows(scan.root().getRowCount());
       return loaded;
     }

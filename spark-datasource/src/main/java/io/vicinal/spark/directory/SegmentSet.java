@@ -50,7 +50,7 @@ public final class SegmentSet implements AutoCloseable {
         // expired.
         leases.forEach(SegmentCache.Lease::discard);
       }
-      throw e;
+      throw DirectoryDamage.advised(e);
     }
   }
 

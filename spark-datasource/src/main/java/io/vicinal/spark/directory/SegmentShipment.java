@@ -54,7 +54,10 @@ public final class SegmentShipment implements Serializable {
       }
       List<SegmentReader> readers = new ArrayList<>();
       for (ShippedSegment segment : segments) {
-        readers.add(leases.get(readers.size()).open(heap -> open(segment, heap)));
+        readers.add(
+            leases
+                .get(readers.size())
+                .open(heap -> DirectoryDamage.advising(() -> open(segment, heap))));
       }
       return new SegmentSet(source.spec().read().schema(), readers, leases);
     } catch (RuntimeException | Error e) {

@@ -2,6 +2,7 @@ package io.vicinal.spark.directory;
 
 import com.esotericsoftware.kryo.DefaultSerializer;
 import com.esotericsoftware.kryo.serializers.JavaSerializer;
+import io.vicinal.api.VicinalException;
 import java.io.Serializable;
 import java.util.List;
 import org.apache.spark.api.java.JavaSparkContext;
@@ -34,11 +35,19 @@ final class Tasks {
     }
     return context()
         .parallelize(values.stream().map(Parcel::new).toList(), tasks)
-        .map(parcel -> new Parcel<>(work.call(parcel.value())))
+        .map(parcel -> new Parcel<>(apply(work, parcel.value())))
         .collect()
         .stream()
         .map(Parcel::value)
         .toList();
+  }
+
+  private static <T, R> R apply(Function<T, R> work, T value) throws Exception {
+    try {
+      return work.call(value);
+    } catch (VicinalException e) {
+      throw DirectoryDamage.advised(e);
+    }
   }
 
   static JavaSparkContext context() {
