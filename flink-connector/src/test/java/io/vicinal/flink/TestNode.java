@@ -8,6 +8,7 @@ import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.server.Node;
+import io.vicinal.server.config.LakeLocation;
 import io.vicinal.server.config.LogFormat;
 import io.vicinal.server.config.LogLevel;
 import io.vicinal.server.config.NodeConfiguration;
@@ -24,6 +25,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -149,6 +151,18 @@ public final class TestNode implements AutoCloseable {
     return RemoteDatabase.connect(key.map(anonymous::withApiKey).orElse(anonymous));
   }
 
+  /** Directories beside the node's own may be attached. */
+  private NodeConfiguration.Lake lake() {
+    NodeConfiguration.Lake none = NodeConfiguration.Lake.NONE;
+    return new NodeConfiguration.Lake(
+        List.of(LakeLocation.parse("file:" + directory.toAbsolutePath().getParent()).orElseThrow()),
+        none.pollInterval(),
+        none.cacheDirectory(),
+        16 << 20,
+        none.s3(),
+        none.timeout());
+  }
+
   private Node serve(int port) {
     return Node.start(
         new NodeConfiguration(
@@ -173,7 +187,7 @@ public final class TestNode implements AutoCloseable {
             new NodeConfiguration.Flight("127.0.0.1", port),
             NodeConfiguration.Cluster.NONE,
             NodeConfiguration.Federation.NONE,
-            NodeConfiguration.Lake.NONE,
+            lake(),
             new NodeConfiguration.Log(LogFormat.TEXT, LogLevel.INFO),
             new NodeConfiguration.Shutdown(Duration.ZERO, Duration.ofSeconds(10))));
   }

@@ -57,6 +57,10 @@ final class Follower {
 
   Plan plan(RemoteCollection collection, int parallelism) {
     options.projection().check(collection.schema());
+    Optional<ChangeRange> attached = AttachedVersion.plan(options, collection);
+    if (attached.isPresent()) {
+      return new Plan(splits(1, attached.get()), Optional.empty());
+    }
     int shards = collection.spec().shards();
     if (options.reading() instanceof Reading.Changelog changelog) {
       // A multiple of the shards, so that each part is read from one.

@@ -4,6 +4,8 @@ import io.vicinal.api.ChangeSelection;
 import io.vicinal.api.ChangeType;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.ReadLevel;
+import io.vicinal.api.ReadOptions;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorRecord;
@@ -17,6 +19,7 @@ import io.vicinal.protocol.ScanDocument;
 import io.vicinal.protocol.TicketDocument;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.records.ResponseColumns;
+import io.vicinal.protocol.search.ReadDocument;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -50,6 +53,13 @@ final class SplitFetch implements AutoCloseable {
     return split;
   }
 
+  /** The name under which a scan finds the split's records. */
+  String address(String collection) {
+    return AttachedVersion.isIn(options, split)
+        ? collection
+        : new SnapshotAddress(collection, split.range().to()).toString();
+  }
+
   /**
    * Some changes; none after the last, when the stream is closed.
    *
@@ -57,10 +67,15 @@ final class SplitFetch implements AutoCloseable {
    */
   List<Change> next(RemoteCollection collection, CollectionSchema schema) {
     try {
+      boolean resumes = attempt == null && split.emitted().size() > 0;
       if (attempt == null) {
         RecordBatches layout = RecordBatches.of(schema, options.projection());
         attempt = new Attempt(layout, collection.openScan(endpoint(collection)));
         requireColumns(layout, attempt.batches);
+      }
+      if (resumes && AttachedVersion.isIn(options, split)) {
+        // The stream has sent its columns, so the node has chosen its version.
+        AttachedVersion.requireSame(options, split, collection);
       }
       List<Change> changes = attempt.next();
       if (changes.isEmpty()) {
@@ -96,11 +111,14 @@ final class SplitFetch implements AutoCloseable {
 
   private ScanEndpoint endpoint(RemoteCollection collection) {
     if (options.reading() instanceof Reading.Scan scan) {
-      String name = new SnapshotAddress(collection.name(), split.range().to()).toString();
+      String name = address(collection.name());
       // No collection was created with 0 shards, so the ticket has their number, for after a split.
       ScanDocument shard =
           ScanDocument.of(name, scan.request().returning(options.projection()))
               .ofShard(name, split.part(), split.parts(), 0);
+      if (AttachedVersion.isIn(options, split)) {
+        shard = shard.reading(ReadDocument.of(ReadOptions.of(ReadLevel.LINEARIZABLE)));
+      }
       return new ScanEndpoint(options.target().uri(), Json.writeString(TicketDocument.of(shard)));
     }
     ChangeSelection part =

@@ -3,7 +3,6 @@ package io.vicinal.flink.source;
 import io.vicinal.api.ChangeType;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
-import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteDatabase;
@@ -125,9 +124,7 @@ final class SplitsReader<OUT> implements SourceReader<OUT, VicinalSplit> {
     CollectionSchema opened = schema;
     if (opened == null) {
       // A snapshot has the names and types that it was made with.
-      open(
-          new SnapshotAddress(options.target().collection(), fetch.split().range().to())
-              .toString());
+      open(fetch.address(options.target().collection()));
       return;
     }
     answer =
