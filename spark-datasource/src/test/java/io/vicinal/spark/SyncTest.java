@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -290,15 +291,17 @@ final class SyncTest {
       throws IOException {
     try (MockEndpoint endpoint = MockEndpoint.start()) {
       String folder = endpoint.folder(models.resolve("hosted"), "'max_texts': 2").toString();
-      commit("id, body", "(1, 'a cat'), (2, NULL), (3, 'a dog'), (4, 'rain')");
+      commit("id, body", "(0, NULL)" + "123456789".replaceAll("\\d", ", ($0, 'text $0')"));
       endpoint.thenEmbeds().thenHangsUp();
 
-      assertThat(sync(Map.of("embed", "body", "embed-model", folder, "write-tasks", "1")))
-          .isEqualTo("load +4 -0");
+      assertThat(sync(Map.of("embed", "body", "embed-model", folder))).isEqualTo("load +10 -0");
 
-      assertThat(endpoint.inputs()).map(List::size).containsExactly(2, 1, 1);
+      List<List<String>> answered = new ArrayList<>(endpoint.inputs());
+      answered.remove(1);
+      assertThat(answered).allMatch(texts -> texts.size() <= 2).hasSizeLessThan(9);
+      assertThat(answered.stream().flatMap(List::stream)).hasSize(9).doesNotHaveDuplicates();
       String embedded = "SELECT id FROM vec.%s WHERE embedding = vec.embed(body, '%s')";
-      assertThat(spark.rows(embedded.formatted(name, folder))).hasSize(3);
+      assertThat(spark.rows(embedded.formatted(name, folder))).hasSize(9);
       assertThat(sync(Map.of("embed-model", folder))).isEqualTo("none +0 -0");
       assertThatThrownBy(this::sync).hasMessageContainingAll("model 'hosted@", "'embed-model'");
       endpoint.thenHangsUp();
