@@ -8,6 +8,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.exact.ExactSearch;
 import io.vicinal.core.vector.IndexResult;
+import io.vicinal.core.vector.MarkedRows;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.IntPredicate;
@@ -29,6 +30,16 @@ public interface VectorIndex {
 
   /** Copies a vector as the index compares it: under cosine, scaled to length 1. */
   void vector(int ordinal, float[] into);
+
+  /**
+   * Prepares a filter for the searches of one batch. The result accepts the same vectors, and is
+   * for one thread.
+   *
+   * @param live those of the matches that are not deleted
+   */
+  default MarkedRows prepare(MarkedRows live, FilterMatches matches) {
+    return live;
+  }
 
   /**
    * Finds about the k nearest accepted vectors: exactly min(k, accepted) of them, some of which may

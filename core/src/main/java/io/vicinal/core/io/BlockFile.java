@@ -5,6 +5,7 @@ import static io.vicinal.core.io.BlockChecksums.BLOCK_BYTES;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.memory.BlockCache;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -60,6 +61,9 @@ public final class BlockFile implements ReadableFile {
   private final int[] verified;
 
   private volatile @Nullable CachedInput cached;
+
+  /** Of every reader through the block cache; guarded by this object's monitor. */
+  private final List<BlockCache.Blocks<?>> cachedBlocks = new ArrayList<>();
 
   private BlockFile(
       String location,
@@ -187,6 +191,14 @@ public final class BlockFile implements ReadableFile {
       target.put(load((int) (next / BLOCK_BYTES), blocks), skipped, count);
       next += count;
     }
+  }
+
+  /** As {@link #read}, for little-endian integers that fill at most one run from its start. */
+  void readLongs(long position, long[] into) {
+    int bytes = into.length * Long.BYTES;
+    prefetch(position, position + bytes);
+    byte[] copy = load((int) (position / BLOCK_BYTES), BlockChecksums.blocks(bytes));
+    ByteBuffer.wrap(copy).order(ByteOrder.LITTLE_ENDIAN).asLongBuffer().get(into);
   }
 
   /**
@@ -330,8 +342,16 @@ public final class BlockFile implements ReadableFile {
   private synchronized CachedInput startCaching() {
     if (cached == null) {
       cached = new CachedInput(this, cache);
+      cachedBlocks.add(cached.blocks());
     }
     return cached;
+  }
+
+  /** As {@link #cached}, for 64-bit integers. Each call gives a reader with copies of its own. */
+  public synchronized CachedLongs newCachedLongs() {
+    CachedLongs longs = new CachedLongs(this, cache);
+    cachedBlocks.add(longs.blocks());
+    return longs;
   }
 
   /** Reads the mapping without a copy; as {@link #cached} if there is none. */
@@ -349,14 +369,12 @@ public final class BlockFile implements ReadableFile {
 
   /** The heap that its cached blocks take at present. */
   public synchronized long cachedBytes() {
-    return cached == null ? 0 : cached.blocks().cachedBytes();
+    return cachedBlocks.stream().mapToLong(BlockCache.Blocks::cachedBytes).sum();
   }
 
   /** Gives back the memory of its cached blocks. */
   public synchronized void evict() {
-    if (cached != null) {
-      cached.blocks().evict();
-    }
+    cachedBlocks.forEach(BlockCache.Blocks::evict);
   }
 
   @Override

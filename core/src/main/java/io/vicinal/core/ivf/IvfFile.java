@@ -4,6 +4,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.core.index.DenseColumn;
 import io.vicinal.core.io.BlockFile;
 import io.vicinal.core.io.CachedInput;
+import io.vicinal.core.io.CachedLongs;
 import io.vicinal.core.io.ChecksummedInput;
 import io.vicinal.core.io.ChecksummedOutput;
 import io.vicinal.core.io.DamagedFileException;
@@ -34,17 +35,20 @@ final class IvfFile {
   private final CodeSpace space;
   private final ListTable table;
   private final boolean isRemote;
-  private final CachedInput input;
+  private final CachedLongs codes;
+  private final CachedInput slots;
   private final int codeLongs;
   private final long codesStart;
   private final long slotsStart;
+  private final Object identity = new Object();
 
   private IvfFile(
       CodeSpace space, ListTable table, BlockFile file, long codesStart, long slotsStart) {
     this.space = space;
     this.table = table;
     this.isRemote = file.isRemote();
-    this.input = file.cached();
+    this.codes = file.newCachedLongs();
+    this.slots = file.cached();
     this.codeLongs = RowCode.longs(space.bits());
     this.codesStart = codesStart;
     this.slotsStart = slotsStart;
@@ -109,29 +113,34 @@ final class IvfFile {
     return table;
   }
 
+  /** Stands for this file in a cache, without keeping its centroids on the heap. */
+  Object identity() {
+    return identity;
+  }
+
   boolean isRemote() {
     return isRemote;
   }
 
   /** Announces a read of the codes of a list. */
   void prefetch(int list) {
-    input.prefetch(position(table.firstSlot(list)), position(table.firstSlot(list + 1)));
+    codes.prefetch(position(table.firstSlot(list)), position(table.firstSlot(list + 1)));
   }
 
   /** Announces a read of the slot of an ordinal. */
   void prefetchSlot(int ordinal) {
     long position = slotsStart + (long) ordinal * Integer.BYTES;
-    input.prefetch(position, position + Integer.BYTES);
+    slots.prefetch(position, position + Integer.BYTES);
   }
 
   /** Whether the codes of a list are in the cache. */
   boolean isLoaded(int list) {
-    return input.isLoaded(position(table.firstSlot(list)), position(table.firstSlot(list + 1)));
+    return codes.isLoaded(position(table.firstSlot(list)), position(table.firstSlot(list + 1)));
   }
 
   /** Has the codes of a list in the cache. */
   void load(int list) {
-    input.load(position(table.firstSlot(list)), position(table.firstSlot(list + 1)));
+    codes.load(position(table.firstSlot(list)), position(table.firstSlot(list + 1)));
   }
 
   /** The length of a code. */
@@ -141,21 +150,34 @@ final class IvfFile {
 
   /** Copies the codes of so many slots to {@code into}, from {@code at} on. */
   void readCodes(int firstSlot, int count, long[] into, int at) {
-    input.getLongs(position(firstSlot), into, at, count * codeLongs);
+    codes.getLongs(position(firstSlot), into, at, count * codeLongs);
   }
 
-  /** Does {@link CachedInput#touch} for the codes of some slots. */
-  int touchCodes(int[] slots, int from, int to) {
-    return input.touch(codesStart, codeLongs * Long.BYTES, slots, from, to);
+  /** Shows the next codes of a list from a row on: at least one, and in place where it can. */
+  void showCodes(int list, int from, CodeRun run) {
+    int firstSlot = table.firstSlot(list) + from;
+    long position = position(firstSlot);
+    long[] block = codes.block(position);
+    int whole = (block.length - CachedLongs.index(position)) / codeLongs;
+    if (whole > 0) {
+      run.show(block, CachedLongs.index(position), Math.min(table.size(list) - from, whole));
+    } else {
+      readCodes(firstSlot, 1, run.showCopy(1), 0);
+    }
+  }
+
+  /** Does {@link CachedLongs#touch} for the codes of some slots. */
+  long touchCodes(int[] some, int from, int to) {
+    return codes.touch(codesStart, codeLongs, some, from, to);
   }
 
   /** Replaces so many ascending ordinals by their slots. */
   void toSlots(int[] ordinals, int count) {
-    input.gatherInts(slotsStart, ordinals, count);
+    slots.gatherInts(slotsStart, ordinals, count);
   }
 
   int slot(int ordinal) {
-    return input.getInt(slotsStart + (long) ordinal * Integer.BYTES);
+    return slots.getInt(slotsStart + (long) ordinal * Integer.BYTES);
   }
 
   private long position(int slot) {

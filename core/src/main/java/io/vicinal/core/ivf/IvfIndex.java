@@ -6,6 +6,7 @@ import io.vicinal.api.SearchEffort;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.exact.ExactSearch;
+import io.vicinal.core.index.FilterMatches;
 import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.RecallCurve;
 import io.vicinal.core.index.RecallCurves;
@@ -15,6 +16,7 @@ import io.vicinal.core.index.VectorIndex;
 import io.vicinal.core.quantization.CodeShape;
 import io.vicinal.core.vector.IndexResult;
 import io.vicinal.core.vector.IndexVectors;
+import io.vicinal.core.vector.MarkedRows;
 import io.vicinal.core.vector.SearchPlan;
 import io.vicinal.core.vector.VectorSource;
 import java.util.Map;
@@ -76,6 +78,11 @@ final class IvfIndex implements VectorIndex {
   public void vector(int ordinal, float[] into) {
     source.readLone(Objects.checkIndex(ordinal, size()), into);
     vectors.metric().prepare(into, 0, vectors.dimension());
+  }
+
+  @Override
+  public MarkedRows prepare(MarkedRows live, FilterMatches matches) {
+    return size() < LEAST_ROWS ? live : new PreparedFilter(live, matches);
   }
 
   @Override

@@ -104,9 +104,9 @@ final class IvfSearch implements StagedSearch {
     bytes =
         CANDIDATE_BYTES * candidates
             + LIST_BYTES * file.table().lists()
-            + (long) ListScan.RUN * file.codeLongs() * Long.BYTES;
+            + (long) CodeRun.MOST_ROWS * file.codeLongs() * Long.BYTES;
     meter.take(bytes);
-    ListFilter filter = ListFilter.of(file, rows, accept, accepted);
+    ListFilter filter = ListFilter.of(file, accept, accepted);
     bytes += filter.bytes();
     RankEstimates estimates = new RankEstimates(file, prepared, deviations(width));
     ListScan scan = new ListScan(file, estimates, filter, k, candidates, limit);
@@ -114,7 +114,7 @@ final class IvfSearch implements StagedSearch {
   }
 
   private Rescoring rescoring(long[] candidates) {
-    return new Rescoring(vectors, source, prepared, k, candidates, limit);
+    return new Rescoring(vectors, source, prepared, k, candidates, limit, file.isRemote());
   }
 
   private Rescoring rescoring() {

@@ -22,10 +22,10 @@ final class ListProbe {
   private static final int SAMPLED_PART = 4;
 
   /** A search that has enough candidates begins no round beyond so many times the usual rows. */
-  private static final int MOST_WIDENING = 64;
+  private static final int MOST_WIDENING = 128;
 
   /** The search goes farther by so many times what the filter has moved the last neighbor. */
-  private static final float STRETCH = 2;
+  private static final float STRETCH = 2.5f;
 
   private final IvfFile file;
   private final RankEstimates estimates;
@@ -53,6 +53,9 @@ final class ListProbe {
   /** About how many accepted rows these lists have. */
   private double expected;
 
+  /** The codes that it would have compared, had nothing been kept for its filter. */
+  private long covered;
+
   /**
    * Chooses the first lists, and announces them.
    *
@@ -66,7 +69,7 @@ final class ListProbe {
       int width,
       int accepted) {
     int lists = file.table().lists();
-    int rows = file.table().firstSlot(lists);
+    int rows = file.table().rows();
     this.file = file;
     this.estimates = estimates;
     this.scan = scan;
@@ -84,21 +87,37 @@ final class ListProbe {
     RequestMeter meter = RequestMeter.current();
     do {
       meter.requireWanted();
-      int[] lists = Arrays.stream(chosen, 0, count).map(order::list).toArray();
       if (!file.isRemote()) {
-        int[] missing = Arrays.stream(lists).filter(list -> !file.isLoaded(list)).toArray();
-        ParallelReads.each(missing.length, i -> file.load(missing[i]));
-        filter.touch(lists);
+        load();
       }
       for (int i = 0; i < count; i++) {
-        if (chosen[i] < sampled) {
-          scan.sample(lists[i]);
-        } else {
-          scan.scan(lists[i]);
-        }
+        scan(chosen[i]);
       }
     } while (chooseMore());
     return scan;
+  }
+
+  private void load() {
+    int[] lists =
+        Arrays.stream(chosen, 0, count).filter(this::readsFile).map(order::list).toArray();
+    int[] missing = Arrays.stream(lists).filter(list -> !file.isLoaded(list)).toArray();
+    ParallelReads.each(missing.length, i -> file.load(missing[i]));
+    filter.touch(lists);
+  }
+
+  private boolean readsFile(int place) {
+    return place < sampled || filter.readsFile(order.list(place));
+  }
+
+  private void scan(int place) {
+    int list = order.list(place);
+    if (place < sampled) {
+      covered += file.table().size(list);
+      scan.sample(list);
+    } else {
+      covered += filter.compared(list);
+      scan.scan(list);
+    }
   }
 
   private boolean chooseMore() {
@@ -108,14 +127,11 @@ final class ListProbe {
     if (!scan.hasEnough()) {
       return choose(expected, Float.POSITIVE_INFINITY);
     }
-    return !filter.acceptsAll()
-        && scan.scanned() < MOST_WIDENING * usual
-        && choose(expected, reach());
+    return !filter.acceptsAll() && covered < MOST_WIDENING * usual && choose(expected, reach());
   }
 
   /** The rank of the farthest centroid whose list is wanted. */
   private float reach() {
-
     float unfiltered = Math.max(scan.lastUnfilteredRank(), estimates.safeRank(order.list(0)));
     return rankAt(listsOf(usual) - 1) + STRETCH * (scan.lastRank() - unfiltered);
   }
@@ -127,8 +143,8 @@ final class ListProbe {
   /** How many of the first lists have so many rows. */
   private int listsOf(double rows) {
     int lists = 0;
-    for (long covered = 0; covered < rows && lists < order.size(); lists++) {
-      covered += file.table().size(order.list(lists));
+    for (long had = 0; had < rows && lists < order.size(); lists++) {
+      had += file.table().size(order.list(lists));
     }
     return lists;
   }
@@ -145,7 +161,9 @@ final class ListProbe {
       double accepted = filter.expected(list);
       expected += accepted;
       if (accepted > 0 || (passed < sampled && file.table().size(list) > 0)) {
-        file.prefetch(list);
+        if (readsFile(passed)) {
+          file.prefetch(list);
+        }
         chosen[count++] = passed;
       }
       passed++;

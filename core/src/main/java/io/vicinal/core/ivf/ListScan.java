@@ -9,18 +9,14 @@ import java.util.Arrays;
  */
 final class ListScan {
 
-  /** Rows that are read together. */
-  static final int RUN = 256;
-
   /** So far above its estimate lies the rank that a near row probably does not exceed. */
   private static final double LIKELY_DEVIATIONS = 0.75;
 
-  private final IvfFile file;
   private final RankEstimates estimates;
   private final ListFilter filter;
   private final int k;
-  private final long[] codes;
-  private final int[] selected = new int[RUN];
+  private final CodeRun run;
+  private final int[] selected = new int[CodeRun.MOST_ROWS];
 
   /** By their lower bounds. */
   private final TopCandidates candidates = new TopCandidates();
@@ -46,11 +42,10 @@ final class ListScan {
    * @param limit a rank beyond which no row is wanted
    */
   ListScan(IvfFile file, RankEstimates estimates, ListFilter filter, int k, int most, float limit) {
-    this.file = file;
     this.estimates = estimates;
     this.filter = filter;
     this.k = k;
-    this.codes = new long[RUN * file.codeLongs()];
+    this.run = new CodeRun(file.codeLongs());
     this.given = limit;
     this.limit = limit;
     candidates.reset(most);
@@ -101,34 +96,30 @@ final class ListScan {
   }
 
   void scan(int list) {
-    scan(list, false);
+    filter.scan(list, run, begin(list, false));
   }
 
   /** Scans a list, and also estimates the rows that the filter rejects. */
   void sample(int list) {
-    scan(list, true);
+    filter.scanWhole(list, run, begin(list, true));
   }
 
-  private void scan(int list, boolean isSampled) {
+  /** Returns what compares each run of a list. */
+  private Runnable begin(int list, boolean isSampled) {
     estimates.begin(list);
-    int size = isSampled ? file.table().size(list) : filter.compared(list);
-    for (int from = 0; from < size; from += RUN) {
-      int rows = Math.min(RUN, size - from);
-      if (isSampled) {
-        file.readCodes(file.table().firstSlot(list) + from, rows, codes, 0);
-      } else {
-        filter.read(list, from, rows, codes);
-      }
-      scanned += rows;
-      int count = estimates.select(codes, rows, limit, selected);
+    // The same for the whole list, so that the result does not depend on where its runs end.
+    float rough = limit;
+    return () -> {
+      scanned += run.rows();
+      int count = estimates.select(run, rough, selected);
       for (int i = 0; i < count; i++) {
-        consider((selected[i] + 1) * file.codeLongs(), isSampled);
+        consider(run.longs(), run.end(selected[i]), isSampled);
       }
-    }
+    };
   }
 
   /** Keeps the row whose code ends before a place, if it may be among the nearest. */
-  private void consider(int end, boolean isSampled) {
+  private void consider(long[] codes, int end, boolean isSampled) {
     int ordinal = RowCode.ordinal(codes, end);
     boolean isAccepted = filter.accepts(ordinal);
     if (!isAccepted && !isSampled) {

@@ -67,6 +67,10 @@ final class ListTable {
     return sizes.length;
   }
 
+  int rows() {
+    return firstSlots[sizes.length];
+  }
+
   int size(int list) {
     return sizes[list];
   }

@@ -1,7 +1,6 @@
 package io.vicinal.core.ivf;
 
 import io.vicinal.core.distance.MetricDistance;
-import java.util.Arrays;
 
 /**
  * Quantizes a query so that its inner product with the signs of a row is a sum of Hamming
@@ -136,7 +135,7 @@ final class QueryPlanes {
   }
 
   /**
-   * Estimates a product from a {@linkplain #signDistances distance of signs}. The product is a sine
+   * Estimates a product from a {@linkplain #signDistance distance of signs}. The product is a sine
    * of that distance. Its tangent and its chord lie above it, so an estimate errs towards nearness.
    */
   int roughProduct(int signDistance) {
@@ -144,59 +143,29 @@ final class QueryPlanes {
     return Math.max(STEEP * agreement, FLAT * agreement);
   }
 
-  /** The Hamming distances between the first plane and the first rows of some codes. */
-  void signDistances(long[] codes, int rows, int[] into) {
-    Arrays.fill(into, 0, rows, 0);
-    int word = 0;
-    for (; word + 6 <= words; word += 6) {
-      addSixWords(codes, word, rows, into);
+  /**
+   * The Hamming distance between the first plane and the code that starts at a place. The first
+   * words are written out, since a loop over so few takes longer to begin than to run.
+   */
+  int signDistance(long[] codes, int start) {
+    int sum = threeWords(codes, start, 0);
+    int word = 3;
+    if (words >= 6) {
+      sum += threeWords(codes, start, 3);
+      word = 6;
     }
     for (; word + 3 <= words; word += 3) {
-      addThreeWords(codes, word, rows, into);
+      sum += threeWords(codes, start, word);
     }
     for (; word < words; word++) {
-      addWord(codes, word, rows, into);
+      sum += Long.bitCount(codes[start + word] ^ planes[word * TOGETHER]);
     }
+    return sum;
   }
 
-  /** Row after row, since a loop over the few words of a row takes longer to begin than to run. */
-  private void addSixWords(long[] codes, int word, int rows, int[] sums) {
-    long first = planes[word * TOGETHER];
-    long second = planes[(word + 1) * TOGETHER];
-    long third = planes[(word + 2) * TOGETHER];
-    long fourth = planes[(word + 3) * TOGETHER];
-    long fifth = planes[(word + 4) * TOGETHER];
-    long sixth = planes[(word + 5) * TOGETHER];
-    int longs = RowCode.longs(digits.length);
-    for (int row = 0, at = word; row < rows; row++, at += longs) {
-      sums[row] +=
-          Long.bitCount(codes[at] ^ first)
-              + Long.bitCount(codes[at + 5] ^ sixth)
-              + Long.bitCount(codes[at + 1] ^ second)
-              + Long.bitCount(codes[at + 2] ^ third)
-              + Long.bitCount(codes[at + 3] ^ fourth)
-              + Long.bitCount(codes[at + 4] ^ fifth);
-    }
-  }
-
-  private void addThreeWords(long[] codes, int word, int rows, int[] sums) {
-    long first = planes[word * TOGETHER];
-    long second = planes[(word + 1) * TOGETHER];
-    long third = planes[(word + 2) * TOGETHER];
-    int longs = RowCode.longs(digits.length);
-    for (int row = 0, at = word; row < rows; row++, at += longs) {
-      sums[row] +=
-          Long.bitCount(codes[at] ^ first)
-              + Long.bitCount(codes[at + 1] ^ second)
-              + Long.bitCount(codes[at + 2] ^ third);
-    }
-  }
-
-  private void addWord(long[] codes, int word, int rows, int[] sums) {
-    long signs = planes[word * TOGETHER];
-    int longs = RowCode.longs(digits.length);
-    for (int row = 0, at = word; row < rows; row++, at += longs) {
-      sums[row] += Long.bitCount(codes[at] ^ signs);
-    }
+  private int threeWords(long[] codes, int start, int word) {
+    return Long.bitCount(codes[start + word] ^ planes[word * TOGETHER])
+        + Long.bitCount(codes[start + word + 1] ^ planes[(word + 1) * TOGETHER])
+        + Long.bitCount(codes[start + word + 2] ^ planes[(word + 2) * TOGETHER]);
   }
 }

@@ -97,17 +97,19 @@ final class RankEstimates {
   }
 
   /**
-   * Finds those of the first rows of some codes that may be within a rank, by the query's signs
-   * alone. That takes a quarter of the work of their bounds.
+   * Finds the rows of a run that may be within a rank, by the query's signs alone. That takes a
+   * quarter of the work of their bounds.
    *
-   * @param into receives their numbers, and has room for all
+   * @param into receives their numbers
    * @return how many they are
    */
-  int select(long[] codes, int rows, float rank, int[] into) {
-    planes.signDistances(codes, rows, into);
+  int select(CodeRun run, float rank, int[] into) {
+    long[] codes = run.longs();
+    int rows = run.rows();
     int count = 0;
-    for (int row = 0, end = longs; row < rows; row++, end += longs) {
-      float product = roughMargin + roughUnit * planes.roughProduct(into[row]);
+    for (int row = 0, end = run.end(0); row < rows; row++, end += longs) {
+      float product =
+          roughMargin + roughUnit * planes.roughProduct(planes.signDistance(codes, end - longs));
       if (!(rank(codes, end, product) > rank)) {
         into[count++] = row;
       }

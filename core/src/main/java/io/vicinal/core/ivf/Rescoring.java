@@ -8,6 +8,8 @@ import io.vicinal.core.vector.IndexVectors;
 import io.vicinal.core.vector.SearchPlan;
 import io.vicinal.core.vector.VectorSource;
 import java.util.Arrays;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 
 /**
  * Replaces the bounds of a query's candidates by the ranks of their vectors, for as long as a bound
@@ -24,6 +26,9 @@ final class Rescoring {
   private final float[] prepared;
   private final int k;
 
+  /** Then the reads that were announced run side by side already. */
+  private final boolean isRemote;
+
   /** First those that are done, by rank, and then the others, by bound. */
   private final long[] candidates;
 
@@ -39,7 +44,9 @@ final class Rescoring {
       float[] prepared,
       int k,
       long[] candidates,
-      float limit) {
+      float limit,
+      boolean isRemote) {
+    this.isRemote = isRemote;
     this.vectors = vectors;
     this.source = source;
     this.prepared = prepared;
@@ -63,7 +70,12 @@ final class Rescoring {
       if (to == from) {
         return;
       }
-      ParallelReads.each(to - from, i -> candidates[from + i] = ranked(candidates[from + i]));
+      IntConsumer read = i -> candidates[from + i] = ranked(candidates[from + i]);
+      if (isRemote) {
+        IntStream.range(0, to - from).forEach(read);
+      } else {
+        ParallelReads.each(to - from, read);
+      }
       done = to;
       Arrays.sort(candidates, 0, done);
       if (done >= k && Candidates.rank(candidates[k - 1]) < limit) {

@@ -1,10 +1,5 @@
 package io.vicinal.core.memory;
 
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.FloatBuffer;
-import java.nio.IntBuffer;
-import java.nio.LongBuffer;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.IntFunction;
@@ -21,7 +16,7 @@ public final class BlockCache {
 
   private final MemoryBudget budget;
   private final DecryptedRows decryptedRows;
-  private final Queue<Block> clock = new ArrayDeque<>();
+  private final Queue<Entry> clock = new ArrayDeque<>();
   private long bytes;
 
   BlockCache(MemoryBudget budget, DecryptedRows decryptedRows) {
@@ -34,76 +29,57 @@ public final class BlockCache {
     return decryptedRows;
   }
 
-  /** One block of a file, little-endian. Read it by absolute positions only. */
-  public static final class Block {
-    private final Blocks file;
-    private final int number;
-    private final ByteBuffer bytes;
-    private final IntBuffer ints;
-    private final LongBuffer longs;
-    private final FloatBuffer floats;
+  /** One block of a file. A subclass has its content, in final fields. */
+  public abstract static class Block {
+    private final int bytes;
 
     /** Set without a lock: a lost write only evicts the block early. */
     private boolean isReferenced;
 
-    private Block(Blocks file, int number, ByteBuffer bytes) {
-      this.file = file;
-      this.number = number;
-      this.bytes = bytes.order(ByteOrder.LITTLE_ENDIAN);
-      this.ints = bytes.asIntBuffer();
-      this.longs = bytes.asLongBuffer();
-      this.floats = bytes.asFloatBuffer();
+    /** A block whose content takes so much heap. */
+    protected Block(int bytes) {
+      this.bytes = bytes;
     }
 
-    /** Its bytes. */
-    public ByteBuffer bytes() {
-      return bytes;
-    }
-
-    /** The same as 32-bit integers. */
-    public IntBuffer ints() {
-      return ints;
-    }
-
-    /** The same as 64-bit integers. */
-    public LongBuffer longs() {
-      return longs;
-    }
-
-    /** The same as float32. */
-    public FloatBuffer floats() {
-      return floats;
+    private void reference() {
+      if (!isReferenced) {
+        isReferenced = true;
+      }
     }
   }
 
+  /** A cached block, and whose it is. */
+  private record Entry(Blocks<?> file, int number, Block block) {}
+
   /** The blocks of one file, none of which is cached at first. */
-  public Blocks blocks(int count, IntFunction<ByteBuffer> loader) {
-    return new Blocks(count, loader);
+  public <B extends Block> Blocks<B> blocks(int count, IntFunction<B> loader) {
+    return new Blocks<>(count, loader);
   }
 
   /** The blocks of one file. */
-  public final class Blocks {
+  public final class Blocks<B extends Block> {
     /** Written under the cache's monitor and read without: a block has only final content. */
     private final @Nullable Block[] cached;
 
-    private final IntFunction<ByteBuffer> loader;
+    private final IntFunction<B> loader;
     private volatile long held;
 
-    private Blocks(int count, IntFunction<ByteBuffer> loader) {
+    private Blocks(int count, IntFunction<B> loader) {
       this.cached = new Block[count];
       this.loader = loader;
     }
 
     /** A block, which the caller's thread loads if it is not cached. */
-    public Block get(int number) {
+    @SuppressWarnings("unchecked") // Only its loader's blocks are put there.
+    public B get(int number) {
       Block block = cached[number];
       if (block == null) {
-        return admit(new Block(this, number, loader.apply(number)));
+        B loaded = loader.apply(number);
+        admit(new Entry(this, number, loaded));
+        return loaded;
       }
-      if (!block.isReferenced) {
-        block.isReferenced = true;
-      }
-      return block;
+      block.reference();
+      return (B) block;
     }
 
     /** Whether {@link #get} would load nothing. */
@@ -114,8 +90,8 @@ public final class BlockCache {
     /** As {@link #isCached}, and spares the block from the next eviction. */
     public boolean retain(int number) {
       Block block = cached[number];
-      if (block != null && !block.isReferenced) {
-        block.isReferenced = true;
+      if (block != null) {
+        block.reference();
       }
       return block != null;
     }
@@ -133,40 +109,39 @@ public final class BlockCache {
     }
   }
 
-  private synchronized Block admit(Block block) {
-    if (block.file.cached[block.number] != null) {
+  private synchronized void admit(Entry entry) {
+    if (entry.file().cached[entry.number()] != null) {
       // Another thread was faster.
-      return block;
+      return;
     }
-    long room = budget.limit(MemoryPart.SEALED) / SHARE - block.bytes.capacity();
+    long room = budget.limit(MemoryPart.SEALED) / SHARE - entry.block().bytes;
     // Readers may mark blocks again behind the hand, so it spares them for one round only.
     for (int spared = clock.size(); bytes > room && !clock.isEmpty(); ) {
-      Block oldest = clock.remove();
-      if (oldest.isReferenced && spared-- > 0) {
-        oldest.isReferenced = false;
+      Entry oldest = clock.remove();
+      if (oldest.block().isReferenced && spared-- > 0) {
+        oldest.block().isReferenced = false;
         clock.add(oldest);
       } else {
         forget(oldest);
       }
     }
-    clock.add(block);
-    block.file.cached[block.number] = block;
-    count(block.file, block.bytes.capacity());
-    return block;
+    clock.add(entry);
+    entry.file().cached[entry.number()] = entry.block();
+    count(entry.file(), entry.block().bytes);
   }
 
-  private synchronized void evictAll(Blocks file) {
-    clock.stream().filter(block -> block.file == file).forEach(this::forget);
-    clock.removeIf(block -> block.file == file);
+  private synchronized void evictAll(Blocks<?> file) {
+    clock.stream().filter(entry -> entry.file() == file).forEach(this::forget);
+    clock.removeIf(entry -> entry.file() == file);
   }
 
-  private void forget(Block block) {
-    block.file.cached[block.number] = null;
-    count(block.file, -block.bytes.capacity());
+  private void forget(Entry entry) {
+    entry.file().cached[entry.number()] = null;
+    count(entry.file(), -entry.block().bytes);
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // Under this object's monitor.
-  private void count(Blocks file, int change) {
+  private void count(Blocks<?> file, int change) {
     bytes += change;
     file.held += change;
     budget.add(MemoryPart.SEALED, change);

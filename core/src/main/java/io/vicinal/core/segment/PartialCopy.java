@@ -50,6 +50,11 @@ final class PartialCopy implements MappedRegion {
     }
   }
 
+  /** As {@link #fill}, but past the block cache, for a value whose neighbors nobody wants. */
+  void fillLone(long from, long to) {
+    file.read(from, memory.slice((int) (from - start), (int) (to - from)));
+  }
+
   private void copy(int from, int to) {
     if (to - from > MOST_CACHED_BYTES) {
       file.read(start + from, memory.slice(from, to - from));

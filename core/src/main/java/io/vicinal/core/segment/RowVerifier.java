@@ -164,6 +164,8 @@ public final class RowVerifier {
     private void elements(ArrowBuf buffer, long width, int from, int to) {
       if (buffer.capacity() <= comparedBytes) {
         batch.verifyByCopy(buffer, from * width, to * width);
+      } else if (comparedBytes > 0) {
+        batch.verifyLone(buffer, from * width, to * width, seen);
       } else {
         batch.verify(buffer, from * width, to * width, seen);
       }

@@ -165,6 +165,15 @@ final class StoredBatch {
     }
   }
 
+  /** The same for a long value of a hit, which would only take room in the block cache. */
+  void verifyLone(ArrowBuf buffer, long from, long to, BitSet seen) {
+    if (partial == null || !isRemote()) {
+      verify(buffer, from, to, seen);
+    } else if (holds(buffer, from, to)) {
+      partial.fillLone(position(buffer) + from, position(buffer) + to);
+    }
+  }
+
   /** The same, as {@link BlockFile#verifyByCopy}. */
   void verifyByCopy(ArrowBuf buffer, long from, long to) {
     if (partial != null) {

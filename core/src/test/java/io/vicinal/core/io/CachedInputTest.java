@@ -10,14 +10,14 @@ class CachedInputTest {
   private static final int INTS = 20_000;
 
   /** Each int of its content is its own index. */
-  private static CachedInput numbers() {
+  private static BlockFile numbers() {
     FaultyDirectory directory = FaultyDirectory.create();
     FileHeader header = new FileHeader(FileKind.SCRATCH, 1, new UUID(1, 2));
     try (ChecksummedOutput output = ChecksummedOutput.createFramed(directory, "numbers", header)) {
       output.putInts(IntStream.range(0, INTS).toArray(), 0, INTS);
       output.finish();
     }
-    return BlockFiles.open(directory, "numbers").cached();
+    return BlockFiles.open(directory, "numbers");
   }
 
   @Test
@@ -26,20 +26,39 @@ class CachedInputTest {
         IntStream.concat(IntStream.range(0, INTS), IntStream.of(9000, 3, 19_999)).toArray();
     int[] gathered = indexes.clone();
 
-    numbers().gatherInts(FileHeader.LENGTH, gathered, gathered.length);
+    numbers().cached().gatherInts(FileHeader.LENGTH, gathered, gathered.length);
 
     assertThat(gathered).isEqualTo(indexes);
   }
 
   @Test
   void touchesRecordsThatStraddleBlocksOrEndTheFile() {
-    CachedInput input = numbers();
+    CachedLongs input = numbers().newCachedLongs();
     int[] records = IntStream.range(0, INTS / 10).toArray();
     long end = FileHeader.LENGTH + INTS * Integer.BYTES;
     assertThat(input.isLoaded(0, end)).isFalse();
 
-    int unused = input.touch(FileHeader.LENGTH, 10 * Integer.BYTES, records, 0, records.length);
+    long unused = input.touch(FileHeader.LENGTH, 5, records, 0, records.length);
 
     assertThat(input.isLoaded(0, end)).isTrue();
+  }
+
+  @Test
+  void showsAndCopiesTheLongsOfEveryBlockAndGivesTheirMemoryBack() {
+    BlockFile file = numbers();
+    CachedLongs input = file.newCachedLongs();
+    long[] copy = new long[INTS / 2];
+
+    input.getLongs(FileHeader.LENGTH, copy, 0, copy.length);
+
+    for (int i = 0; i < copy.length; i++) {
+      long position = FileHeader.LENGTH + (long) i * Long.BYTES;
+      assertThat(input.block(position)[CachedLongs.index(position)])
+          .isEqualTo(copy[i])
+          .isEqualTo((2L * i + 1) << Integer.SIZE | 2L * i);
+    }
+    assertThat(file.cachedBytes()).isGreaterThan((long) INTS * Integer.BYTES);
+    file.evict();
+    assertThat(file.cachedBytes()).isZero();
   }
 }

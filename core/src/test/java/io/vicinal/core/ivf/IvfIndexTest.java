@@ -12,6 +12,7 @@ import io.vicinal.core.flat.FlatFormat;
 import io.vicinal.core.index.BuildMemory;
 import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.DenseColumn;
+import io.vicinal.core.index.FilterMatches;
 import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.IndexOutput;
 import io.vicinal.core.index.VectorIndex;
@@ -27,10 +28,14 @@ import io.vicinal.testkit.Seed;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares searches of inverted files with a scan in float64. */
 class IvfIndexTest {
@@ -188,15 +194,97 @@ class IvfIndexTest {
             row -> row % 1001 == 5);
 
     for (IntPredicate filter : filters) {
-      BitSet marked = new BitSet();
-      IntStream.range(0, ROWS).filter(filter).forEach(marked::set);
-      for (IntPredicate accept : List.of(filter, MarkedRows.of(marked))) {
+      for (IntPredicate accept : List.of(filter, marked(filter))) {
         assertThat(recall(Metric.EUCLIDEAN, rows, queries, index, DEFAULT, accept))
-            .as("%d rows", marked.cardinality())
+            .as("%d rows", marked(filter).count())
             .isGreaterThan(0.95);
       }
     }
     assertThat(search(index, queries[0], DEFAULT, row -> false).size()).isZero();
+  }
+
+  /** Matches of a filter that has recurred, with room for all that is derived from them. */
+  private record Recurring(MarkedRows ordinals, Map<Object, Object> kept) implements FilterMatches {
+    @Override
+    public <T> Optional<T> derived(Object index, Class<T> type, long bytes, Supplier<T> maker) {
+      return Optional.of(type.cast(kept.computeIfAbsent(index, unused -> maker.get())));
+    }
+  }
+
+  private record Unknown(MarkedRows ordinals) implements FilterMatches {
+    @Override
+    public <T> Optional<T> derived(Object index, Class<T> type, long bytes, Supplier<T> maker) {
+      return Optional.empty();
+    }
+  }
+
+  private static MarkedRows marked(IntPredicate filter) {
+    BitSet marked = new BitSet();
+    IntStream.range(0, ROWS).filter(filter).forEach(marked::set);
+    return MarkedRows.of(marked);
+  }
+
+  /** Later searches see rows that were deleted for the first ones, as those of a snapshot do. */
+  @ParameterizedTest
+  @CsvSource({"20, 0", "50, 3", "4, 0", "20, 20"})
+  void findsTheSameWhateverWasKeptForAFilter(int oneIn, int wholeClusters) {
+    float[][] rows = clustered(ROWS, 0.7f, 0);
+    float[][] queries = clustered(QUERIES, 0.7f, 0);
+    VectorIndex index = index(Metric.EUCLIDEAN, rows);
+    IntPredicate filter = row -> row / CLUSTERS % oneIn == 0 || row % CLUSTERS < wholeClusters;
+    Recurring recurring = new Recurring(marked(filter), new HashMap<>());
+
+    for (IntPredicate exists : List.<IntPredicate>of(row -> row % 7 > 1, row -> true)) {
+      MarkedRows live = marked(filter.and(exists));
+      MarkedRows first = index.prepare(live, new Unknown(recurring.ordinals()));
+      MarkedRows later = index.prepare(live, recurring);
+      for (float[] query : queries) {
+        assertThat(search(index, query, DEFAULT, later).ordinals())
+            .isEqualTo(search(index, query, DEFAULT, first).ordinals());
+      }
+      assertThat(recall(Metric.EUCLIDEAN, rows, queries, index, DEFAULT, later))
+          .isGreaterThan(0.95);
+    }
+    assertThat(recurring.kept()).hasSize(1);
+  }
+
+  @Test
+  void comparesOnlyTheMatchesOfListsThatARecurringFilterMostlyRejects() {
+    float[][] rows = clustered(ROWS, 0.7f, 0);
+    VectorIndex index = index(Metric.EUCLIDEAN, rows);
+    MarkedRows matches = marked(row -> distance(Metric.DOT, rows[row], centres[0]) > 0);
+
+    IndexResult first =
+        search(index, centres[0], DEFAULT, index.prepare(matches, new Unknown(matches)));
+    IndexResult later =
+        search(
+            index,
+            centres[0],
+            DEFAULT,
+            index.prepare(matches, new Recurring(matches, new HashMap<>())));
+
+    assertThat(later.ordinals()).isEqualTo(first.ordinals());
+    assertThat(later.distanceComputations()).isLessThan(first.distanceComputations());
+  }
+
+  /** Each length of a code takes another way through the kernel, and ends elsewhere in a block. */
+  @ParameterizedTest
+  @ValueSource(ints = {200, 320, 384, 640})
+  void findsEveryRowByItsOwnVector(int dimension) {
+    float[][] rows = new float[IvfIndex.LEAST_ROWS][dimension];
+    for (float[] row : rows) {
+      for (int i = 0; i < dimension; i++) {
+        row[i] = (float) random.nextGaussian();
+      }
+    }
+    VectorIndex index = index(Metric.EUCLIDEAN, rows);
+    IndexEffort wide = IndexEffort.of(new SearchEffort.Width(256));
+
+    for (int row = 0; row < rows.length; row++) {
+      IndexResult found =
+          index.search(rows[row], 1, RowOrder.BY_ORDINAL, wide, null, rows.length, 1);
+      assertThat(found.ordinal(0)).isEqualTo(row);
+    }
   }
 
   /** A row's neighbors share a part with it, and most of them lie in the list of another part. */

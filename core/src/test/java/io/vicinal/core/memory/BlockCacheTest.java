@@ -2,8 +2,6 @@ package io.vicinal.core.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,23 +13,32 @@ class BlockCacheTest {
   private final int capacity = (int) (budget.limit(MemoryPart.SEALED) / 4 / BLOCK);
   private final List<Integer> loaded = new ArrayList<>();
 
-  private BlockCache.Blocks file() {
+  private static final class Numbered extends BlockCache.Block {
+    final int number;
+
+    Numbered(int number) {
+      super(BLOCK);
+      this.number = number;
+    }
+  }
+
+  private BlockCache.Blocks<Numbered> file() {
     return budget
         .blockCache()
         .blocks(
             10 * capacity,
             number -> {
               loaded.add(number);
-              return ByteBuffer.allocate(BLOCK).order(ByteOrder.LITTLE_ENDIAN).putInt(0, number);
+              return new Numbered(number);
             });
   }
 
   @Test
   void aScanOfMoreThanFitsLeavesTheBlockThatIsInUse() {
-    BlockCache.Blocks file = file();
+    BlockCache.Blocks<Numbered> file = file();
     for (int number = 1; number < 10 * capacity; number++) {
-      assertThat(file.get(0).ints().get(0)).isZero();
-      assertThat(file.get(number).bytes().getInt(0)).isEqualTo(number);
+      assertThat(file.get(0).number).isZero();
+      assertThat(file.get(number).number).isEqualTo(number);
     }
 
     assertThat(loaded).doesNotHaveDuplicates();
@@ -42,14 +49,14 @@ class BlockCacheTest {
 
   @Test
   void aFileGivesBackOnlyItsOwnBlocks() {
-    BlockCache.Blocks first = file();
-    BlockCache.Blocks second = file();
-    BlockCache.Block held = first.get(1);
+    BlockCache.Blocks<Numbered> first = file();
+    BlockCache.Blocks<Numbered> second = file();
+    Numbered held = first.get(1);
     second.get(2);
 
     first.evict();
 
-    assertThat(held.bytes().getInt(0)).isEqualTo(1);
+    assertThat(held.number).isEqualTo(1);
     assertThat(budget.used(MemoryPart.SEALED)).isEqualTo(BLOCK);
     first.get(1);
     second.get(2);

@@ -16,9 +16,13 @@ import org.jspecify.annotations.Nullable;
  * Finds the live rows of a view that pass a filter, once for all searches of the view. Thread safe.
  */
 public final class AcceptedRows {
+
+  /** More rows are cached however cheap they were to find, since an index may derive from them. */
+  private static final int FEW_ROWS = 128;
+
   private final Optional<FilterPlanner> planner;
   private final FilterCache.RowSets remembered;
-  private final Map<SegmentView, RowSet> found;
+  private final Map<SegmentView, SegmentMatches> found;
 
   /** Those of all rows that the filter of a planner is true on, if there is one. */
   public AcceptedRows(Optional<FilterPlanner> planner, FilterCache.RowSets remembered) {
@@ -28,30 +32,29 @@ public final class AcceptedRows {
   }
 
   /** The rows of a segment; null if there is no filter. */
-  public synchronized @Nullable RowSet of(SegmentView segment) {
+  public synchronized @Nullable SegmentMatches of(SegmentView segment) {
     return planner.isEmpty()
         ? null
-        : found.computeIfAbsent(
-            segment, each -> matches(each, planner.get()).without(each.deleted()));
+        : found.computeIfAbsent(segment, each -> find(each, planner.get()));
   }
 
-  private RowSet matches(SegmentView view, FilterPlanner planner) {
+  private SegmentMatches find(SegmentView view, FilterPlanner planner) {
     Segment segment = view.segment();
     SchemaRef schema = segment.schema().ref();
     boolean isSealed = segment.stored() instanceof SealedSegment;
     Optional<RowSet> known =
         isSealed ? remembered.find(segment.id(), schema, planner.filter()) : Optional.empty();
     if (known.isPresent()) {
-      return known.get();
+      return new SegmentMatches(view, planner.filter(), known.get(), remembered);
     }
     Optional<Plan> plan = planner.plan(view.rows(), segment.attributeIndexes());
     RowSet matches =
         plan.isPresent()
             ? RowSet.copyOf(plan.get().rows().get())
             : RowSet.copyOf(planner.filter().matches(view.rows()));
-    if (isSealed && plan.filter(Plan::isNegligible).isEmpty()) {
+    if (isSealed && (matches.count() > FEW_ROWS || plan.filter(Plan::isNegligible).isEmpty())) {
       remembered.put(segment.id(), schema, planner.filter(), matches);
     }
-    return matches;
+    return new SegmentMatches(view, planner.filter(), matches, null);
   }
 }

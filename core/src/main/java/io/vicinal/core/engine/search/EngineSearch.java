@@ -18,7 +18,6 @@ import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.memory.MemoryBudget;
-import io.vicinal.core.segment.RowSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -135,7 +134,7 @@ public final class EngineSearch implements ShardSearcher {
     for (SegmentView segment : segments) {
       if (segment.liveRows() > 0) {
         long start = request.explained() ? System.nanoTime() : 0;
-        RowSet rows = accepted.of(segment);
+        SegmentMatches rows = accepted.of(segment);
         SegmentExplainer explainer =
             request.explained()
                 ? new SegmentExplainer(source, recall, System.nanoTime() - start)

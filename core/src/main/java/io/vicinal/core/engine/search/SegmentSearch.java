@@ -11,7 +11,6 @@ import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.index.IndexEffort;
 import io.vicinal.core.index.StagedSearch;
 import io.vicinal.core.index.VectorIndex;
-import io.vicinal.core.segment.RowSet;
 import io.vicinal.core.segment.VectorOrdinals;
 import io.vicinal.core.sparse.SparseIndex;
 import io.vicinal.core.sparse.SparseResult;
@@ -73,14 +72,14 @@ final class SegmentSearch {
   /**
    * The searches of a batch.
    *
-   * @param accepted the rows that exist and pass the request's filter; null if it has none
+   * @param matches the rows that pass the request's filter; null if it has none
    * @param explainer null unless the request is explained; then the batch has one query
    * @param text null unless the query is one
    */
   SegmentSearch(
       SearchedRows source,
       QueryBatch batch,
-      @Nullable RowSet accepted,
+      @Nullable SegmentMatches matches,
       @Nullable SegmentExplainer explainer,
       ShardText.@Nullable InSegment text) {
     boolean isDense = batch.queries().get(0) instanceof DenseVector;
@@ -96,16 +95,21 @@ final class SegmentSearch {
         isDense || text != null ? null : segment.segment().sparseIndex(source.field());
     this.mode = batch.request().mode();
     this.open = batch.open();
-    this.accepted = accepted == null ? null : ordinals.among(accepted);
+    this.accepted = matches == null ? null : accepted(matches);
     this.explainer = explainer;
     this.count =
-        this.accepted == null
-            ? ordinals.size() - ordinals.count(segment.deleted())
-            : this.accepted.count();
+        accepted == null ? ordinals.size() - ordinals.count(segment.deleted()) : accepted.count();
     this.plan =
         accepted == null || ordinals.size() == 0
             ? "no row has a vector"
             : "no row passes the filter";
+  }
+
+  private MarkedRows accepted(SegmentMatches matches) {
+    MarkedRows live = ordinals.among(matches.live());
+    return index == null || mode == SearchMode.EXACT
+        ? live
+        : index.prepare(live, matches.among(ordinals));
   }
 
   /** Rows that exist, have a vector and pass the filter. */

@@ -21,6 +21,7 @@ import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.ChunkLimits;
 import io.vicinal.core.engine.search.AcceptedRows;
 import io.vicinal.core.engine.search.FilterCache;
+import io.vicinal.core.engine.search.SegmentMatches;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.filter.FilterPlanner;
 import io.vicinal.core.filter.RowFilter;
@@ -28,7 +29,6 @@ import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.segment.ChunkBuilder;
 import io.vicinal.core.segment.IndexFormats;
 import io.vicinal.core.segment.RowChunk;
-import io.vicinal.core.segment.RowSet;
 import io.vicinal.core.segment.SegmentSchema;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,9 +76,9 @@ class GrowingSegmentTest {
                   Optional.of(new FilterPlanner(filter, MemoryBudget.shared())),
                   new FilterCache(0).open());
 
-          RowSet found = Objects.requireNonNull(accepted.of(view));
+          SegmentMatches found = Objects.requireNonNull(accepted.of(view));
 
-          assertThat(found.stream()).containsExactly(40, 43, 44, 45, 46, 47, 48, 49);
+          assertThat(found.live().stream()).containsExactly(40, 43, 44, 45, 46, 47, 48, 49);
           assertThat(accepted.of(view)).isSameAs(found);
           assertThat(new AcceptedRows(Optional.empty(), new FilterCache(0).open()).of(view))
               .isNull();

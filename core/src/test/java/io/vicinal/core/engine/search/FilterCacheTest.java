@@ -7,6 +7,7 @@ import io.vicinal.api.internal.schema.SchemaRef;
 import io.vicinal.core.filter.RowFilter;
 import io.vicinal.core.segment.RowSet;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.roaringbitmap.RoaringBitmap;
@@ -76,6 +77,51 @@ class FilterCacheTest {
     assertThat(one.bytes()).isZero();
     assertThat(get(other, "n = 2")).isNotSameAs(kept);
     assertThat(get(other, "n = 1")).isSameAs(kept);
+  }
+
+  @Test
+  void derivesOnceForEachIndexAndFilter() {
+    Object index = new Object();
+    byte[] first = derive(one, "n = 1", index, 100).orElseThrow();
+
+    assertThat(derive(one, "n = 1", index, 100)).containsSame(first);
+    assertThat(derive(one, "n = 2", index, 100)).get().isNotSameAs(first);
+    assertThat(derive(one, "n = 1", new Object(), 100)).get().isNotSameAs(first);
+  }
+
+  @Test
+  void keepsDerivedDataThatIsInUseAndReplacesItOnceItIsNot() {
+    Object index = new Object();
+    RowSet rows = get(one, "n = 1");
+    byte[] first = derive(one, "n = 1", index, SET_BYTES).orElseThrow();
+
+    for (int search = 0; search < 3; search++) {
+      assertThat(derive(one, "n = 2", index, SET_BYTES)).isEmpty();
+      assertThat(derive(one, "n = 1", index, SET_BYTES)).containsSame(first);
+    }
+    assertThat(derive(one, "n = 2", index, SET_BYTES)).isEmpty();
+    assertThat(derive(one, "n = 2", index, SET_BYTES)).isPresent();
+
+    assertThat(get(one, "n = 1")).isSameAs(rows);
+    assertThat(one.bytes()).isBetween(2L * SET_BYTES, (long) LIMIT);
+  }
+
+  @Test
+  void derivedDataTakesHalfAtMostAndLeavesWithItsEngine() {
+    Object index = new Object();
+    assertThat(derive(one, "n = 1", index, LIMIT / 2)).isEmpty();
+    assertThat(derive(one, "n = 1", index, SET_BYTES)).isPresent();
+
+    one.close();
+
+    assertThat(one.bytes()).isZero();
+    assertThat(derive(other, "n = 1", index, SET_BYTES)).isPresent();
+  }
+
+  private static Optional<byte[]> derive(
+      FilterCache.RowSets sets, String sql, Object index, int bytes) {
+    return sets.derived(
+        SEGMENT, SchemaRef.FIRST, filter(sql), index, byte[].class, bytes, () -> new byte[bytes]);
   }
 
   private static RowSet get(FilterCache.RowSets sets, String sql) {

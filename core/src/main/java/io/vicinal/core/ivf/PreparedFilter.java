@@ -1,0 +1,34 @@
+package io.vicinal.core.ivf;
+
+import io.vicinal.core.index.FilterMatches;
+import io.vicinal.core.vector.MarkedRows;
+
+/** Accepts the live rows of a filter, and leads a search to what is known of its matches. */
+final class PreparedFilter extends MarkedRows {
+  private final MarkedRows live;
+  private final FilterMatches matches;
+
+  PreparedFilter(MarkedRows live, FilterMatches matches) {
+    this.live = live;
+    this.matches = matches;
+  }
+
+  FilterMatches matches() {
+    return matches;
+  }
+
+  @Override
+  public boolean test(int row) {
+    return live.test(row);
+  }
+
+  @Override
+  public int next(int from) {
+    return live.next(from);
+  }
+
+  @Override
+  public int count() {
+    return live.count();
+  }
+}
