@@ -13,6 +13,12 @@ public interface StagedSearch {
   /** Finds the candidates, and returns the ranks that the nearest k probably do not exceed. */
   float[] scan();
 
+  /** The ranks that the candidates are probably not below; after {@link #scan}. */
+  float[] bounds();
+
+  /** How many vectors its effort allows all segments together to read, for so many neighbors. */
+  int budget(int wanted);
+
   /** Announces the vectors of the candidates that may be within a rank. */
   void prefetch(float rank);
 

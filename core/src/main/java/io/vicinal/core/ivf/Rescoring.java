@@ -105,6 +105,11 @@ final class Rescoring {
     return Candidates.of(vectors.metric().rank(prepared, 0, vector, 0, vector.length), ordinal);
   }
 
+  /** The bounds of all candidates, before any is rescored. */
+  float[] bounds() {
+    return Candidates.ranks(candidates, candidates.length);
+  }
+
   /** The ranks of the nearest k so far. */
   float[] ranks() {
     return Candidates.ranks(candidates, Math.min(k, done));

@@ -70,6 +70,7 @@ final class PageFile {
       file.seek(PagedFile.start(slot));
       file.readFully(into, 0, bytes);
       for (int page = 0; page < pages; page++) {
+        slots.markRead(slot + page);
         crypt(key, into, page, bytes);
         if (checksum(into, page, bytes) != slots.checksum(slot + page)) {
           throw new IOException(path + " has changed at offset " + PagedFile.start(slot + page));

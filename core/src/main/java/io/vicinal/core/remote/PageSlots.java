@@ -5,8 +5,8 @@ import java.util.Arrays;
 /**
  * Decides where pages are. New pages take the slots in turn, so the pages of one request lie side
  * by side on the disk. As in the CLOCK algorithm, a page that was used since its last turn is
- * spared once. A page takes {@value #SLOT_BYTES} bytes of heap, and no object. For one thread at a
- * time.
+ * spared once. The first read of a page is no such use, since every page is fetched to be read. A
+ * page takes {@value #SLOT_BYTES} bytes of heap, and no object. For one thread at a time.
  */
 final class PageSlots {
 
@@ -15,9 +15,14 @@ final class PageSlots {
 
   private static final long EMPTY = 0;
 
+  // The states of a page.
+  private static final byte UNREAD = 0;
+  private static final byte READ = 1;
+  private static final byte USED_AGAIN = 2;
+
   private final long[] keys;
   private final int[] checksums;
-  private final boolean[] referenced;
+  private final byte[] states;
 
   // A hash table with chaining: the first slot of each bucket, and the next of each slot.
   private final int[] firsts;
@@ -28,7 +33,7 @@ final class PageSlots {
   PageSlots(int slots) {
     this.keys = new long[slots];
     this.checksums = new int[slots];
-    this.referenced = new boolean[slots];
+    this.states = new byte[slots];
     this.firsts = new int[(slots + 1) / 2];
     this.nexts = new int[slots];
     Arrays.fill(firsts, NONE);
@@ -45,11 +50,11 @@ final class PageSlots {
     return (int) (hash(key) % firsts.length);
   }
 
-  /** The slot of a page, or {@link #NONE}. A page that is found is spared by the next turn. */
+  /** The slot of a page, or {@link #NONE}. One that was read before is spared by the next turn. */
   int find(long key) {
     for (int slot = firsts[bucket(key)]; slot != NONE; slot = nexts[slot]) {
       if (keys[slot] == key) {
-        referenced[slot] = true;
+        states[slot] = states[slot] == UNREAD ? UNREAD : USED_AGAIN;
         return slot;
       }
     }
@@ -58,8 +63,8 @@ final class PageSlots {
 
   /** Empties the next slot, in which a page may be put. */
   int evict() {
-    while (referenced[hand]) {
-      referenced[hand] = false;
+    while (states[hand] == USED_AGAIN) {
+      states[hand] = READ;
       hand = (hand + 1) % keys.length;
     }
     return evictAtHand();
@@ -67,7 +72,7 @@ final class PageSlots {
 
   /** Empties the next slot only if it directly follows the last one, and says whether it did. */
   boolean evictFollowing() {
-    if (hand == 0 || referenced[hand]) {
+    if (hand == 0 || states[hand] == USED_AGAIN) {
       return false;
     }
     evictAtHand();
@@ -89,6 +94,11 @@ final class PageSlots {
     firsts[bucket(key)] = slot;
   }
 
+  /** Notes that the page in a slot was read. */
+  void markRead(int slot) {
+    states[slot] = states[slot] == UNREAD ? READ : USED_AGAIN;
+  }
+
   int checksum(int slot) {
     return checksums[slot];
   }
@@ -108,6 +118,6 @@ final class PageSlots {
       nexts[before] = nexts[slot];
     }
     keys[slot] = EMPTY;
-    referenced[slot] = false;
+    states[slot] = UNREAD;
   }
 }

@@ -1,7 +1,8 @@
 package io.vicinal.core.engine.search;
 
 import io.vicinal.core.index.StagedSearch;
-import java.util.ArrayList;
+import java.nio.FloatBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -11,12 +12,16 @@ import java.util.function.Function;
 /**
  * Takes the {@link StagedSearch}es of one query in several segments through their stages together.
  * They share one bound, so a segment fetches only vectors that may be among the nearest of all.
+ * They also share one budget of vectors, since each is a request.
  */
 final class StagedQuery {
   private final int wanted;
 
   /** By the numbers of their segments. */
   private final SortedMap<Integer, StagedSearch> searches = new TreeMap<>();
+
+  /** The bound of the last candidate that is within the budget. */
+  private float affordable = Float.POSITIVE_INFINITY;
 
   private float bound = Float.POSITIVE_INFINITY;
 
@@ -30,24 +35,29 @@ final class StagedQuery {
 
   /** Reads the lists, and announces the vectors that are likely to be needed. */
   void scan() {
-    advance(StagedSearch::scan);
+    float likely = last(wanted, StagedSearch::scan);
+    int budget = searches.values().stream().mapToInt(each -> each.budget(wanted)).max().orElse(1);
+    affordable = last(budget, StagedSearch::bounds);
+    advance(likely);
   }
 
   /** Reads these vectors, and announces any that are still within reach. */
   void rescore() {
-    advance(search -> search.rescore(bound));
+    advance(last(wanted, search -> search.rescore(bound)));
   }
 
-  private void advance(Function<StagedSearch, float[]> stage) {
-    List<Float> ranks = new ArrayList<>();
-    for (StagedSearch search : searches.values()) {
-      for (float rank : stage.apply(search)) {
-        ranks.add(rank);
-      }
-    }
-    ranks.sort(null);
-    bound = ranks.size() < wanted ? Float.POSITIVE_INFINITY : ranks.get(wanted - 1);
+  private void advance(float rank) {
+    bound = affordable < rank ? affordable : rank;
     searches.values().forEach(search -> search.prefetch(bound));
+  }
+
+  /** The last of so many of the least ranks that all searches give; infinite if they are fewer. */
+  private float last(int count, Function<StagedSearch, float[]> stage) {
+    List<float[]> ranks = searches.values().stream().map(stage).toList();
+    FloatBuffer all = FloatBuffer.allocate(ranks.stream().mapToInt(some -> some.length).sum());
+    ranks.forEach(all::put);
+    Arrays.sort(all.array());
+    return all.capacity() < count ? Float.POSITIVE_INFINITY : all.get(count - 1);
   }
 
   /** The search of a segment; empty if that is not searched in stages. */

@@ -145,6 +145,8 @@ class RemoteSegmentsTest {
     final CollectionReader reader;
     final Queue<Runnable> checks = new ArrayDeque<>();
 
+    final FilterCache.RowSets filters = new FilterCache(8 << 20).open();
+
     Opened(Path segments, StorageDirectory root, CollectionSchema schema) {
       List<SegmentView> views = new ArrayList<>();
       for (String name : FileSystemDirectory.openReadOnly(segments).subdirectories()) {
@@ -173,7 +175,7 @@ class RemoteSegmentsTest {
               view::shared,
               snapshot -> view.shared(),
               SearchObserver.of(new RecallMonitor(checks::add, this::openSearcher, () -> {})),
-              new FilterCache(0).open(),
+              filters,
               MemoryBudget.shared(),
               each -> 0);
     }
@@ -303,6 +305,25 @@ class RemoteSegmentsTest {
       assertThat(cache.statistics().fetchedBytes() - before)
           .isPositive()
           .isLessThan(3L * SEGMENT_ROWS * DIMENSION * Float.BYTES / 2);
+    }
+  }
+
+  @Test
+  void aRecurringFilterKeepsCodesAndFindsWhatItFoundAtFirst() {
+    try (RangeCache cache = cache(64 << 20);
+        Opened remote = remote(cache, RemoteFiles.of(books));
+        Opened local = Opened.local(books, SCHEMA)) {
+      for (Opened opened : List.of(local, remote)) {
+        for (String sql : List.of("year = 3", "year < 20")) {
+          SearchRequest request = nearest(3).where(FilterParser.parse(sql));
+          List<Neighbor> first = opened.search(request);
+          long ofRows = opened.filters.bytes();
+
+          assertThat(opened.search(request)).isEqualTo(first).hasSize(10);
+          assertThat(opened.filters.bytes()).isGreaterThan(ofRows);
+          assertThat(opened.search(request)).isEqualTo(first);
+        }
+      }
     }
   }
 

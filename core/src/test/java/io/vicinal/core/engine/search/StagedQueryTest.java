@@ -1,0 +1,82 @@
+package io.vicinal.core.engine.search;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vicinal.core.distance.RowOrder;
+import io.vicinal.core.index.StagedSearch;
+import io.vicinal.core.vector.IndexResult;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class StagedQueryTest {
+  private static final int WANTED = 2;
+
+  /** Every candidate's rank lies 10 above its bound. */
+  private static final class Segment implements StagedSearch {
+    final List<Float> announced = new ArrayList<>();
+    private final int budget;
+    private final float[] bounds;
+
+    Segment(int budget, float... bounds) {
+      this.budget = budget;
+      this.bounds = bounds;
+    }
+
+    @Override
+    public float[] scan() {
+      return new float[] {bounds[0] + 10, bounds[1] + 10};
+    }
+
+    @Override
+    public float[] bounds() {
+      return bounds;
+    }
+
+    @Override
+    public int budget(int wanted) {
+      return budget;
+    }
+
+    @Override
+    public void prefetch(float rank) {
+      for (float bound : bounds) {
+        if (bound <= rank && !announced.contains(bound)) {
+          announced.add(bound);
+        }
+      }
+    }
+
+    @Override
+    public float[] rescore(float rank) {
+      return scan();
+    }
+
+    @Override
+    public IndexResult finish(RowOrder ties, float rank) {
+      throw new AssertionError("the query ends no search");
+    }
+  }
+
+  private static List<List<Float>> announced(int budget, int otherBudget) {
+    Segment one = new Segment(budget, 1, 3, 5, 7, 20);
+    Segment other = new Segment(otherBudget, 2, 8, 9, 13);
+    StagedQuery query = new StagedQuery(WANTED);
+    query.add(0, one);
+    query.add(1, other);
+    query.scan();
+    query.rescore();
+    return List.of(one.announced, other.announced);
+  }
+
+  @Test
+  void segmentsFetchTheMostPromisingCandidatesOfAllWithinTheLargestBudget() {
+    assertThat(announced(3, 4)).containsExactly(List.of(1f, 3f, 5f), List.of(2f));
+  }
+
+  @Test
+  void withoutABudgetTheyFetchWhatMayBeAmongTheNearestOfAll() {
+    assertThat(announced(3, Integer.MAX_VALUE))
+        .containsExactly(List.of(1f, 3f, 5f, 7f), List.of(2f, 8f, 9f));
+  }
+}
