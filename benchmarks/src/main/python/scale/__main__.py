@@ -48,7 +48,6 @@ def _beside_lance(settings: argparse.Namespace) -> tuple[str, list[str]]:
 
     _with_heap(settings.heap)
     blends = data.Blends(settings.rows)
-    columns, efforts = {}, {}
     lance = None if settings.no_peers else engines.Lance(WORK / "lance")
     with contextlib.ExitStack() as running:
         s3 = None if settings.no_store else running.enter_context(store.running(WORK / "store"))
@@ -56,8 +55,7 @@ def _beside_lance(settings: argparse.Namespace) -> tuple[str, list[str]]:
         flags = ["--set=search.cache=none", *(s3.node_options() if s3 else [])]
         (node,) = running.enter_context(processes.cluster(1, WORK / "node", options=flags))
         vicinal = engines.Vicinal(node, settings.index)
-        for engine in filter(None, [vicinal, lance]):
-            columns[engine.name], efforts[engine.name] = trials.compare(engine, blends)
+        columns, efforts = trials.compare([vicinal, lance] if lance else [vicinal], blends)
         effort, segments = efforts[vicinal.name], vicinal.segments()
         filters = trials.filters(vicinal, blends, effort)
         remote = lake.compare(s3, vicinal, lance, blends, efforts) if s3 else {}
@@ -73,7 +71,7 @@ def _beside_lance(settings: argparse.Namespace) -> tuple[str, list[str]]:
     return words, [
         *_table("", columns),
         "",
-        *tables.table(["filter", "recall@10", "CPU, ms"], filters),
+        *tables.table(["filter", "recall@10", "CPU, ms", "against none", "if new"], filters),
         "",
         *tables.table(["target of foreign queries", "at first", "after 500", "CPU, ms"], targets),
         "",
@@ -86,8 +84,7 @@ def _growth(settings: argparse.Namespace) -> tuple[str, list[str]]:
     from scale import data, growth
 
     _with_heap(growth.HEAP_MIB)
-    sizes = (settings.rows, 10 * settings.rows)
-    columns = {f"{rows:,} rows": growth.measure(rows, WORK / "growth") for rows in sizes}
+    columns = growth.compare([settings.rows, 10 * settings.rows], WORK / "growth")
     words = (
         f"Spark builds directories of rows with {data.SHORT_DIMENSION} components. A node with"
         f" {growth.HEAP_MIB} MiB of heap attaches each, with a cache of a tenth of its size."

@@ -1,8 +1,10 @@
 """The measurements of one engine."""
 
+import contextlib
 import itertools
 import statistics
 import time
+from collections.abc import Callable
 from typing import Any
 
 from ann.commandline import say
@@ -20,6 +22,12 @@ MB = 1e6
 # The share of checks is measured on so many rows, where a cycle takes less than a minute.
 CHECKED_ROWS = 20_000
 CHECKED_CYCLES = 2
+# The first half of the rounds warms the compilers and caches.
+ROUNDS = 10
+NEW_FILTERS = 50
+
+# Runs the round of a number, and returns the milliseconds of CPU for each of its searches.
+Round = Callable[[int], float]
 
 
 def search_seconds(engine: Engine) -> float:
@@ -49,15 +57,28 @@ def cheapest(engine: Engine, queries: Any, truth: Any) -> tuple[Effort, float]:
     return min(reached, key=lambda each: each[0])[1:]
 
 
-def warm_millis(engine: Engine, queries: Any, effort: Effort) -> float:
-    """The median of five rounds of new queries, after as many for the compilers and caches."""
-    rounds = []
-    for first in range(10):
-        before = search_seconds(engine)
-        for query in queries[first::10]:
-            engine.search(query, effort)
-        rounds.append(1000 * (search_seconds(engine) - before) / len(queries[first::10]))
-    return statistics.median(rounds[5:])
+def searches(engine: Engine, queries: Any, effort: Effort) -> Round:
+    """Rounds of equally many queries, each of which is sent once."""
+    return lambda number: _millis(engine, [(query, effort) for query in queries[number::ROUNDS]])
+
+
+def _millis(engine: Engine, requests: list[tuple[Any, Effort]]) -> float:
+    before = search_seconds(engine)
+    for query, effort in requests:
+        engine.search(query, effort)
+    return 1000 * (search_seconds(engine) - before) / len(requests)
+
+
+def alternate(contenders: list[Round]) -> list[tuple[float, float]]:
+    """The median milliseconds of each, and its median ratio to the first in the same round."""
+    rounds = [[each(number) for each in contenders] for number in range(ROUNDS)][ROUNDS // 2 :]
+    return [
+        (
+            statistics.median(each[place] for each in rounds),
+            statistics.median(each[place] / each[0] for each in rounds),
+        )
+        for place in range(len(contenders))
+    ]
 
 
 def _cold(engine: Engine, blends: Blends, effort: Effort) -> tuple[float, float]:
@@ -72,8 +93,7 @@ def _cold(engine: Engine, blends: Blends, effort: Effort) -> tuple[float, float]
     return statistics.median(millis), statistics.median(read)
 
 
-def compare(engine: Engine, blends: Blends) -> tuple[dict[str, str], Effort]:
-    """The column of an engine, and the effort that it was searched with."""
+def _load_and_start(engine: Engine, blends: Blends) -> dict[str, str]:
     say(f"{engine.name}: loading {blends.rows:,} rows")
     cpu, written = engine.cpu_seconds(), io_bytes(engine, "write_bytes")
     engine.load(blends)
@@ -87,38 +107,74 @@ def compare(engine: Engine, blends: Blends) -> tuple[dict[str, str], Effort]:
     engine.search(blends.cold_queries[-1], engine.ladders[0][0])
     start = time.perf_counter() - began
     read = io_bytes(engine, "read_bytes") - (read if pid == engine.pid() else 0)
-    with resident(engine.folder):
-        effort, recall = cheapest(engine, blends.queries, blends.truth["all"])
-        warm = warm_millis(engine, blends.spare_queries, effort)
-    cold_millis, cold_read = _cold(engine, blends, effort)
     loaded = blends.rows * next(blends.record_batches()).nbytes / data.BATCH
-    column = {
+    return {
         "CPU to load and index": f"{cpu:.0f} s",
         "bytes written for a byte loaded": f"{written / loaded:.2f}",
         "start to first answer": f"{start:.2f} s, {read / MB:,.0f} MB read",
-        "effort": ", ".join(f"{name} {value}" for name, value in effort.items()),
-        "recall@10": f"{recall:.3f}",
-        "CPU of a warm search": f"{warm:.2f} ms",
-        "a search with an empty page cache": f"{cold_millis:.1f} ms, {cold_read:.2f} MB read",
     }
-    say(f"{engine.name}: {column}")
-    return column, effort
+
+
+def compare(
+    engines: list[Engine], blends: Blends
+) -> tuple[dict[str, dict[str, str]], dict[str, Effort]]:
+    """The column of each engine, and the effort that it was searched with."""
+    columns = {engine.name: _load_and_start(engine, blends) for engine in engines}
+    efforts = {}
+    with contextlib.ExitStack() as locked:
+        for engine in engines:
+            locked.enter_context(resident(engine.folder))
+            effort, recall = cheapest(engine, blends.queries, blends.truth["all"])
+            efforts[engine.name] = effort
+            columns[engine.name] |= {
+                "effort": ", ".join(f"{name} {value}" for name, value in effort.items()),
+                "recall@10": f"{recall:.3f}",
+            }
+        warm = alternate(
+            [searches(engine, blends.spare_queries, efforts[engine.name]) for engine in engines]
+        )
+    for engine, (millis, ratio) in zip(engines, warm, strict=True):
+        cold_millis, cold_read = _cold(engine, blends, efforts[engine.name])
+        columns[engine.name] |= {
+            "CPU of a warm search": f"{millis:.2f} ms",
+            "the same, against Vicinal": f"{ratio:.2f}",
+            "a search with an empty page cache": f"{cold_millis:.1f} ms, {cold_read:.2f} MB read",
+        }
+    say(f"{columns}")
+    return columns, efforts
 
 
 def filters(node: Vicinal, blends: Blends, effort: Effort) -> list[list[str]]:
-    """Recall and CPU without a filter and under each."""
-    names = ["all", *(f"{column} < {below}" for column, below in data.FILTERS)]
+    """Recall and CPU without a filter and under each, when it recurs and when it is new."""
+    names = [f"{column} < {below}" for column, below in data.FILTERS]
+    efforts = [effort, *({**effort, "filter": name} for name in names)]
     with resident(node.folder):
-        return [_filter(node, blends, effort, name) for name in names]
+        recalls = [
+            run(node, blends.queries, each, blends.truth[name])[0]
+            for each, name in zip(efforts, ["all", *names], strict=True)
+        ]
+        recurring = [searches(node, blends.spare_queries, each) for each in efforts]
+        new = [_new_filters(node, blends, effort, *each) for each in data.FILTERS]
+        times = alternate(recurring + new)
+    labels = ["none", *(f"`{name}`" for name in names)]
+    firsts = ["", *(f"{ratio:.1f}" for _, ratio in times[len(recurring) :])]
+    rows = [
+        [label, f"{recall:.3f}", f"{millis:.2f}", f"{ratio:.1f}", first]
+        for label, recall, (millis, ratio), first in zip(
+            labels, recalls, times[: len(recurring)], firsts, strict=True
+        )
+    ]
+    say(f"{rows}")
+    return rows
 
 
-def _filter(node: Vicinal, blends: Blends, effort: Effort, name: str) -> list[str]:
-    filtered = effort if name == "all" else {**effort, "filter": name}
-    recall, _ = run(node, blends.queries, filtered, blends.truth[name])
-    millis = warm_millis(node, blends.spare_queries[:1000], filtered)
-    row = ["none" if name == "all" else f"`{name}`", f"{recall:.3f}", f"{millis:.2f}"]
-    say(" ".join(row))
-    return row
+def _new_filters(node: Vicinal, blends: Blends, effort: Effort, column: str, below: int) -> Round:
+    """Rounds in which no two searches have the same filter, though all pass the same rows."""
+    requests = [
+        (query, {**effort, "filter": f"{column} BETWEEN {-1 - number} AND {below - 1}"})
+        for number, query in enumerate(blends.spare_queries[: NEW_FILTERS * ROUNDS])
+    ]
+    return lambda number: _millis(node, requests[number::ROUNDS])
 
 
 def churn(node: Vicinal, blends: Blends, effort: Effort) -> list[str]:
@@ -127,8 +183,8 @@ def churn(node: Vicinal, blends: Blends, effort: Effort) -> list[str]:
     node.upsert(drift.record_batches())
     with resident(node.folder):
         recall, _ = run(node, drift.queries, effort, drift.truth)
-        millis = warm_millis(node, drift.spare_queries[:1000], effort)
-    row = ["none, after 30 % churn with drift", f"{recall:.3f}", f"{millis:.2f}"]
+        ((millis, _),) = alternate([searches(node, drift.spare_queries, effort)])
+    row = ["none, after 30 % churn with drift", f"{recall:.3f}", f"{millis:.2f}", "", ""]
     say(" ".join(row))
     return row
 
