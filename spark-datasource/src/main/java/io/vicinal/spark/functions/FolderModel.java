@@ -82,7 +82,16 @@ public record FolderModel(String folder) implements Serializable {
   }
 
   private ModelLoader.Loaded loaded() {
-    return LOADED.computeIfAbsent(folder, path -> loader().load(path));
+    try {
+      return LOADED.computeIfAbsent(folder, path -> loader().load(path));
+    } catch (NoClassDefFoundError e) {
+      throw new VicinalException(
+          ErrorCode.INVALID_CONFIGURATION,
+          ("Cannot load the model in %s without the class %s; expected the package"
+                  + " io.vicinal:vicinal-embedding with its dependencies (--packages)")
+              .formatted(folder, e.getMessage()),
+          e);
+    }
   }
 
   static ModelLoader loader() {

@@ -179,7 +179,8 @@ final class RecordBatches implements NumberedJob.Task {
         texts.put(i, text);
       }
     }
-    Iterator<ArrayData> computed = settings.model().embed(List.copyOf(texts.values())).iterator();
+    Iterator<ArrayData> computed =
+        settings.model().embed(List.copyOf(texts.values()), settings.mapping().model()).iterator();
     texts.keySet().forEach(index -> vectors.put(index, computed.next()));
     settings.embedded().add(texts.size());
     return vectors;

@@ -49,9 +49,17 @@ record SyncModel(@Nullable FolderModel folder) implements Serializable {
     }
   }
 
-  List<ArrayData> embed(List<UTF8String> texts) {
+  /** Embeds in a task, with the model of the {@link #identity} that the driver has found. */
+  List<ArrayData> embed(List<UTF8String> texts, String identity) {
     if (folder == null) {
       return texts.stream().map(text -> Objects.requireNonNull(Embed.invoke(text))).toList();
+    }
+    if (!folder.model().isNamed(identity)) {
+      throw new VicinalException(
+          ErrorCode.INVALID_CONFIGURATION,
+          ("an executor finds model '%s' in %s; expected '%s', as the driver does. Give all"
+                  + " machines the same folder, and restart Spark after changing it")
+              .formatted(folder.model().name(), folder.folder(), identity));
     }
     return folder.embedDocuments(texts.stream().map(UTF8String::toString).toList()).stream()
         .<ArrayData>map(UnsafeArrayData::fromPrimitiveArray)
