@@ -78,7 +78,7 @@ final class EndpointModel implements Model {
 
   @Override
   public OptionalInt textsPerRequest() {
-    return OptionalInt.of(limits.texts());
+    return OptionalInt.of(limits.textsOfAnyLength());
   }
 
   private FieldEmbedder.Encoder encoder(String prompt, Duration timeout) {

@@ -138,9 +138,9 @@ public final class SentenceEmbedder implements AutoCloseable {
   }
 
   /**
-   * The most texts in one request to the model's endpoint; empty if the model runs in this process.
-   * A call that fails loses the responses that it had, so a caller that retries should pass no
-   * more.
+   * How many texts always fit one request to the model's endpoint; empty if the model runs in this
+   * process. A call that fails loses the responses that it had, so a caller that retries should
+   * pass no more.
    */
   public OptionalInt textsPerRequest() {
     return loaded.textsPerRequest();

@@ -29,7 +29,13 @@ public record Endpoint(
    * @param textBytes of UTF-8, with the prompt
    * @param timeout for the whole response to a request with documents
    */
-  public record Limits(int texts, int textBytes, Duration timeout, Duration queryTimeout) {}
+  public record Limits(int texts, int textBytes, Duration timeout, Duration queryTimeout) {
+
+    /** How many texts fit one request, however long they are. */
+    public int textsOfAnyLength() {
+      return Math.min(texts, Inputs.MOST_TOKENS / textBytes);
+    }
+  }
 
   /** An error that begins with the model and its address. */
   VicinalException failure(ErrorCode code, String problem) {

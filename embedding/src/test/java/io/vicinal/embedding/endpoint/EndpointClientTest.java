@@ -224,4 +224,15 @@ class EndpointClientTest {
   private VicinalException failure(EndpointClient client, String... texts) {
     return catchThrowableOfType(VicinalException.class, () -> embed(client, texts));
   }
+
+  @Test
+  void theTextsThatARetryingCallerSendsFitOneRequestAtAnyLength() {
+    Duration timeout = Duration.ofSeconds(1);
+    Endpoint.Limits limits = new Endpoint.Limits(128, 8000, timeout, timeout);
+    List<String> texts = Collections.nCopies(limits.textsOfAnyLength(), "x".repeat(9000));
+
+    assertThat(Inputs.ofRequests(texts, "", limits, cut -> {}))
+        .extracting(List::size)
+        .containsExactly(37);
+  }
 }

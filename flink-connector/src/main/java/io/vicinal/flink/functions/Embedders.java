@@ -108,6 +108,12 @@ final class Embedders implements Serializable {
 
   private Opened open(EmbedCall call) throws InterruptedException {
     SharedEmbedder embedder = load(call.model());
+    if (!queries && embedder.textsPerRequest().isPresent()) {
+      LOG.warn(
+          "Model '{}' is an endpoint, which may give one text different vectors. If the query is"
+              + " updating, set table.exec.sink.upsert-materialize to NONE, or deleted rows can stay",
+          Printable.of(call.model()));
+    }
     IntConsumer cut = index -> countTruncation(call);
     try {
       if (call.field() == null) {
