@@ -10,9 +10,9 @@ import java.util.Optional;
 /**
  * Takes the place of a snapshot in the scan of an attached collection, which has none.
  *
- * <p>The split names the version that was the latest when it was planned. Each stream reads the
- * latest version, and only that. So a stream may continue an earlier one if the planned version is
- * still the latest after it has begun.
+ * <p>The split names the directory, and the version that was its latest when the split was planned.
+ * Each stream reads the latest version, and only that. So a stream may continue an earlier one if
+ * the planned version is still the latest after it has begun.
  */
 final class AttachedVersion {
   /** No snapshot that a source makes begins so. */
@@ -46,9 +46,9 @@ final class AttachedVersion {
       throw new VicinalException(
           ErrorCode.INVALID_CONFIGURATION,
           ("Cannot resume the scan of %s: it was planned for version %s of the attached directory,"
-                  + " which is no longer the latest. Empty what the job has written, and start it"
+                  + " which is no longer served. Empty what the job has written, and start it"
                   + " without state")
-              .formatted(options.target(), split.range().to().substring(PREFIX.length())));
+              .formatted(options.target(), versionIn(split.range().to())));
     }
   }
 
@@ -58,6 +58,15 @@ final class AttachedVersion {
 
   private static Optional<String> latest(RemoteCollection collection) {
     collection.awaitLatest();
-    return collection.attachment().map(Attachment::version).map(version -> PREFIX + version);
+    return collection.attachment().map(AttachedVersion::name);
+  }
+
+  /** Another directory that is attached under the same name may have the same version. */
+  private static String name(Attachment attachment) {
+    return "%s%d-%08x".formatted(PREFIX, attachment.version(), attachment.location().hashCode());
+  }
+
+  private static String versionIn(String name) {
+    return name.substring(PREFIX.length(), name.lastIndexOf('-'));
   }
 }

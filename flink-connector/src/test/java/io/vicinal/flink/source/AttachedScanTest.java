@@ -102,6 +102,8 @@ final class AttachedScanTest {
     begun.emitted().add(RecordId.of(1));
 
     assertThat(firstIds(options, begun, attached)).containsExactly(RecordId.of(2));
+    assertThatThrownBy(() -> firstIds(options, begun, attach("another")))
+        .hasMessageContaining("version 1 of the attached directory");
     publish("moving", 2, 1, 3);
     assertThatThrownBy(() -> firstIds(options, begun, attached))
         .hasMessageContainingAll("version 1 of the attached directory", "without state");
