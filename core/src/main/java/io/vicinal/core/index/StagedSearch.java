@@ -16,9 +16,6 @@ public interface StagedSearch {
   /** The ranks that the candidates are probably not below; after {@link #scan}. */
   float[] bounds();
 
-  /** How many vectors its effort allows all segments together to read, for so many neighbors. */
-  int budget(int wanted);
-
   /** Announces the vectors of the candidates that may be within a rank. */
   void prefetch(float rank);
 

@@ -116,10 +116,6 @@ final class IvfIndex implements VectorIndex {
     }
     IvfSearch search = newSearch(query, k, Float.POSITIVE_INFINITY);
     search.begin(width.getAsInt(), accept, estimatedAccepted);
-    // A recall target must hold whatever it takes, and a filter blurs the estimates.
-    if (effort.asked() instanceof SearchEffort.Width && !(accept instanceof MarkedRows)) {
-      search.shareBudget(width.getAsInt());
-    }
     return Optional.of(search);
   }
 

@@ -46,9 +46,6 @@ final class IvfSearch implements StagedSearch {
   /** The rank that the last of its k nearest rows probably does not exceed. */
   private float likely = Float.POSITIVE_INFINITY;
 
-  /** The width that bounds the vectors of all segments together; 0 if none does. */
-  private int budgetedWidth;
-
   private long codes;
   private long bytes;
 
@@ -149,16 +146,6 @@ final class IvfSearch implements StagedSearch {
   @Override
   public float[] bounds() {
     return probe == null ? new float[0] : rescoring().bounds();
-  }
-
-  /** Has the segments share a {@link #budget} of vectors, which follows from a width. */
-  void shareBudget(int width) {
-    budgetedWidth = width;
-  }
-
-  @Override
-  public int budget(int wanted) {
-    return budgetedWidth == 0 ? Integer.MAX_VALUE : 8 * budgetedWidth + 14 * wanted;
   }
 
   @Override

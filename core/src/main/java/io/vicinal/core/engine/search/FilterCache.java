@@ -111,6 +111,10 @@ public final class FilterCache {
   }
 
   private void shrinkTo(long bytes) {
+    if (used > bytes && !derived.isEmpty()) {
+      // So that derived data ages out too.
+      evictOrSpare(derived, true);
+    }
     // One round of chances: searches go on asking meanwhile.
     for (int chances = queue.size(); used > bytes; chances--) {
       evictOrSpare(queue.isEmpty() ? derived : queue, chances > 0);

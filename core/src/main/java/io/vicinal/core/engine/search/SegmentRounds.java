@@ -187,7 +187,9 @@ final class SegmentRounds {
     }
 
     StagedQuery begin(List<Part> parts) {
-      StagedQuery staged = new StagedQuery(quota);
+      boolean isFiltered = batch.request().filter().isPresent();
+      StagedQuery staged =
+          new StagedQuery(quota, StagedQuery.budget(effort.asked(), quota, isFiltered));
       for (Part part : parts) {
         part.segment()
             .begin(vector, part.depth())

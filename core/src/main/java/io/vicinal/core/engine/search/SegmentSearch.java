@@ -150,19 +150,25 @@ final class SegmentSearch {
 
   /** Begins {@link #nearest} in stages, where the search and the index allow that. */
   Optional<StagedSearch> begin(SearchQuery query, Depth depth) {
-    if (count == 0
-        || index == null
-        || mode == SearchMode.EXACT
-        || open != null
-        || explainer != null) {
+    if (count == 0 || index == null || mode == SearchMode.EXACT || open != null) {
       return Optional.empty();
     }
-    return index.begin(
-        ((DenseVector) query).toArray(),
-        depth.wanted(),
-        depth.effort(),
-        acceptsAll() ? null : accepting(),
-        count);
+    return explainer == null
+        ? beginInIndex(query, depth)
+        : explainer
+            .measure(() -> beginInIndex(query, depth))
+            .map(search -> new MeasuredStages(search, explainer));
+  }
+
+  private Optional<StagedSearch> beginInIndex(SearchQuery query, Depth depth) {
+    planned = acceptsAll() ? OptionalInt.empty() : OptionalInt.of(count);
+    return index()
+        .begin(
+            ((DenseVector) query).toArray(),
+            depth.wanted(),
+            depth.effort(),
+            acceptsAll() ? null : accepting(),
+            count);
   }
 
   /** Ends what {@link #begin} began, without the rows beyond a rank. */

@@ -1,5 +1,6 @@
 package io.vicinal.core.engine.search;
 
+import io.vicinal.api.SearchEffort;
 import io.vicinal.core.index.StagedSearch;
 import java.nio.FloatBuffer;
 import java.util.Arrays;
@@ -15,7 +16,11 @@ import java.util.function.Function;
  * They also share one budget of vectors, since each is a request.
  */
 final class StagedQuery {
+  private static final int VECTORS_PER_EF = 8;
+  private static final int VECTORS_PER_HIT = 14;
+
   private final int wanted;
+  private final int budget;
 
   /** By the numbers of their segments. */
   private final SortedMap<Integer, StagedSearch> searches = new TreeMap<>();
@@ -25,8 +30,19 @@ final class StagedQuery {
 
   private float bound = Float.POSITIVE_INFINITY;
 
-  StagedQuery(int wanted) {
+  StagedQuery(int wanted, int budget) {
     this.wanted = wanted;
+    this.budget = budget;
+  }
+
+  /**
+   * The most vectors that a query fetches. There is no such limit for a recall target, which must
+   * hold whatever it takes, or under a filter, whose far neighbors have rougher estimates.
+   */
+  static int budget(SearchEffort effort, int wanted, boolean isFiltered) {
+    return effort instanceof SearchEffort.Width width && !isFiltered
+        ? VECTORS_PER_EF * width.ef() + VECTORS_PER_HIT * wanted
+        : Integer.MAX_VALUE;
   }
 
   void add(int segment, StagedSearch search) {
@@ -36,7 +52,7 @@ final class StagedQuery {
   /** Reads the lists, and announces the vectors that are likely to be needed. */
   void scan() {
     float likely = last(wanted, StagedSearch::scan);
-    int budget = searches.values().stream().mapToInt(each -> each.budget(wanted)).max().orElse(1);
+
     affordable = last(budget, StagedSearch::bounds);
     advance(likely);
   }

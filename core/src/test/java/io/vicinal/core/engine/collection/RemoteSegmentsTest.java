@@ -328,6 +328,19 @@ class RemoteSegmentsTest {
   }
 
   @Test
+  void anExplainedSearchDoesTheSameWork() {
+    try (RangeCache cache = cache(64 << 20);
+        Opened remote = remote(cache, RemoteFiles.of(books))) {
+      SearchResult plain = remote.reader.search(nearest(5).withEf(10));
+      SearchResult explained = remote.reader.search(nearest(5).withEf(10).explain());
+
+      assertThat(explained.neighbors()).isEqualTo(plain.neighbors());
+      assertThat(explained.statistics().distanceComputations())
+          .isEqualTo(plain.statistics().distanceComputations());
+    }
+  }
+
+  @Test
   void aScanFetchesOnlyItsColumns() {
     try (RangeCache cache = cache(64 << 20);
         Opened remote = remote(cache, RemoteFiles.of(books));

@@ -2,6 +2,7 @@ package io.vicinal.core.engine.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.api.SearchEffort;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.index.StagedSearch;
 import io.vicinal.core.vector.IndexResult;
@@ -15,11 +16,9 @@ class StagedQueryTest {
   /** Every candidate's rank lies 10 above its bound. */
   private static final class Segment implements StagedSearch {
     final List<Float> announced = new ArrayList<>();
-    private final int budget;
     private final float[] bounds;
 
-    Segment(int budget, float... bounds) {
-      this.budget = budget;
+    Segment(float... bounds) {
       this.bounds = bounds;
     }
 
@@ -31,11 +30,6 @@ class StagedQueryTest {
     @Override
     public float[] bounds() {
       return bounds;
-    }
-
-    @Override
-    public int budget(int wanted) {
-      return budget;
     }
 
     @Override
@@ -58,10 +52,10 @@ class StagedQueryTest {
     }
   }
 
-  private static List<List<Float>> announced(int budget, int otherBudget) {
-    Segment one = new Segment(budget, 1, 3, 5, 7, 20);
-    Segment other = new Segment(otherBudget, 2, 8, 9, 13);
-    StagedQuery query = new StagedQuery(WANTED);
+  private static List<List<Float>> announced(int budget) {
+    Segment one = new Segment(1, 3, 5, 7, 20);
+    Segment other = new Segment(2, 8, 9, 13);
+    StagedQuery query = new StagedQuery(WANTED, budget);
     query.add(0, one);
     query.add(1, other);
     query.scan();
@@ -70,13 +64,13 @@ class StagedQueryTest {
   }
 
   @Test
-  void segmentsFetchTheMostPromisingCandidatesOfAllWithinTheLargestBudget() {
-    assertThat(announced(3, 4)).containsExactly(List.of(1f, 3f, 5f), List.of(2f));
+  void segmentsFetchTheMostPromisingCandidatesOfAllWithinTheirBudget() {
+    assertThat(announced(4)).containsExactly(List.of(1f, 3f, 5f), List.of(2f));
   }
 
   @Test
-  void withoutABudgetTheyFetchWhatMayBeAmongTheNearestOfAll() {
-    assertThat(announced(3, Integer.MAX_VALUE))
+  void forARecallTargetTheyFetchWhatMayBeAmongTheNearestOfAll() {
+    assertThat(announced(StagedQuery.budget(new SearchEffort.RecallTarget(0.9), WANTED, false)))
         .containsExactly(List.of(1f, 3f, 5f, 7f), List.of(2f, 8f, 9f));
   }
 }

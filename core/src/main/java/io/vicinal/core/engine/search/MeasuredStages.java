@@ -1,0 +1,34 @@
+package io.vicinal.core.engine.search;
+
+import io.vicinal.core.distance.RowOrder;
+import io.vicinal.core.index.StagedSearch;
+import io.vicinal.core.vector.IndexResult;
+
+/** Adds the time of the stages that read and compare to the explanation of their segment. */
+record MeasuredStages(StagedSearch search, SegmentExplainer explainer) implements StagedSearch {
+
+  @Override
+  public float[] scan() {
+    return explainer.measure(search::scan);
+  }
+
+  @Override
+  public float[] bounds() {
+    return search.bounds();
+  }
+
+  @Override
+  public void prefetch(float rank) {
+    search.prefetch(rank);
+  }
+
+  @Override
+  public float[] rescore(float rank) {
+    return explainer.measure(() -> search.rescore(rank));
+  }
+
+  @Override
+  public IndexResult finish(RowOrder ties, float rank) {
+    return explainer.measure(() -> search.finish(ties, rank));
+  }
+}
