@@ -7,6 +7,7 @@ import shutil
 import sys
 
 import kernels
+import spark_session
 from ann import commandline, environment, machine, options, tables
 from ann.commandline import positive
 
@@ -103,6 +104,8 @@ def main() -> None:
     environment.enter("scale")
     for distribution in ("pyarrow", "lancedb", "pyspark"):
         environment.install(distribution)
+    # It builds the node too, which must neither be stale nor lose its jars while it runs.
+    spark_session.jar()
     words, lines = _growth(settings) if settings.growth else _beside_lance(settings)
     switches = ("no_peers", "no_store", "growth")
     command = commandline.command(parser(), settings, {"out", *switches})
