@@ -111,7 +111,8 @@ final class Embedders implements Serializable {
     if (!queries && embedder.textsPerRequest().isPresent()) {
       LOG.warn(
           "Model '{}' is an endpoint, which may give one text different vectors. If the query is"
-              + " updating, set table.exec.sink.upsert-materialize to NONE, or deleted rows can stay",
+              + " updating, set table.exec.sink.upsert-materialize to NONE, or deleted rows"
+              + " can stay",
           Printable.of(call.model()));
     }
     IntConsumer cut = index -> countTruncation(call);
