@@ -9,7 +9,7 @@ import java.nio.IntBuffer;
 /** Reads a file through the block cache, whose copies were verified. Thread safe. */
 public final class CachedInput implements RandomInput {
   /** Four checksummed blocks: a miss costs a few microseconds in the page cache. */
-  static final int SHIFT = 14;
+  private static final int SHIFT = 14;
 
   static final int BLOCK_BYTES = 1 << SHIFT;
 

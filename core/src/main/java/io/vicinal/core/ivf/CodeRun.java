@@ -51,11 +51,6 @@ final class CodeRun {
     return longs;
   }
 
-  /** Where the first code starts in {@link #longs}. */
-  int start() {
-    return start;
-  }
-
   /** Where the code of a row ends in {@link #longs}. */
   int end(int row) {
     return start + (row + 1) * codeLongs;

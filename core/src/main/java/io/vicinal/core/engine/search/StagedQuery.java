@@ -18,6 +18,7 @@ import java.util.function.Function;
 final class StagedQuery {
   private static final int VECTORS_PER_EF = 8;
   private static final int VECTORS_PER_HIT = 14;
+  private static final int UNLIMITED = Integer.MAX_VALUE;
 
   private final int wanted;
   private final int budget;
@@ -42,7 +43,7 @@ final class StagedQuery {
   static int budget(SearchEffort effort, int wanted, boolean isFiltered) {
     return effort instanceof SearchEffort.Width width && !isFiltered
         ? VECTORS_PER_EF * width.ef() + VECTORS_PER_HIT * wanted
-        : Integer.MAX_VALUE;
+        : UNLIMITED;
   }
 
   void add(int segment, StagedSearch search) {
@@ -53,7 +54,9 @@ final class StagedQuery {
   void scan() {
     float likely = last(wanted, StagedSearch::scan);
 
-    affordable = last(budget, StagedSearch::bounds);
+    if (budget != UNLIMITED) {
+      affordable = last(budget, StagedSearch::bounds);
+    }
     advance(likely);
   }
 
