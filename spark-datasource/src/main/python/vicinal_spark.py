@@ -17,6 +17,17 @@ takes these keywords, called `search`, that say which rows are the neighbours of
     ef             the width of the search of an index
     recall_target  in place of `ef`: the share of the true neighbours to find, 0.5 to 0.999;
                    1 is `exact`
+
+`knn_join` and `match_entities` also join by BM25, if they are given a column of texts and their
+targets are a collection or a directory with a text index. With vectors too, the join is hybrid.
+The distance is then the negated score, and `search` has more keywords:
+
+    operator       "any" (the default), "all" or "phrase"
+    fusion         "rrf" (the default) or "weighted"
+    text_weight    how much the texts count in the fusion; 1 unless given
+    vector_weight  the same of the vectors
+    candidates     how many targets of each ranking are fused; the larger of 100 and k unless given
+    rrf_constant   60 unless given
 """
 
 from __future__ import annotations
@@ -37,6 +48,9 @@ _METRICS.update(l2="EUCLIDEAN", l1="MANHATTAN", ip="DOT")
 _MATCHES = {"candidates": "candidates", "mutual_best": "mutualBest", "one_to_one": "oneToOne"}
 _SCORES = {"mean_distance": "meanDistance", "kth_distance": "kthDistance",
            "lof": "localOutlierFactor"}
+_OPERATORS = {name: name.upper() for name in ("any", "all", "phrase")}
+_FUSIONS = {name: name.upper() for name in ("rrf", "weighted")}
+_OF_TEXTS = ("operator", "fusion", "text_weight", "vector_weight", "candidates", "rrf_constant")
 
 
 def _searching(function):
@@ -44,6 +58,8 @@ def _searching(function):
     own = [name for name in inspect.signature(function).parameters if name != "search"]
     known = list(dict.fromkeys(
         [*own, "k", "metric", "where", "within", "exact", "ef", "recall_target"]))
+    if any(name.endswith("_text") for name in own):
+        known.extend(_OF_TEXTS)
 
     @functools.wraps(function)
     def checked(*arguments, **keywords):
@@ -57,22 +73,26 @@ def _searching(function):
 
 
 @_searching
-def knn_join(queries, targets, query_vector, target_vector=None, *, k=1, per_group=None,
-             left_outer=False, distance=None, aliases=("q", "t"), **search):
+def knn_join(queries, targets, query_vector=None, target_vector=None, *, k=1, per_group=None,
+             left_outer=False, distance=None, aliases=("q", "t"), query_text=None,
+             target_text=None, **search):
     """Each query with its k nearest targets: the columns of both, nearest first.
 
     The queries may be a stream. `target_vector` is `query_vector` unless given. `per_group` names
     a column of the targets, for each of whose values there are k neighbours; `left_outer` keeps
     a query without neighbours, once for each such value; `distance` names a column to add.
     `aliases` are the names of the two sides in `where` and in the result; with None they keep
-    those that they have.
+    those that they have. `query_text` is matched with `target_text`, which is the same unless
+    given.
     """
     session = queries.sparkSession
     jvm = _jvm(session)
     if aliases is not None:
         queries, targets = queries.alias(aliases[0]), targets.alias(aliases[1])
-    join = jvm.io.vicinal.spark.KnnJoin.of(queries._jdf, query_vector)
-    join = _with_clauses(jvm, _with(join, targets._jdf, target_vector or query_vector), **search)
+    join = jvm.io.vicinal.spark.KnnJoin.of(queries._jdf, *_given(query_vector))
+    join = _with(join, targets._jdf, *_given(target_vector or query_vector))
+    join = _matching(jvm, join, query_text, target_text, search)
+    join = _with_clauses(jvm, join, **search)
     if per_group is not None:
         join = join.perGroup(per_group)
     if left_outer:
@@ -99,17 +119,20 @@ def near_duplicates(rows, vector, *, within, id="id", **search):
 
 
 @_searching
-def match_entities(left, right, left_vector, right_vector=None, *, left_id="id", right_id="id",
-                   keep="candidates", **search):
+def match_entities(left, right, left_vector=None, right_vector=None, *, left_id="id", right_id="id",
+                   keep="candidates", left_text=None, right_text=None, **search):
     """Pairs of `left_id` and `right_id`, with their `distance`.
 
     `keep` is "candidates" for each left row with its neighbours, "mutual_best" for those of them
     that are the best of both their rows, or "one_to_one" to take them from the nearest on, each
-    unless one of its rows is taken.
+    unless one of its rows is taken. `left_text` is matched with `right_text`, which is the same
+    unless given.
     """
     session = left.sparkSession
-    matching = _applications(session).EntityMatching.of(left._jdf, left_id, left_vector)
-    matching = _with(matching, right._jdf, right_id, right_vector or left_vector)
+    matching = _applications(session).EntityMatching.of(
+        left._jdf, _key(left_id), *_given(left_vector))
+    matching = _with(matching, right._jdf, _key(right_id), *_given(right_vector or left_vector))
+    matching = _matching(_jvm(session), matching, left_text, right_text, search)
     matching = matching.searching(_neighborhood(session, **search))
     return DataFrame(getattr(matching, _chosen("keep", keep, _MATCHES))(), session)
 
@@ -255,6 +278,40 @@ def _with_clauses(jvm, search, metric=None, where=None, within=None, exact=False
     if recall_target is not None:
         search = search.recallTarget(float(recall_target))
     return search.exact() if exact else search
+
+
+def _matching(jvm, join, query_text, target_text, search):
+    """A KnnJoin or an EntityMatching with its texts, whose keywords are taken out of `search`."""
+    given = {name: value for name in _OF_TEXTS if (value := search.pop(name, None)) is not None}
+    if query_text is None:
+        if given or target_text is not None:
+            raise ValueError(f"{', '.join(given) or 'a text of the targets'} without a text of the"
+                             " queries; expected query_text, or left_text")
+        return join
+    api = jvm.io.vicinal.api
+    texts = jvm.io.vicinal.spark.TextMatch.of(query_text, target_text or query_text)
+    operator = _chosen("operator", given.get("operator", "any"), _OPERATORS)
+    texts = texts.operator(api.MatchQuery.Operator.valueOf(operator))
+    if "fusion" in given:
+        texts = texts.fusedBy(getattr(api.Fusion, _chosen("fusion", given["fusion"], _FUSIONS)))
+    if "rrf_constant" in given:
+        if given.get("fusion") == "weighted":
+            raise ValueError("rrf_constant with the fusion 'weighted'; expected 'rrf'")
+        texts = texts.fusedBy(api.Fusion.ReciprocalRank(given["rrf_constant"]))
+    if "text_weight" in given or "vector_weight" in given:
+        texts = texts.weights(float(given.get("text_weight", 1)),
+                              float(given.get("vector_weight", 1)))
+    if "candidates" in given:
+        texts = texts.candidates(given["candidates"])
+    return join.matching(texts)
+
+
+def _given(column):
+    return [] if column is None else [column]
+
+
+def _key(columns):
+    return [columns] if isinstance(columns, str) else columns
 
 
 def _with(builder, *arguments):

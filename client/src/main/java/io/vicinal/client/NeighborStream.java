@@ -68,6 +68,10 @@ public final class NeighborStream implements AutoCloseable {
         search.filterColumn() == null
             ? NearestColumns.queries(dimension)
             : NearestColumns.filteredQueries(dimension);
+    return open(connection, search, columns);
+  }
+
+  static NeighborStream open(Connection connection, NearestDocument search, Schema columns) {
     VectorSchemaRoot queries = VectorSchemaRoot.create(columns, connection.allocator());
     FlightCommand command = FlightCommand.of(search);
     SendWindow window = new SendWindow();
@@ -91,7 +95,7 @@ public final class NeighborStream implements AutoCloseable {
     }
   }
 
-  /** The columns of batches of queries: {@value NearestColumns#VECTOR}, and perhaps filters. */
+  /** The columns of batches of queries: vectors, texts or both, and perhaps filters. */
   public Schema querySchema() {
     return queries.getSchema();
   }

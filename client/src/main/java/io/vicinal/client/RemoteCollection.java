@@ -80,6 +80,7 @@ import io.vicinal.protocol.records.ResponseColumns;
 import io.vicinal.protocol.search.FusedBatches;
 import io.vicinal.protocol.search.FusedCall;
 import io.vicinal.protocol.search.FusedDocument;
+import io.vicinal.protocol.search.KeywordOptions;
 import io.vicinal.protocol.search.ReadDocument;
 import io.vicinal.protocol.snapshot.NewSnapshot;
 import io.vicinal.protocol.snapshot.SnapshotCreation;
@@ -98,6 +99,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.apache.arrow.flight.FlightDescriptor;
@@ -696,7 +698,23 @@ public final class RemoteCollection implements VectorCollection {
    * {@value NearestColumns#FILTER}. Their neighbours pass that beside the filter of the options.
    */
   public NeighborStream nearestFiltered(SearchOptions options) {
-    return nearest(new NearestDocument(name(), options, read, NearestColumns.FILTER));
+    return nearest(new NearestDocument(name(), options, read, NearestColumns.FILTER, null));
+  }
+
+  /**
+   * As {@link #nearestFiltered}, for keyword or hybrid searches: each query has a text in the
+   * column {@value NearestColumns#MATCH}. A null text or vector finds nothing.
+   */
+  public NeighborStream nearestMatching(SearchOptions options, KeywordOptions keywords) {
+    keywords.template(options, schema());
+    OptionalInt dimension =
+        keywords.hybrid() == null
+            ? OptionalInt.empty()
+            : OptionalInt.of(options.vectorField(schema()).dimension());
+    return NeighborStream.open(
+        reading,
+        new NearestDocument(name(), options, read, NearestColumns.FILTER, keywords),
+        NearestColumns.textQueries(dimension));
   }
 
   private NeighborStream nearest(NearestDocument command) {

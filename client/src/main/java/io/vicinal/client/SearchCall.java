@@ -120,7 +120,8 @@ final class SearchCall {
   private NearestDocument command(List<NearestQuery> queries) {
     return queries.stream().allMatch(query -> query.filter() == null)
         ? search
-        : new NearestDocument(search.collection(), options, search.read(), NearestColumns.FILTER);
+        : new NearestDocument(
+            search.collection(), options, search.read(), NearestColumns.FILTER, null);
   }
 
   private void send(List<NearestQuery> queries, NeighborStream stream) {

@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.json.Required;
+import io.vicinal.protocol.search.KeywordOptions;
 import io.vicinal.protocol.search.ReadDocument;
 import org.jspecify.annotations.Nullable;
 
@@ -46,12 +47,14 @@ public record FlightCommand(@Nullable ScanDocument scan, @Nullable NearestDocume
    * @param search what is wanted of each query
    * @param read how the shards are read; by the defaults if absent
    * @param filterColumn the column with a filter for each query; they have none if absent
+   * @param keywords how the queries' texts are matched; they have none if absent
    */
   public record NearestDocument(
       String collection,
       SearchOptions search,
       @Nullable ReadDocument read,
-      @Nullable String filterColumn) {
+      @Nullable String filterColumn,
+      @Nullable KeywordOptions keywords) {
     /** Refuses a document that lacks one of the two. */
     public NearestDocument {
       collection = Required.present(collection, "collection");
@@ -61,7 +64,7 @@ public record FlightCommand(@Nullable ScanDocument scan, @Nullable NearestDocume
     /** Searches whose queries have no filters of their own. */
     public static NearestDocument of(
         String collection, SearchOptions search, @Nullable ReadDocument read) {
-      return new NearestDocument(collection, search, read, null);
+      return new NearestDocument(collection, search, read, null, null);
     }
   }
 }

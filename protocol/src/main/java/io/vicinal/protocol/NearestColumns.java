@@ -6,6 +6,7 @@ import io.vicinal.api.internal.ValuePath;
 import io.vicinal.arrow.ArrowSchemas;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.Float4Vector;
 import org.apache.arrow.vector.IntVector;
@@ -21,7 +22,7 @@ import org.apache.arrow.vector.types.pojo.Schema;
  *
  * <pre>
  * queries     vector: fixed_size_list or list of float32; a filter: utf8, if the command names its
- *             column; other columns are ignored
+ *             column; match: utf8, if the command has keywords; other columns are ignored
  * neighbours  _query: int32, _rank: int32, _distance: float32, id, the fields projected
  *             and, where they are grouped, _group: as the attribute, last
  * </pre>
@@ -36,6 +37,9 @@ public final class NearestColumns {
 
   /** The column of filters, as the Java client names it. */
   public static final String FILTER = "filter";
+
+  /** The column of texts to match. */
+  public static final String MATCH = "match";
 
   /** The number of the query, from 0, over all batches of the stream. */
   public static final String QUERY = "_query";
@@ -62,6 +66,22 @@ public final class NearestColumns {
   public static Schema filteredQueries(int dimension) {
     Field filter = Field.nullable(FILTER, new ArrowType.Utf8());
     return new Schema(List.of(queries(dimension).findField(VECTOR), filter));
+  }
+
+  /**
+   * The columns of batches of queries with texts, all of which may be null.
+   *
+   * @param dimension of the vectors of a hybrid search; empty if queries have none
+   */
+  public static Schema textQueries(OptionalInt dimension) {
+    List<Field> columns = new ArrayList<>();
+    columns.add(Field.nullable(MATCH, new ArrowType.Utf8()));
+    columns.add(Field.nullable(FILTER, new ArrowType.Utf8()));
+    if (dimension.isPresent()) {
+      Field vector = queries(dimension.getAsInt()).findField(VECTOR);
+      columns.add(new Field(VECTOR, FieldType.nullable(vector.getType()), vector.getChildren()));
+    }
+    return new Schema(columns);
   }
 
   /** The columns of batches of neighbours. */

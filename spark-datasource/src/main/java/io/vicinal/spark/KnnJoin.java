@@ -4,12 +4,14 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Metric;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VicinalException;
+import io.vicinal.spark.columns.StoredTypes;
 import io.vicinal.spark.functions.VectorType;
 import io.vicinal.spark.interop.Aliases;
 import io.vicinal.spark.interop.Functions;
 import io.vicinal.spark.interop.Plans;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.interop.Spark40;
+import io.vicinal.spark.join.Comparison;
 import io.vicinal.spark.join.NearestJoin;
 import io.vicinal.spark.join.StoredTables;
 import io.vicinal.spark.neighbors.NearestSpec;
@@ -58,6 +60,8 @@ import scala.Option;
  * result hold after. Errors are {@link VicinalException}s with {@link ErrorCode#INVALID_ARGUMENT},
  * or Spark's for columns that are not there. Immutable.
  *
+ * <p>With {@link #matching} it is a keyword join, or a hybrid one if its sides have vectors too.
+ *
  * @see VicinalSparkExtensions
  */
 public final class KnnJoin {
@@ -66,9 +70,27 @@ public final class KnnJoin {
   private final NearestSpec spec;
   private final Clauses clauses;
 
-  private record Side(Dataset<?> rows, String vector) {
+  private record Side(Dataset<?> rows, @Nullable String vector) {
+    /** The texts in a plan of these rows. */
+    Expression textIn(LogicalPlan plan, String name, String role) {
+      Expression column = columnIn(plan, name);
+      if (!StoredTypes.isText(column.dataType())) {
+        throw invalid(
+            "column '%s' of the %s has type %s; expected a STRING"
+                .formatted(name, role, column.dataType().sql()));
+      }
+      return column;
+    }
+
     /** The vectors in a plan of these rows. */
     Expression vectorIn(LogicalPlan plan, String role) {
+      if (vector == null) {
+        throw invalid(
+            "the "
+                + role
+                + " of a k-NN join have no column of vectors; expected one on both"
+                + " sides, or on neither and texts to match");
+      }
       Expression column = columnIn(plan, vector);
       if (VectorType.of(column.dataType()).isEmpty()) {
         throw invalid(
@@ -95,8 +117,9 @@ public final class KnnJoin {
       @Nullable Metric metric,
       Column condition,
       @Nullable String group,
-      @Nullable String distance) {
-    static final Clauses NONE = new Clauses(null, functions.lit(true), null, null);
+      @Nullable String distance,
+      @Nullable TextMatch texts) {
+    static final Clauses NONE = new Clauses(null, functions.lit(true), null, null, null);
   }
 
   private KnnJoin(Side queries, @Nullable Side targets, NearestSpec spec, Clauses clauses) {
@@ -115,16 +138,39 @@ public final class KnnJoin {
     return new KnnJoin(new Side(queries, queryVector), null, NearestSpec.NEAREST, Clauses.NONE);
   }
 
+  /** A join of queries without vectors, by {@link #matching} their texts. */
+  public static KnnJoin of(Dataset<?> queries) {
+    return new KnnJoin(new Side(queries, null), null, NearestSpec.NEAREST, Clauses.NONE);
+  }
+
+  /** This join with targets whose vectors are not compared. */
+  public KnnJoin with(Dataset<?> rows) {
+    return with(new Side(rows, null));
+  }
+
   /**
    * This join with these targets, which are no stream.
    *
    * @param targetVector their column of vectors: arrays of floats or of doubles, or MLlib's vectors
    */
   public KnnJoin with(Dataset<?> rows, String targetVector) {
-    if (rows.isStreaming()) {
+    return with(new Side(rows, targetVector));
+  }
+
+  private KnnJoin with(Side side) {
+    if (side.rows().isStreaming()) {
       throw invalid("the targets of a k-NN join are a stream; expected a table or a batch");
     }
-    return new KnnJoin(queries, new Side(rows, targetVector), spec, clauses);
+    return new KnnJoin(queries, side, spec, clauses);
+  }
+
+  /**
+   * This join by BM25, fused with the distance of vectors if it has any. The targets are a
+   * collection or a directory with a text index, and the join's distance is the negated score.
+   */
+  public KnnJoin matching(TextMatch texts) {
+    return having(
+        new Clauses(clauses.metric, clauses.condition, clauses.group, clauses.distance, texts));
   }
 
   /**
@@ -136,7 +182,8 @@ public final class KnnJoin {
 
   /** This join by a metric; unless set, that of the vector field that the targets' column is. */
   public KnnJoin by(Metric metric) {
-    return having(new Clauses(metric, clauses.condition, clauses.group, clauses.distance));
+    return having(
+        new Clauses(metric, clauses.condition, clauses.group, clauses.distance, clauses.texts));
   }
 
   /**
@@ -146,7 +193,11 @@ public final class KnnJoin {
   public KnnJoin where(Column condition) {
     return having(
         new Clauses(
-            clauses.metric, clauses.condition.and(condition), clauses.group, clauses.distance));
+            clauses.metric,
+            clauses.condition.and(condition),
+            clauses.group,
+            clauses.distance,
+            clauses.texts));
   }
 
   /** As {@link #where(Column)}, in SQL. */
@@ -160,7 +211,9 @@ public final class KnnJoin {
    * neighbours.
    */
   public KnnJoin perGroup(String targetColumn) {
-    return having(new Clauses(clauses.metric, clauses.condition, targetColumn, clauses.distance));
+    return having(
+        new Clauses(
+            clauses.metric, clauses.condition, targetColumn, clauses.distance, clauses.texts));
   }
 
   /** This join without the neighbours that are farther than a distance. */
@@ -190,7 +243,8 @@ public final class KnnJoin {
 
   /** This join with a column, of type {@code FLOAT}, of the distance. */
   public KnnJoin withDistance(String column) {
-    return having(new Clauses(clauses.metric, clauses.condition, clauses.group, column));
+    return having(
+        new Clauses(clauses.metric, clauses.condition, clauses.group, column, clauses.texts));
   }
 
   /**
@@ -216,30 +270,48 @@ public final class KnnJoin {
   }
 
   private NearestJoin nearest(Join sides, Side among) {
-    Expression query = queries.vectorIn(sides.left(), "queries");
-    Expression target = among.vectorIn(sides.right(), "targets");
+    TextMatch texts = clauses.texts;
+    List<Comparison> compared = new ArrayList<>();
+    NearestSpec wanted = spec;
+    if (texts == null || queries.vector() != null || among.vector() != null) {
+      Comparison vectors =
+          new Comparison(
+              queries.vectorIn(sides.left(), "queries"), among.vectorIn(sides.right(), "targets"));
+      compared.add(vectors);
+      wanted = wanted.by(metric(sides.right(), vectors.target(), among));
+    }
+    if (texts != null) {
+      wanted = wanted.matching(compared.isEmpty() ? texts.alone() : texts.fused());
+      compared.add(
+          new Comparison(
+              queries.textIn(sides.left(), texts.queryText(), "queries"),
+              among.textIn(sides.right(), texts.targetText(), "targets")));
+    }
+
     LogicalPlan asking = sides.left();
     Expression condition = sides.condition().get();
     if (clauses.group != null) {
       Expression group = among.columnIn(sides.right(), clauses.group);
       LogicalPlan copy = Plans.renewed(among.rows());
-      Alias wanted = Aliases.of(among.columnIn(copy, clauses.group), "_group");
-      LogicalPlan groups = new Distinct(new Project(Seqs.of(wanted), copy));
+      Alias value = Aliases.of(among.columnIn(copy, clauses.group), "_group");
+      LogicalPlan groups = new Distinct(new Project(Seqs.of(value), copy));
       JoinType type = spec.outer() ? LeftOuter$.MODULE$ : Cross$.MODULE$;
       asking = new Join(asking, groups, type, Option.apply(Literal.TrueLiteral()), JoinHint.NONE());
       condition = new And(condition, new EqualNullSafe(asking.output().last(), group));
     }
-    Metric metric =
-        Optional.ofNullable(clauses.metric)
-            .or(() -> StoredTables.metric(sides.right(), target))
-            .orElseThrow(
-                () ->
-                    invalid(
-                        "column '"
-                            + among.vector()
-                            + "' of the targets is no vector field, which would have a metric;"
-                            + " expected a call of by(…), or in Python the keyword 'metric'"));
-    return NearestJoin.of(asking, query, sides.right(), target, condition, spec.by(metric));
+    return NearestJoin.of(asking, sides.right(), compared, condition, wanted);
+  }
+
+  private Metric metric(LogicalPlan plan, Expression target, Side among) {
+    return Optional.ofNullable(clauses.metric)
+        .or(() -> StoredTables.metric(plan, target))
+        .orElseThrow(
+            () ->
+                invalid(
+                    "column '"
+                        + among.vector()
+                        + "' of the targets is no vector field, which would have a metric;"
+                        + " expected a call of by(…), or in Python the keyword 'metric'"));
   }
 
   private KnnJoin wanting(NearestSpec changed) {

@@ -10,7 +10,7 @@ import io.vicinal.spark.join.LiftTargetColumns;
 import io.vicinal.spark.join.NearestBy;
 import io.vicinal.spark.join.NearestStrategy;
 import io.vicinal.spark.join.PushIntoJoin;
-import io.vicinal.spark.join.VectorSearchFunction;
+import io.vicinal.spark.join.SearchFunction;
 import io.vicinal.spark.join.VectorSearchRule;
 import io.vicinal.spark.table.FormatAlterations;
 import io.vicinal.spark.table.ProcedureCall;
@@ -29,11 +29,12 @@ import scala.runtime.BoxedUnit;
 
 /**
  * Makes k-NN joins part of Spark SQL: {@code JOIN … NEAREST … BY} runs on an index or as a blocked
- * scan, and there are the table functions {@code vector_search}, {@code vicinal_call} and {@code
- * vicinal_changes}. Sessions find it by themselves when the jar is on their class path, except
- * those of PySpark 3.5; naming it in {@code spark.sql.extensions} works everywhere. {@code
- * spark.vicinal.nearestBy.enabled = false} leaves NEAREST BY to Spark. Writes need it for
- * overwrites by a condition, {@code mergeSchema}, and MLlib's vectors in arrays.
+ * scan, and there are the table functions {@code vector_search}, {@code keyword_search}, {@code
+ * hybrid_search}, {@code vicinal_call} and {@code vicinal_changes}. Sessions find it by themselves
+ * when the jar is on their class path, except those of PySpark 3.5; naming it in {@code
+ * spark.sql.extensions} works everywhere. {@code spark.vicinal.nearestBy.enabled = false} leaves
+ * NEAREST BY to Spark. Writes need it for overwrites by a condition, {@code mergeSchema}, and
+ * MLlib's vectors in arrays.
  */
 public final class VicinalSparkExtensions implements SparkSessionExtensionsProvider {
   /** Spark creates it by reflection. */
@@ -44,7 +45,9 @@ public final class VicinalSparkExtensions implements SparkSessionExtensionsProvi
     SparkSetup.requireRightJar();
     WriteRules.inject(extensions, VicinalCatalog.class);
     extensions.injectOptimizerRule(Functions.of(session -> new RankingLabels()));
-    inject(extensions, VectorSearchFunction.NAME, VectorSearchFunction::call);
+    for (SearchFunction function : SearchFunction.values()) {
+      inject(extensions, function.sqlName(), function::call);
+    }
     inject(extensions, CallFunction.NAME, CallFunction::call);
     inject(extensions, ChangesFunction.NAME, ChangesFunction::call);
     extensions.injectPlanNormalizationRule(Functions.of(session -> new CachedReads()));

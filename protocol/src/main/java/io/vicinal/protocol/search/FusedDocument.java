@@ -57,11 +57,7 @@ public record FusedDocument(
   public FusedDocument {
     branches = Required.elements(branches, "branches");
     k = Required.present(k, "k");
-    if (constant != null && fusion == FusionName.WEIGHTED) {
-      throw new VicinalException(
-          ErrorCode.INVALID_ARGUMENT,
-          "key 'constant' with the fusion 'weighted'; expected it with 'rrf' only");
-    }
+    fusion(fusion, constant);
   }
 
   /** The document of a request. */
@@ -95,11 +91,11 @@ public record FusedDocument(
                 + ": no key 'candidates' in a search with the key 'offset'; expected one,"
                 + " the same for every page");
       }
-      read.add(branch.toBranch(schema, owner, candidates()));
+      read.add(branch.toBranch(schema, owner, candidates(branches.size(), k)));
     }
     return new FusedRequest(
         read,
-        toFusion(),
+        fusion(fusion, constant),
         k,
         offset == null ? 0 : offset,
         Optional.ofNullable(filter).map(FilterParser::parse),
@@ -107,16 +103,22 @@ public record FusedDocument(
         fields == null ? Projection.ID_ONLY : fields);
   }
 
-  private Fusion toFusion() {
-    if (fusion == FusionName.WEIGHTED) {
-      return Fusion.WEIGHTED;
+  /** The fusion of the two keys, either of which may be absent. */
+  static Fusion fusion(@Nullable FusionName name, @Nullable Integer constant) {
+    if (name != FusionName.WEIGHTED) {
+      return constant == null ? Fusion.RRF : new Fusion.ReciprocalRank(constant);
     }
-    return constant == null ? Fusion.RRF : new Fusion.ReciprocalRank(constant);
+    if (constant != null) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "key 'constant' with the fusion 'weighted'; expected it with 'rrf' only");
+    }
+    return Fusion.WEIGHTED;
   }
 
   /** How many neighbours a branch finds that does not say so; no more than all may together. */
-  private int candidates() {
-    int most = Selection.MAX_K / Math.max(1, branches.size());
+  static int candidates(int branches, int k) {
+    int most = Selection.MAX_K / Math.max(1, branches);
     return Math.min(most, Math.max(DEFAULT_CANDIDATES, k));
   }
 

@@ -2,6 +2,7 @@ package io.vicinal.spark.join;
 
 import io.vicinal.spark.interop.Functions;
 import io.vicinal.spark.neighbors.NearestSpec;
+import java.util.List;
 import java.util.Optional;
 import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.plans.LeftOuter$;
@@ -48,9 +49,8 @@ public final class NearestByRule extends Rule<LogicalPlan> {
     NearestJoin nearest =
         NearestJoin.of(
             join.left(),
-            ranking.get().query(),
             join.right(),
-            ranking.get().target(),
+            List.of(new Comparison(ranking.get().query(), ranking.get().target())),
             Literal.TrueLiteral(),
             spec);
     return nearest.showing(nearest.columnsOfBothSides());

@@ -5,6 +5,8 @@ import static org.apache.spark.sql.functions.row_number;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.spark.KnnJoin;
+import io.vicinal.spark.TextMatch;
 import java.util.List;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
@@ -32,11 +34,14 @@ public final class EntityMatching {
   private final Points left;
   private final @Nullable Points right;
   private final Neighborhood neighborhood;
+  private final @Nullable TextMatch texts;
 
-  private EntityMatching(Points left, @Nullable Points right, Neighborhood neighborhood) {
+  private EntityMatching(
+      Points left, @Nullable Points right, Neighborhood neighborhood, @Nullable TextMatch texts) {
     this.left = left;
     this.right = right;
     this.neighborhood = neighborhood;
+    this.texts = texts;
   }
 
   /** Of the left rows, with their columns of ids and of vectors. */
@@ -47,7 +52,13 @@ public final class EntityMatching {
   /** The same for a composite key. An id is then a struct of its columns. */
   public static EntityMatching of(Dataset<?> rows, List<String> key, String vector) {
     return new EntityMatching(
-        Points.given(rows, key, vector, "left_id"), null, Neighborhood.DEFAULT);
+        Points.given(rows, key, vector, "left_id"), null, Neighborhood.DEFAULT, null);
+  }
+
+  /** Of left rows without vectors, by {@link #matching} their texts. */
+  public static EntityMatching of(Dataset<?> rows, List<String> key) {
+    return new EntityMatching(
+        Points.given(rows, key, null, "left_id"), null, Neighborhood.DEFAULT, null);
   }
 
   /** With the right rows, whose index is searched if they have one. */
@@ -57,12 +68,23 @@ public final class EntityMatching {
 
   /** The same for a composite key. An id is then a struct of its columns. */
   public EntityMatching with(Dataset<?> rows, List<String> key, String vector) {
-    return new EntityMatching(left, Points.given(rows, key, vector, "right_id"), neighborhood);
+    return new EntityMatching(
+        left, Points.given(rows, key, vector, "right_id"), neighborhood, texts);
+  }
+
+  /** With right rows whose vectors are not compared. */
+  public EntityMatching with(Dataset<?> rows, List<String> key) {
+    return new EntityMatching(left, Points.given(rows, key, null, "right_id"), neighborhood, texts);
+  }
+
+  /** With the candidates of a keyword or hybrid join; see {@link KnnJoin#matching}. */
+  public EntityMatching matching(TextMatch other) {
+    return new EntityMatching(left, right, neighborhood, other);
   }
 
   /** With other candidates than the ten nearest at any distance. */
   public EntityMatching searching(Neighborhood other) {
-    return new EntityMatching(left, right, other);
+    return new EntityMatching(left, right, other, texts);
   }
 
   /** Each left row with each of its neighbours. */
@@ -71,8 +93,11 @@ public final class EntityMatching {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT, "a matching without right rows; expected a call of with(…)");
     }
+    TextMatch matched = texts;
+    Neighborhood search =
+        matched == null ? neighborhood : neighborhood.and(join -> join.matching(matched));
     return left.checked()
-        .neighborsIn(right.checked(), neighborhood)
+        .neighborsIn(right.checked(), search)
         .select(col("id").as(LEFT), right.checkedId(col("neighbor")).as(RIGHT), col("distance"));
   }
 

@@ -19,12 +19,14 @@ import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.catalyst.util.QuotingUtils;
 import org.apache.spark.sql.functions;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rows, with the names of their columns of keys and of vectors, as {@code col} takes them. The id
- * of a row is the value of its key's column, or a struct of several.
+ * of a row is the value of its key's column, or a struct of several. Rows that are joined by texts
+ * alone have no vectors.
  */
-record Points(Dataset<?> rows, List<String> key, String vector) {
+record Points(Dataset<?> rows, List<String> key, @Nullable String vector) {
   /** Not "distance", which the rows may have. */
   private static final String DISTANCE = "_neighbor_distance";
 
@@ -33,7 +35,7 @@ record Points(Dataset<?> rows, List<String> key, String vector) {
    *
    * @param keyword how Python's callers do that
    */
-  static Points given(Dataset<?> rows, List<String> key, String vector, String keyword) {
+  static Points given(Dataset<?> rows, List<String> key, @Nullable String vector, String keyword) {
     LogicalPlan plan = rows.queryExecution().analyzed();
     String remedy =
         "; name as id ('%s' in Python) those of %s that identify a row"
@@ -138,7 +140,11 @@ record Points(Dataset<?> rows, List<String> key, String vector) {
 
   /** The columns {@code id}, {@code neighbor} and {@code distance}. */
   Dataset<Row> neighborsIn(Points targets, Neighborhood neighborhood) {
-    KnnJoin sides = KnnJoin.of(rows.as("q"), vector).with(targets.rows.as("t"), targets.vector);
+    KnnJoin asking = vector == null ? KnnJoin.of(rows.as("q")) : KnnJoin.of(rows.as("q"), vector);
+    KnnJoin sides =
+        targets.vector == null
+            ? asking.with(targets.rows.as("t"))
+            : asking.with(targets.rows.as("t"), targets.vector);
     return neighborhood
         .applyTo(sides)
         .withDistance(DISTANCE)

@@ -16,6 +16,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.spark.join.IndexHint;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -99,7 +100,7 @@ public final class RecallAudit {
     Dataset<Row> chosen =
         all.rows()
             .toDF()
-            .where(col(all.vector()).isNotNull())
+            .where(col(Objects.requireNonNull(all.vector())).isNotNull())
             .orderBy(xxhash64(all.id()))
             .limit(sampleRows);
     // The second limit tells the planner how few they are, which a checkpoint forgets.

@@ -15,7 +15,6 @@ import io.vicinal.protocol.json.Json;
 import java.io.Serializable;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -91,7 +90,8 @@ public record PinnedCollection(
     if (isSnapshot()) {
       return;
     }
-    Metric planned = Objects.requireNonNull(metrics.get(field));
+    // A text field has no metric.
+    Metric planned = metrics.get(field);
     Metric present =
         openToRead().schema().findVectorField(field).map(VectorField::metric).orElse(planned);
     if (present != planned) {

@@ -1,13 +1,15 @@
 package io.vicinal.spark.directory;
 
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.FusedRequest;
+import io.vicinal.api.FusedResult;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.engine.collection.SegmentReader;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Open segments of a directory, which are searched as a collection of their records would be. For
@@ -32,18 +34,26 @@ public final class SegmentSet implements AutoCloseable {
   }
 
   /**
-   * Searches on the calling thread, as {@link io.vicinal.api.VectorCollection#searchEach} does.
+   * Searches on the calling thread, as {@link io.vicinal.api.VectorCollection#searchAll} does.
    *
-   * @param request is made for each query, which takes the place of its own
-   * @return a result for each query, in their order; they outlast the set
-   * @throws VicinalException if the request or a query does not fit the schema
+   * @return a result for each request, in their order; they outlast the set
+   * @throws VicinalException if a request does not fit the schema
    */
-  public List<SearchResult> search(SearchRequest request, List<DenseVector> queries) {
+  public List<SearchResult> searchAll(List<SearchRequest> requests) {
+    return searching(() -> SegmentReader.searchAll(readers, schema, requests));
+  }
+
+  /** As {@link #searchAll}, for a hybrid search. */
+  public FusedResult searchFused(FusedRequest request) {
+    return searching(() -> SegmentReader.searchFused(readers, schema, request));
+  }
+
+  private <T> T searching(Supplier<T> search) {
     if (closed) {
       throw new IllegalStateException("a search of segments that were closed");
     }
     try {
-      return SegmentReader.searchEach(readers, schema, request, queries);
+      return search.get();
     } catch (VicinalException e) {
       if (e.code() == ErrorCode.STORAGE_FAILURE) {
         // They read with the client of the task that opened them, whose credentials may have

@@ -1,6 +1,9 @@
 package io.vicinal.spark.join;
 
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Printable;
 import io.vicinal.api.SearchMode;
+import io.vicinal.api.VicinalException;
 import io.vicinal.core.join.GraphCosts;
 import io.vicinal.spark.ivf.IvfPlanner;
 import io.vicinal.spark.ivf.IvfSettings;
@@ -26,6 +29,9 @@ record Choice(JoinStrategy strategy, String reason, boolean hinted, String forec
 
   /** The strategy that a hint asks for if it can run the join, or else the cheapest. */
   static Choice of(NearestJoin join, IndexAccess access, JoinCosts costs, int tasks) {
+    if (join.parts().spec().keywords() != null) {
+      return ofTexts(join, access);
+    }
     Choice cheapest = cheapest(join, access, costs, tasks);
     if (join.hint().isEmpty()) {
       return cheapest;
@@ -48,6 +54,31 @@ record Choice(JoinStrategy strategy, String reason, boolean hinted, String forec
             "the hint " + hinted.hint() + " does not apply; " + cheapest.reason,
             false,
             cheapest.forecast);
+  }
+
+  /** Scores depend on the statistics of all targets, so a task searches the whole index. */
+  private static Choice ofTexts(NearestJoin join, IndexAccess access) {
+    if (access instanceof IndexAccess.Closed closed) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          ("Cannot join by keywords: %s. The targets must be an uncached collection or index"
+                  + " directory with the property 'text.COLUMN.analyzer'; write other rows to one"
+                  + " first, with that as an option. Put a condition that no index can evaluate in"
+                  + " the outer WHERE")
+              .formatted(Printable.of(closed.reason())));
+    }
+    JoinStrategy whole =
+        ((IndexAccess.Open) access)
+            .index().strategies(join.conf()).stream()
+                .filter(strategy -> !strategy.isPartitioned())
+                .findFirst()
+                .orElseThrow();
+    String unused =
+        join.hint()
+            .filter(hinted -> hinted != whole)
+            .map(hinted -> "the hint " + hinted.hint() + " does not apply; ")
+            .orElse("");
+    return new Choice(whole, unused + "keywords need the whole index");
   }
 
   private static Choice cheapest(NearestJoin join, IndexAccess access, JoinCosts costs, int tasks) {

@@ -1,6 +1,9 @@
 package io.vicinal.spark.join;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.internal.TextProperties;
+import io.vicinal.protocol.search.KeywordOptions;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.neighbors.JoinParts;
 import io.vicinal.spark.neighbors.NearestSpec;
@@ -21,7 +24,12 @@ sealed interface IndexAccess {
    *
    * @param parts of the join, with the columns of the targets named as the table has them
    */
-  record Open(TargetIndex index, VectorField field, JoinParts parts) implements IndexAccess {}
+  record Open(TargetIndex index, JoinParts parts) implements IndexAccess {
+    /** The vector field, or the text field of a keyword join. */
+    String field() {
+      return ((Attribute) parts.target()).name();
+    }
+  }
 
   /** It cannot, for a reason that people read in the plan. */
   record Closed(String reason) implements IndexAccess {}
@@ -43,23 +51,50 @@ sealed interface IndexAccess {
   }
 
   private static IndexAccess of(NearestJoin join, TargetIndex index, JoinParts parts) {
-    Optional<VectorField> found =
-        parts.target() instanceof Attribute column
-            ? index.schema().findVectorField(column.name())
-            : Optional.empty();
-    if (found.isEmpty()) {
-      return new Closed(parts.target().sql() + " is no vector field");
+    Optional<String> obstacle =
+        textObstacle(index.schema(), parts).or(() -> vectorObstacle(index.schema(), parts));
+    if (obstacle.isPresent()) {
+      return new Closed(obstacle.get());
     }
-    VectorField field = found.get();
-    if (field.metric() != parts.spec().metric()) {
-      return new Closed(
-          "vector field '" + field.name() + "' has metric " + TableProperties.name(field.metric()));
-    }
-    if (QueryConditions.of(parts.condition(), join.queryColumns(), index.schema()).isEmpty()) {
+    if (QueryConditions.of(parts, join.queryColumns(), index.schema()).isEmpty()) {
       return new Closed("the store cannot evaluate the condition for each query");
     }
     NearestSpec spec = NearestSettings.withEffort(parts.spec(), index.options());
-    return new Open(index, field, new JoinParts(parts.operands(), parts.neighbor(), spec));
+    KeywordOptions keywords = spec.keywords();
+    if (keywords != null) {
+      spec = spec.matching(keywords.in(((Attribute) parts.targetText()).name()));
+    }
+    return new Open(index, new JoinParts(parts.operands(), parts.neighbor(), spec));
+  }
+
+  private static Optional<String> vectorObstacle(CollectionSchema schema, JoinParts parts) {
+    if (!parts.spec().hasVectors()) {
+      return Optional.empty();
+    }
+    Optional<VectorField> found =
+        parts.target() instanceof Attribute column
+            ? schema.findVectorField(column.name())
+            : Optional.empty();
+    if (found.isEmpty()) {
+      return Optional.of(parts.target().sql() + " is no vector field");
+    }
+    return found
+        .filter(field -> field.metric() != parts.spec().metric())
+        .map(
+            field ->
+                "vector field '%s' has metric %s"
+                    .formatted(field.name(), TableProperties.name(field.metric())));
+  }
+
+  private static Optional<String> textObstacle(CollectionSchema schema, JoinParts parts) {
+    boolean isIndexed =
+        parts.spec().keywords() == null
+            || (parts.targetText() instanceof Attribute column
+                && TextProperties.declared(schema).contains(column.name()));
+    return isIndexed
+        ? Optional.empty()
+        : Optional.of(
+            parts.targetText().sql() + " has no text index" + TextProperties.ignored(schema));
   }
 
   /** The index of a plan that only reads one of our tables. */
@@ -76,7 +111,6 @@ sealed interface IndexAccess {
             parts.brought().stream()
                 .map(column -> (Attribute) Substitution.by(column, columns))
                 .toList())
-        .comparing(
-            Substitution.by(parts.target(), columns), Substitution.by(parts.condition(), columns));
+        .comparing(operand -> Substitution.by(operand, columns));
   }
 }

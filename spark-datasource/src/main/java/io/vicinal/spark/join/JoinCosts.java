@@ -1,6 +1,7 @@
 package io.vicinal.spark.join;
 
 import io.vicinal.api.SearchMode;
+import io.vicinal.api.VectorField;
 import io.vicinal.core.join.IvfCosts;
 import io.vicinal.spark.ivf.IvfPlanner;
 import java.util.OptionalDouble;
@@ -62,7 +63,13 @@ record JoinCosts(OptionalDouble queries, OptionalDouble targets, int dimension) 
   /** The costs of a join. */
   static JoinCosts of(NearestJoin join, IndexAccess access) {
     int dimension =
-        access instanceof IndexAccess.Open open ? open.field().dimension() : USUAL_DIMENSION;
+        access instanceof IndexAccess.Open open
+            ? open.index()
+                .schema()
+                .findVectorField(open.field())
+                .map(VectorField::dimension)
+                .orElse(USUAL_DIMENSION)
+            : USUAL_DIMENSION;
     return new JoinCosts(
         RowCounts.of(join.queries(), dimension),
         RowCounts.of(join.targets(), dimension),

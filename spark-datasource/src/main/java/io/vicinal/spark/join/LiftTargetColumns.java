@@ -93,7 +93,7 @@ public final class LiftTargetColumns extends Rule<LogicalPlan> {
       JoinParts lower =
           parts
               .bringing(Seqs.toList(below.output()).stream().filter(needed::contains).toList())
-              .comparing(target(), Substitution.of(parts.condition(), computed));
+              .comparing(operand -> Substitution.of(operand, computed));
       List<NamedExpression> columns = new ArrayList<>(Seqs.toList(join.queries().output()));
       columns.add(join.distance());
       for (int i = 0; i < values.size(); i++) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Cast;
 import org.apache.spark.sql.catalyst.expressions.EvalMode;
@@ -87,6 +88,21 @@ public final class NamedArguments {
 
   Optional<String> text(String name) {
     return constant(name, UTF8String.class, "a string").map(UTF8String::toString);
+  }
+
+  /** The constant that a string names, in any letter case. */
+  <E extends Enum<E>> Optional<E> choice(String name, E[] choices) {
+    List<String> names =
+        Stream.of(choices).map(each -> each.name().toLowerCase(Locale.ROOT)).toList();
+    return text(name)
+        .map(
+            text -> {
+              int place = names.indexOf(text.toLowerCase(Locale.ROOT));
+              if (place < 0) {
+                throw invalid(name, "is '" + text + "'; expected one of " + names);
+              }
+              return choices[place];
+            });
   }
 
   Optional<Integer> integer(String name) {

@@ -70,23 +70,21 @@ public final class NearestJoin extends LogicalNode {
   /**
    * A join that brings all columns of the targets. The two sides have no column in common.
    *
-   * @param query the vector of a query
-   * @param target the vector of a target
+   * @param compared the vectors, the texts, or both in this order
    * @param condition what a target has to meet to count as a neighbour, over both sides
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if no join can evaluate that
    */
   public static NearestJoin of(
       LogicalPlan queries,
-      Expression query,
       LogicalPlan targets,
-      Expression target,
+      List<Comparison> compared,
       Expression condition,
       NearestSpec spec) {
     Division division =
         Division.of(condition, part -> part.references().subsetOf(targets.outputSet()));
     division.others().forEach(part -> requirePlain(part, queries, targets));
     LogicalPlan side = division.isEmpty() ? targets : division.filter(targets);
-    Expression vector = VectorConversions.strip(target);
+    Expression vector = VectorConversions.strip(compared.get(0).target());
     if (!(vector instanceof Attribute)) {
       // Below the join it is computed once, and not for each block of queries.
       Alias computed = Aliases.of(vector, "vector");
@@ -101,11 +99,15 @@ public final class NearestJoin extends LogicalNode {
             Metadata.empty(),
             NamedExpression.newExprId(),
             Seqs.of());
+    List<Expression> operands =
+        new ArrayList<>(
+            List.of(compared.get(0).query(), vector, Conjunctions.join(division.others())));
+    if (spec.isHybrid()) {
+      operands.addAll(List.of(compared.get(1).query(), compared.get(1).target()));
+    }
     JoinParts parts =
         new JoinParts(
-            Seqs.of(query, vector, Conjunctions.join(division.others())),
-            Seqs.concat(List.of(distance), Seqs.toList(targets.output())),
-            spec);
+            Seqs.of(operands), Seqs.concat(List.of(distance), Seqs.toList(targets.output())), spec);
     return new NearestJoin(queries, side, parts, Option.empty());
   }
 

@@ -111,7 +111,7 @@ public final class NearestSettings {
   static IndexSettings search(IndexAccess.Open access) {
     CaseInsensitiveStringMap options = access.index().options();
     return new IndexSettings(
-        access.field().name(),
+        access.field(),
         ArrowColumns.of(
             access.index().schema(),
             DataTypes.createStructType(

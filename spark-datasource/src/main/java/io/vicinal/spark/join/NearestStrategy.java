@@ -1,8 +1,16 @@
 package io.vicinal.spark.join;
 
+import io.vicinal.spark.interop.Aliases;
 import io.vicinal.spark.interop.Seqs;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.catalyst.expressions.Attribute;
+import org.apache.spark.sql.catalyst.expressions.Literal;
+import org.apache.spark.sql.catalyst.expressions.NamedExpression;
+import org.apache.spark.sql.catalyst.plans.logical.LocalRelation;
 import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
+import org.apache.spark.sql.execution.FilterExec;
 import org.apache.spark.sql.execution.ProjectExec;
 import org.apache.spark.sql.execution.SparkPlan;
 import org.apache.spark.sql.execution.SparkStrategy;
@@ -26,8 +34,28 @@ public final class NearestStrategy extends SparkStrategy {
       return Seqs.of(
           new ProjectExec(Seqs.of(Seqs.toList(result.output())), planLater(result.child())));
     }
-    return plan instanceof NearestJoin join
-        ? Seqs.of(new JoinPlanner(join, session, this::planLater).plan())
-        : Seqs.of();
+    if (!(plan instanceof NearestJoin join)) {
+      return Seqs.of();
+    }
+    boolean matchesNothing =
+        join.parts().spec().keywords() != null
+            && join.targets() instanceof LocalRelation targets
+            && targets.data().isEmpty();
+    return Seqs.of(
+        matchesNothing
+            ? withoutTargets(join)
+            : new JoinPlanner(join, session, this::planLater).plan());
+  }
+
+  /** Spark drops the read of a table, and with it the index, under a condition that never holds. */
+  private SparkPlan withoutTargets(NearestJoin join) {
+    List<NamedExpression> columns = new ArrayList<>(Seqs.toList(join.queryColumns()));
+    for (Attribute column : join.parts().shown()) {
+      columns.add(Aliases.as(new Literal(null, column.dataType()), column));
+    }
+    SparkPlan unmatched = new ProjectExec(Seqs.of(columns), planLater(join.queries()));
+    return join.parts().spec().outer()
+        ? unmatched
+        : new FilterExec(Literal.FalseLiteral(), unmatched);
   }
 }

@@ -9,7 +9,9 @@ import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.table.TableProperties;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import org.apache.spark.sql.catalyst.analysis.EliminateSubqueryAliases;
 import org.apache.spark.sql.catalyst.expressions.Alias;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
@@ -52,6 +54,23 @@ public final class StoredTables {
 
   /** The metric of the vector field that a column of a plan is, under whatever name. */
   public static Optional<Metric> metric(LogicalPlan plan, Expression column) {
+    return property(plan, column, TableProperties::metricOf);
+  }
+
+  /** Whether a column of a plan has a text index, under whatever name. */
+  static boolean hasTextIndex(LogicalPlan plan, Expression column) {
+    return property(
+            plan,
+            column,
+            (properties, name) -> Optional.ofNullable(properties.get("text." + name + ".analyzer")))
+        .isPresent();
+  }
+
+  /** What the properties of a table of ours say of the stored column behind a column of a plan. */
+  private static <T> Optional<T> property(
+      LogicalPlan plan,
+      Expression column,
+      BiFunction<Map<String, String>, String, Optional<T>> read) {
     Expression uncast = VectorConversions.strip(column);
     if (!(uncast instanceof Attribute wanted)) {
       return Optional.empty();
@@ -59,7 +78,7 @@ public final class StoredTables {
     if (plan instanceof DataSourceV2Relation relation) {
       return named(Seqs.toList(relation.output()), wanted)
           .filter(own -> isOurs(relation))
-          .flatMap(own -> TableProperties.metricOf(relation.table().properties(), own.name()));
+          .flatMap(own -> read.apply(relation.table().properties(), own.name()));
     }
     Expression source =
         plan instanceof Project project
@@ -68,7 +87,7 @@ public final class StoredTables {
             ? alias.child()
             : wanted;
     return Seqs.toList(plan.children()).stream()
-        .flatMap(child -> metric(child, source).stream())
+        .flatMap(child -> property(child, source, read).stream())
         .findFirst();
   }
 

@@ -30,8 +30,8 @@ import scala.Option;
 import scala.collection.immutable.Seq;
 
 /**
- * Turns calls of {@code vector_search} into k-NN joins. A {@code LATERAL} one becomes a single join
- * with all rows to its left, with what its subquery does to the neighbours on top.
+ * Turns calls of a {@link SearchFunction} into k-NN joins. A {@code LATERAL} one becomes a single
+ * join with all rows to its left, with what its subquery does to the neighbours on top.
  */
 public final class VectorSearchRule extends Rule<LogicalPlan> {
   private final SparkSession session;
@@ -71,13 +71,7 @@ public final class VectorSearchRule extends Rule<LogicalPlan> {
         new Filter(request.filter(), LocalRelation.fromExternalRows(both, Seqs.of()));
     Filter resolved = (Filter) Spark40.rows(session, filtered).queryExecution().analyzed();
     NearestJoin join =
-        NearestJoin.of(
-            queries,
-            SubExprUtils.stripOuterReference(search.query()),
-            request.table(),
-            request.vector(),
-            resolved.condition(),
-            spec);
+        NearestJoin.of(queries, request.table(), search.compared(), resolved.condition(), spec);
     List<Attribute> values = new ArrayList<>(join.parts().shown());
     Collections.rotate(values, -1);
     List<NamedExpression> columns = new ArrayList<>(Seqs.toList(queries.output()));

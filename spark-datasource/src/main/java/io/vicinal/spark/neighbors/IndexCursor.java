@@ -28,7 +28,8 @@ final class IndexCursor implements NeighborCursor {
   private final SearchChannel channel;
   private final IndexSettings settings;
   private final int dimension;
-  private final RowVectors vectors;
+  private final @Nullable RowVectors vectors;
+  private final @Nullable RowTexts texts;
   private final QueryConditions conditions;
   private final SearchOptions options;
   private final QueryBatches queries;
@@ -45,18 +46,28 @@ final class IndexCursor implements NeighborCursor {
     this.channel = channel;
     this.settings = settings;
     this.conditions =
-        QueryConditions.of(parts.condition(), task.queries(), channel.schema())
+        QueryConditions.of(parts, task.queries(), channel.schema())
             .orElseThrow(() -> new IllegalStateException("no filter for " + parts.condition()));
     this.options = settings.toOptions(parts.spec(), conditions.mostExcluded());
-    this.dimension = options.vectorField(channel.schema()).dimension();
-    this.vectors = new RowVectors(parts.query(), task.queries(), parts.spec().metric(), "query");
+    NearestSpec spec = parts.spec();
+    this.dimension = spec.hasVectors() ? options.vectorField(channel.schema()).dimension() : 0;
+    this.vectors =
+        spec.hasVectors()
+            ? new RowVectors(parts.query(), task.queries(), spec.metric(), "query")
+            : null;
+    this.texts = spec.keywords() == null ? null : new RowTexts(parts.queryText(), task.queries());
     this.queries = new QueryBatches(rows, channel, this::question, settings.batchRows());
-    channel.begin(options, conditions);
+    channel.begin(options, spec.keywords(), conditions);
   }
 
   private @Nullable NearestQuery question(InternalRow row) {
-    float[] vector = vectors.of(row, dimension);
-    return vector == null ? null : conditions.question(row, DenseVector.of(vector));
+    float[] vector = vectors == null ? null : vectors.of(row, dimension);
+    String text = texts == null ? null : texts.of(row);
+    if (vector == null && text == null) {
+      return null;
+    }
+    return conditions.question(
+        row, vector == null ? DenseVector.of() : DenseVector.of(vector), text);
   }
 
   @Override
@@ -73,7 +84,9 @@ final class IndexCursor implements NeighborCursor {
       Set<String> excluded = conditions.excluded(query.row());
       AnswerRows rows = awaitAnswer(query.number());
       places = rows.neighborsOf(query.number(), parts.spec().k(), excluded);
-      if (settings.auditEvery() > 0 && query.number() % settings.auditEvery() == 0) {
+      if (texts == null
+          && settings.auditEvery() > 0
+          && query.number() % settings.auditEvery() == 0) {
         audit(question, excluded, rows);
       }
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * How the tasks of a join search an index.
  *
- * @param field the vector field
+ * @param field the vector field, or the text field of a keyword join
  * @param columns those that the join brings. They tell two joins apart: Spark forgets the names of
  *     columns when it looks for equal plans
  * @param filter the condition, in SQL, that the neighbours of all queries pass; none if null

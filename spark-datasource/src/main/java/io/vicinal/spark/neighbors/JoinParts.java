@@ -1,9 +1,12 @@
 package io.vicinal.spark.neighbors;
 
+import io.vicinal.spark.functions.VectorConversions;
 import io.vicinal.spark.interop.Conjunctions;
 import io.vicinal.spark.interop.Seqs;
 import java.io.Serializable;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import scala.collection.immutable.Seq;
@@ -12,7 +15,8 @@ import scala.collection.immutable.Seq;
  * What a k-NN join consists of beside its two sides, the same in logical plans, in physical ones
  * and in tasks. The expressions are in two sequences, where Spark's rules find and rewrite them.
  *
- * @param operands the {@link #query}, the {@link #target} and the {@link #condition}
+ * @param operands the {@link #query}, the {@link #target} and the {@link #condition}; in a hybrid
+ *     join then the {@link #queryText} and the {@link #targetText}
  * @param neighbor the columns of a neighbour: its {@link #distance}, then some of the target side
  * @param spec what is wanted
  */
@@ -20,12 +24,12 @@ public record JoinParts(Seq<Expression> operands, Seq<Attribute> neighbor, Neare
     implements Serializable {
   private static final long serialVersionUID = 1L;
 
-  /** The vector of a query, over the query side. */
+  /** The vector of a query, or its text in a keyword join; over the query side. */
   public Expression query() {
     return operands.apply(0);
   }
 
-  /** The vector of a target, over the target side. */
+  /** The vector of a target, or its text in a keyword join; over the target side. */
   public Expression target() {
     return operands.apply(1);
   }
@@ -33,6 +37,16 @@ public record JoinParts(Seq<Expression> operands, Seq<Attribute> neighbor, Neare
   /** What a target has to meet to count as a neighbour of a query, over both sides. */
   public Expression condition() {
     return operands.apply(2);
+  }
+
+  /** The text of a query in a keyword or hybrid join. */
+  public Expression queryText() {
+    return spec.isHybrid() ? operands.apply(3) : query();
+  }
+
+  /** The text of a target in a keyword or hybrid join. */
+  public Expression targetText() {
+    return spec.isHybrid() ? operands.apply(4) : target();
   }
 
   /** The column of the distance. */
@@ -50,9 +64,18 @@ public record JoinParts(Seq<Expression> operands, Seq<Attribute> neighbor, Neare
     return new JoinParts(operands, Seqs.concat(List.of(distance()), columns), spec);
   }
 
-  /** These parts with another vector of the targets and another condition. */
-  public JoinParts comparing(Expression target, Expression condition) {
-    return new JoinParts(Seqs.of(query(), target, condition), neighbor, spec);
+  /** These parts with a change to the columns of the target side, wherever operands have them. */
+  public JoinParts comparing(UnaryOperator<Expression> change) {
+    List<Expression> changed =
+        new ArrayList<>(
+            List.of(
+                query(),
+                VectorConversions.strip(change.apply(target())),
+                change.apply(condition())));
+    if (spec.isHybrid()) {
+      changed.addAll(List.of(queryText(), change.apply(targetText())));
+    }
+    return new JoinParts(Seqs.of(changed), neighbor, spec);
   }
 
   /** The columns of a neighbour as the join shows them. */
@@ -75,6 +98,7 @@ public record JoinParts(Seq<Expression> operands, Seq<Attribute> neighbor, Neare
         + query()
         + ", target "
         + target()
+        + (spec.isHybrid() ? ", text " + queryText() + " in " + targetText() : "")
         + (Conjunctions.split(condition()).isEmpty() ? "" : ", condition " + condition())
         + ", columns "
         + brought();

@@ -6,6 +6,8 @@ import io.vicinal.api.SearchEffort;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VicinalException;
+import io.vicinal.protocol.json.Json;
+import io.vicinal.protocol.search.KeywordOptions;
 import java.io.Serializable;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param recallTarget in place of ef: the share of the true neighbours to find
  * @param maxDistance how far a neighbour may be; infinity for any distance
  * @param outer whether queries without neighbours are kept
+ * @param keywords how texts are matched, without the field; null if only vectors are compared
  */
 public record NearestSpec(
     Metric metric,
@@ -28,12 +31,20 @@ public record NearestSpec(
     @Nullable Integer ef,
     @Nullable Double recallTarget,
     float maxDistance,
-    boolean outer)
+    boolean outer,
+    @Nullable KeywordOptions keywords)
     implements Serializable {
   /** The one nearest by the euclidean distance, approximately, in an inner join. */
   public static final NearestSpec NEAREST =
       new NearestSpec(
-          Metric.EUCLIDEAN, 1, SearchMode.APPROXIMATE, null, null, Float.POSITIVE_INFINITY, false);
+          Metric.EUCLIDEAN,
+          1,
+          SearchMode.APPROXIMATE,
+          null,
+          null,
+          Float.POSITIVE_INFINITY,
+          false,
+          null);
 
   private static final long serialVersionUID = 1L;
 
@@ -63,39 +74,55 @@ public record NearestSpec(
 
   /** By another metric. */
   public NearestSpec by(Metric other) {
-    return new NearestSpec(other, k, mode, ef, recallTarget, maxDistance, outer);
+    return new NearestSpec(other, k, mode, ef, recallTarget, maxDistance, outer, keywords);
   }
 
   /** For another number of neighbours. */
   public NearestSpec withK(int neighbors) {
-    return new NearestSpec(metric, neighbors, mode, ef, recallTarget, maxDistance, outer);
+    return new NearestSpec(metric, neighbors, mode, ef, recallTarget, maxDistance, outer, keywords);
   }
 
   /** For the true neighbours. */
   public NearestSpec exact() {
-    return new NearestSpec(metric, k, SearchMode.EXACT, ef, recallTarget, maxDistance, outer);
+    return new NearestSpec(
+        metric, k, SearchMode.EXACT, ef, recallTarget, maxDistance, outer, keywords);
   }
 
   /** With a width in place of a recall target. */
   public NearestSpec withEf(int width) {
-    return new NearestSpec(metric, k, mode, width, null, maxDistance, outer);
+    return new NearestSpec(metric, k, mode, width, null, maxDistance, outer, keywords);
   }
 
   /** With a recall target in place of a width; 1 is {@link #exact}. */
   public NearestSpec withRecallTarget(double recall) {
     return recall == 1
         ? exact()
-        : new NearestSpec(metric, k, mode, null, recall, maxDistance, outer);
+        : new NearestSpec(metric, k, mode, null, recall, maxDistance, outer, keywords);
   }
 
   /** For neighbours that are no farther than a distance. */
   public NearestSpec within(float distance) {
-    return new NearestSpec(metric, k, mode, ef, recallTarget, distance, outer);
+    return new NearestSpec(metric, k, mode, ef, recallTarget, distance, outer, keywords);
   }
 
   /** Keeping the queries without neighbours. */
   public NearestSpec leftOuter() {
-    return new NearestSpec(metric, k, mode, ef, recallTarget, maxDistance, true);
+    return new NearestSpec(metric, k, mode, ef, recallTarget, maxDistance, true, keywords);
+  }
+
+  /** By texts, alone or fused with vectors. */
+  public NearestSpec matching(KeywordOptions options) {
+    return new NearestSpec(metric, k, mode, ef, recallTarget, maxDistance, outer, options);
+  }
+
+  /** Whether both sides have vectors, as in all but a keyword join. */
+  public boolean hasVectors() {
+    return keywords == null || isHybrid();
+  }
+
+  /** Whether both sides have vectors and texts. */
+  public boolean isHybrid() {
+    return keywords != null && keywords.hybrid() != null;
   }
 
   /** Whether neighbours may be too far. */
@@ -107,14 +134,21 @@ public record NearestSpec(
   @Override
   public String toString() {
     return (outer ? "LeftOuter" : "Inner")
-        + (mode == SearchMode.EXACT ? ", exact" : ", approximate")
+        + (mode == SearchMode.EXACT || !hasVectors() ? ", exact" : ", approximate")
         + ", k = "
         + k
         + ", "
-        + metric.name().toLowerCase(Locale.ROOT)
-        + " distance"
+        + ranking()
         + (hasMaxDistance() ? " up to " + maxDistance : "")
         + (ef == null ? "" : ", ef = " + ef)
         + (recallTarget == null ? "" : ", recall target " + recallTarget);
+  }
+
+  private String ranking() {
+    String distance = metric.name().toLowerCase(Locale.ROOT) + " distance";
+    if (keywords == null) {
+      return distance;
+    }
+    return (isHybrid() ? distance + " fused with BM25 " : "BM25 ") + Json.writeString(keywords);
   }
 }

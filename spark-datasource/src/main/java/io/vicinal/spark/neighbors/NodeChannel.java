@@ -12,6 +12,7 @@ import io.vicinal.client.RetryPolicy;
 import io.vicinal.protocol.NearestColumns;
 import io.vicinal.protocol.NearestQuery;
 import io.vicinal.protocol.SearchOptions;
+import io.vicinal.protocol.search.KeywordOptions;
 import io.vicinal.spark.columns.VectorWriter;
 import io.vicinal.spark.connection.PinnedCollection;
 import java.nio.charset.StandardCharsets;
@@ -66,12 +67,16 @@ final class NodeChannel implements SearchChannel {
   }
 
   @Override
-  public void begin(SearchOptions options, QueryConditions conditions) {
+  public void begin(
+      SearchOptions options, @Nullable KeywordOptions keywords, QueryConditions conditions) {
     field = options.field();
-    opening =
-        conditions.hasFilters()
-            ? () -> collection.nearestFiltered(options)
-            : () -> collection.nearest(options);
+    if (keywords != null) {
+      opening = () -> collection.nearestMatching(options, keywords);
+    } else if (conditions.hasFilters()) {
+      opening = () -> collection.nearestFiltered(options);
+    } else {
+      opening = () -> collection.nearest(options);
+    }
     stream = opening.get();
   }
 
@@ -88,9 +93,15 @@ final class NodeChannel implements SearchChannel {
       batch.allocateNew();
       FixedSizeListVector vectors = (FixedSizeListVector) batch.getVector(NearestColumns.VECTOR);
       VarCharVector filters = (VarCharVector) batch.getVector(NearestColumns.FILTER);
+      VarCharVector texts = (VarCharVector) batch.getVector(NearestColumns.MATCH);
       for (int row = 0; row < queries.size(); row++) {
         NearestQuery query = queries.get(row);
-        VectorWriter.set(vectors, row, query.vector().toArray());
+        if (query.vector().dimension() > 0) {
+          VectorWriter.set(vectors, row, query.vector().toArray());
+        }
+        if (query.text() != null) {
+          texts.setSafe(row, query.text().getBytes(StandardCharsets.UTF_8));
+        }
         if (query.filter() != null) {
           filters.setSafe(row, query.filter().getBytes(StandardCharsets.UTF_8));
         }

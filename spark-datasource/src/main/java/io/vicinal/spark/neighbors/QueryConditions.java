@@ -37,7 +37,8 @@ import scala.collection.immutable.Seq;
  * neighbours. For one thread.
  *
  * <p>{@code key <> …} is kept out of the filter. It passes all records but one, so it is cheaper to
- * ask for one neighbour more than to evaluate a filter that no two queries share.
+ * ask for one neighbour more than to evaluate a filter that no two queries share. A hybrid join
+ * does filter by it, since the excluded record would change the fused scores of the others.
  */
 public final class QueryConditions {
   private final PredicateTranslation translation;
@@ -59,15 +60,17 @@ public final class QueryConditions {
   /**
    * The condition, if the store can evaluate it for each query.
    *
-   * @param condition over the queries, and over columns that are named as those of the collection
+   * @param join whose condition is over the queries, and over columns named as the collection's
    */
   public static Optional<QueryConditions> of(
-      Expression condition, Seq<Attribute> queries, CollectionSchema schema) {
+      JoinParts join, Seq<Attribute> queries, CollectionSchema schema) {
     QuerySide side = new QuerySide(queries);
     List<Expression> exclusions = new ArrayList<>();
     List<Expression> others = new ArrayList<>();
-    for (Expression part : Conjunctions.split(condition)) {
-      excludedId(part, side, schema.key()).ifPresentOrElse(exclusions::add, () -> others.add(part));
+    for (Expression part : Conjunctions.split(join.condition())) {
+      excludedId(part, side, schema.key())
+          .filter(id -> !join.spec().isHybrid())
+          .ifPresentOrElse(exclusions::add, () -> others.add(part));
     }
     PredicateTranslation translation = new PredicateTranslation(schema);
     if (others.isEmpty()) {
@@ -114,13 +117,13 @@ public final class QueryConditions {
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if its values fit into no filter
    */
-  @Nullable NearestQuery question(InternalRow query, DenseVector vector) {
+  @Nullable NearestQuery question(InternalRow query, DenseVector vector, @Nullable String text) {
     // No id is known to differ from null.
     if (excludedIds.apply(query).anyNull()) {
       return null;
     }
     if (template == null) {
-      return new NearestQuery(vector, null);
+      return new NearestQuery(vector, null, text);
     }
     Predicate predicate = template.of(query);
     if (predicate instanceof AlwaysFalse) {
@@ -128,7 +131,7 @@ public final class QueryConditions {
     }
     PredicateTranslation.Translated translated =
         translation.translateAll(new Predicate[] {predicate}).orElseThrow(() -> unfit(predicate));
-    return new NearestQuery(vector, translated.filter().map(FilterText::toSql).orElse(null));
+    return new NearestQuery(vector, translated.filter().map(FilterText::toSql).orElse(null), text);
   }
 
   /** The ids, as text, that are no neighbours of a query that has a question. */
@@ -150,7 +153,7 @@ public final class QueryConditions {
         ErrorCode.INVALID_ARGUMENT,
         "the condition of a query of a k-NN join is "
             + text.substring(0, Math.min(200, text.length()))
-            + "; expected one that a filter can say, in UTF-8 and not too long, or the hint"
-            + " KNN_SCAN");
+            + "; expected one that a filter can say, in UTF-8 and not too long, or for vectors the"
+            + " hint KNN_SCAN");
   }
 }

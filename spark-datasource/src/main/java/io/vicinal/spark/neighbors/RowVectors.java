@@ -8,15 +8,10 @@ import io.vicinal.spark.functions.Components;
 import io.vicinal.spark.functions.VectorType;
 import io.vicinal.spark.interop.Seqs;
 import java.util.List;
-import java.util.Locale;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.Attribute;
 import org.apache.spark.sql.catalyst.expressions.Expression;
 import org.apache.spark.sql.catalyst.expressions.UnsafeProjection;
-import org.apache.spark.sql.types.DataType;
-import org.apache.spark.sql.types.DataTypes;
 import org.jspecify.annotations.Nullable;
 import scala.collection.immutable.Seq;
 
@@ -24,10 +19,6 @@ import scala.collection.immutable.Seq;
 final class RowVectors {
   /** In place of a dimension, while none is known. */
   static final int ANY_DIMENSION = -1;
-
-  private static final int NAMING_COLUMNS = 2;
-  private static final List<DataType> NAMING_TYPES =
-      List.of(DataTypes.LongType, DataTypes.IntegerType, DataTypes.StringType);
 
   private final UnsafeProjection projection;
   private final VectorType type;
@@ -80,23 +71,10 @@ final class RowVectors {
     return components;
   }
 
-  /** A row has no key here: it is told by its first numbers and texts, of those that are read. */
   private VicinalException invalid(InternalRow row, String what) {
-    String values =
-        IntStream.range(0, columns.size())
-            .filter(i -> NAMING_TYPES.contains(columns.get(i).dataType()) && !row.isNullAt(i))
-            .limit(NAMING_COLUMNS)
-            .mapToObj(
-                i ->
-                    String.format(
-                        Locale.ROOT,
-                        " with %s = %.40s",
-                        columns.get(i).name(),
-                        row.get(i, columns.get(i).dataType())))
-            .collect(Collectors.joining(","));
-    String column = vector instanceof Attribute named ? named.name() : vector.sql();
     return new VicinalException(
         ErrorCode.INVALID_VECTOR,
-        "k-NN join, " + role + values + ", vector '" + column + "': " + what);
+        "k-NN join, %s%s, vector '%s': %s"
+            .formatted(role, RowNames.of(row, columns), RowNames.of(vector), what));
   }
 }

@@ -5,8 +5,10 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.protocol.NearestQuery;
 import io.vicinal.protocol.SearchOptions;
+import io.vicinal.protocol.search.KeywordOptions;
 import java.util.List;
 import org.apache.arrow.vector.VectorSchemaRoot;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The way of a task to an index: batches of queries go in, and batches of neighbours come out in
@@ -25,8 +27,12 @@ public interface SearchChannel extends AutoCloseable {
   /** That of the collection. */
   CollectionSchema schema();
 
-  /** Says what is wanted of all queries, before the first is sent. */
-  void begin(SearchOptions options, QueryConditions conditions);
+  /**
+   * Says what is wanted of all queries, before the first is sent.
+   *
+   * @param keywords null if they have no texts
+   */
+  void begin(SearchOptions options, @Nullable KeywordOptions keywords, QueryConditions conditions);
 
   /** Sends one query or more. */
   void send(List<NearestQuery> queries);

@@ -7,6 +7,7 @@ import io.vicinal.api.SearchResult;
 import io.vicinal.protocol.NearestQuery;
 import io.vicinal.protocol.NeighborBatch;
 import io.vicinal.protocol.SearchOptions;
+import io.vicinal.protocol.search.KeywordOptions;
 import io.vicinal.spark.directory.SegmentSet;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -27,7 +28,8 @@ final class SegmentChannel implements SearchChannel {
   private @Nullable Search search;
   private long answered;
 
-  private record Search(SearchRequest request, NeighborBatch neighbors) {}
+  private record Search(
+      SearchRequest request, @Nullable KeywordOptions keywords, NeighborBatch neighbors) {}
 
   /** Takes over the segments. */
   SegmentChannel(SegmentSet segments) {
@@ -40,10 +42,14 @@ final class SegmentChannel implements SearchChannel {
   }
 
   @Override
-  public void begin(SearchOptions options, QueryConditions conditions) {
+  public void begin(
+      SearchOptions options, @Nullable KeywordOptions keywords, QueryConditions conditions) {
     search =
         new Search(
-            options.toRequest(schema(), DenseVector.of()),
+            keywords == null
+                ? options.toRequest(schema(), DenseVector.of())
+                : keywords.template(options, schema()),
+            keywords,
             NeighborBatch.create(schema(), options, allocator));
   }
 
@@ -60,7 +66,13 @@ final class SegmentChannel implements SearchChannel {
     Search begun = Objects.requireNonNull(search, "the channel has not begun");
     int count = Math.min(waiting.size(), Math.max(1, MOST_NEIGHBORS / begun.request().k()));
     List<NearestQuery> queries = Stream.generate(waiting::remove).limit(count).toList();
-    List<SearchResult> results = NearestQuery.search(begun.request(), queries, segments::search);
+    List<SearchResult> results =
+        begun.keywords() == null
+            ? segments.searchAll(NearestQuery.requests(begun.request(), queries))
+            : begun
+                .keywords()
+                .search(
+                    schema(), begun.request(), queries, segments::searchAll, segments::searchFused);
     begun.neighbors().load(Math.toIntExact(answered), results);
     answered += count;
     return new Answer(
@@ -71,7 +83,7 @@ final class SegmentChannel implements SearchChannel {
 
   @Override
   public SearchResult search(SearchRequest request) {
-    return segments.search(request, List.of(request.vector())).get(0);
+    return segments.searchAll(List.of(request)).get(0);
   }
 
   @Override

@@ -1,7 +1,8 @@
 package io.vicinal.core.engine.collection;
 
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.api.QueryVector;
+import io.vicinal.api.FusedRequest;
+import io.vicinal.api.FusedResult;
 import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
@@ -12,6 +13,8 @@ import io.vicinal.core.engine.BatchScan;
 import io.vicinal.core.engine.scan.RowSelection;
 import io.vicinal.core.engine.scan.ViewScan;
 import io.vicinal.core.engine.search.FilterCache;
+import io.vicinal.core.engine.search.FusedSearch;
+import io.vicinal.core.engine.search.HitSource;
 import io.vicinal.core.engine.search.LocalSearch;
 import io.vicinal.core.engine.search.NearestSearch;
 import io.vicinal.core.engine.search.RecallMonitor;
@@ -29,6 +32,7 @@ import io.vicinal.core.transaction.TransactionState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Schema;
@@ -79,17 +83,25 @@ public final class SegmentReader implements AutoCloseable {
   }
 
   /**
-   * Searches on the calling thread, as {@link io.vicinal.api.VectorCollection#searchEach} does.
+   * Searches on the calling thread, as {@link io.vicinal.api.VectorCollection#searchAll} does.
    *
    * @param segments of that schema, no two of which have a live row with the same id; there may be
    *     none
-   * @throws io.vicinal.api.VicinalException if the request or a query does not fit the schema
+   * @throws io.vicinal.api.VicinalException if a request does not fit the schema
    */
-  public static List<SearchResult> searchEach(
-      List<SegmentReader> segments,
-      CollectionSchema schema,
-      SearchRequest request,
-      List<? extends QueryVector> queries) {
+  public static List<SearchResult> searchAll(
+      List<SegmentReader> segments, CollectionSchema schema, List<SearchRequest> requests) {
+    return search(segments, schema, shards -> NearestSearch.run(requests, schema, shards));
+  }
+
+  /** As {@link #searchAll}, for a hybrid search. */
+  public static FusedResult searchFused(
+      List<SegmentReader> segments, CollectionSchema schema, FusedRequest request) {
+    return search(segments, schema, shards -> FusedSearch.run(request, schema, shards));
+  }
+
+  private static <T> T search(
+      List<SegmentReader> segments, CollectionSchema schema, Function<HitSource, T> search) {
     List<SegmentReader> some =
         segments.isEmpty()
             ? List.of(new SegmentReader(List.of(), SchemaVersion.first(schema)))
@@ -97,8 +109,7 @@ public final class SegmentReader implements AutoCloseable {
     List<ShardSearcher> shards = new ArrayList<>();
     try {
       some.forEach(each -> shards.add(each.reader.openSearcher()));
-      return NearestSearch.run(
-          queries.stream().map(request::withQuery).toList(), schema, LocalSearch.onCaller(shards));
+      return search.apply(LocalSearch.onCaller(shards));
     } finally {
       shards.forEach(ShardSearcher::close);
     }

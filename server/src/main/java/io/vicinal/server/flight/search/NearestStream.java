@@ -19,6 +19,7 @@ import io.vicinal.protocol.NearestProgress;
 import io.vicinal.protocol.NearestQuery;
 import io.vicinal.protocol.NeighborBatch;
 import io.vicinal.protocol.SearchOptions;
+import io.vicinal.protocol.search.KeywordOptions;
 import io.vicinal.server.flight.call.BatchPacing;
 import io.vicinal.server.flight.call.CallMemory;
 import io.vicinal.server.flight.call.ClientBatches;
@@ -59,7 +60,7 @@ public final class NearestStream {
 
   private final VectorCollection collection;
   private final SearchOptions options;
-  private final @Nullable String filterColumn;
+  private final @Nullable KeywordOptions keywords;
   private final NearestDocument command;
   private final NearestProgress.Keys keys;
   private final ClientBatches queries;
@@ -88,16 +89,18 @@ public final class NearestStream {
       NearestProgress.Keys keys) {
     this.collection = collection;
     this.options = command.search();
-    this.filterColumn = command.filterColumn();
+    this.keywords = command.keywords();
     this.command = command;
     this.keys = keys;
     this.call = call;
     this.queries = queries;
     this.client = client;
     // Refuses options that no query could have.
+    CollectionSchema schema = collection.schema();
     this.template =
-        options.toRequest(
-            collection.schema(), options.query(collection.schema()).orElseGet(DenseVector::of));
+        keywords == null
+            ? options.toRequest(schema, options.query(schema).orElseGet(DenseVector::of))
+            : keywords.template(options, schema);
     this.allocator = limits.allocator();
     this.maxBatchRows = limits.maxBatchRows();
     this.admission = limits.admission();
@@ -160,7 +163,8 @@ public final class NearestStream {
         answerOne(one.get(), neighbors);
         return;
       }
-      VectorField field = options.vectorField(schema);
+      VectorField field =
+          keywords == null || keywords.hybrid() != null ? options.vectorField(schema) : null;
       QueryGroups groups =
           new QueryGroups(
               options.selection().size(),
@@ -219,8 +223,7 @@ public final class NearestStream {
   private Optional<List<SearchResult>> searchIfItFits(
       List<NearestQuery> some, RequestMeter meter, QueryGroups groups) {
     try {
-      return Optional.of(
-          meter.call(() -> collection.searchAll(NearestQuery.requests(template, some))));
+      return Optional.of(meter.call(() -> search(some)));
     } catch (VicinalException e) {
       meter.clear();
       if (!groups.shrinksAfter(e, some.size())) {
@@ -228,6 +231,13 @@ public final class NearestStream {
       }
       return Optional.empty();
     }
+  }
+
+  private List<SearchResult> search(List<NearestQuery> some) {
+    return keywords == null
+        ? collection.searchAll(NearestQuery.requests(template, some))
+        : keywords.search(
+            collection.schema(), template, some, collection::searchAll, collection::searchFused);
   }
 
   /** A message has one result at least: all neighbours of a query are in one message. */
@@ -262,7 +272,7 @@ public final class NearestStream {
   }
 
   /** The next queries, or null after the last and when nobody wants answers any more. */
-  private @Nullable List<NearestQuery> readBatch(VectorField field) {
+  private @Nullable List<NearestQuery> readBatch(@Nullable VectorField field) {
     streamLock.lock();
     try {
       if (cancelled || !queries.next()) {
@@ -271,8 +281,7 @@ public final class NearestStream {
       VectorSchemaRoot batch = queries.root();
       Limits.checkRows(batch.getRowCount(), maxBatchRows);
       Limits.checkQueries(received, batch.getRowCount());
-      List<NearestQuery> read =
-          QueryColumns.read(queries, field, filterColumn, received, allocator);
+      List<NearestQuery> read = QueryColumns.read(queries, field, command, received, allocator);
       received += read.size();
       return read;
     } finally {

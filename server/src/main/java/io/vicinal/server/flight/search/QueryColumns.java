@@ -11,11 +11,14 @@ import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.ColumnConversion;
 import io.vicinal.arrow.ColumnNames;
 import io.vicinal.arrow.ColumnValues;
+import io.vicinal.protocol.FlightCommand.NearestDocument;
 import io.vicinal.protocol.NearestColumns;
 import io.vicinal.protocol.NearestQuery;
 import io.vicinal.server.flight.call.ClientBatches;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.FieldVector;
@@ -30,13 +33,13 @@ final class QueryColumns {
   /**
    * The queries of a batch, in the order of its rows.
    *
-   * @param filterColumn the column of their filters; they have none if null
+   * @param field of their vectors; they have none if null
    * @param first the number of the batch's first query, for messages
    */
   static List<NearestQuery> read(
       ClientBatches sent,
-      VectorField field,
-      @Nullable String filterColumn,
+      @Nullable VectorField field,
+      NearestDocument command,
       long first,
       BufferAllocator allocator) {
     VectorSchemaRoot batch = sent.root();
@@ -44,30 +47,44 @@ final class QueryColumns {
     List<NearestQuery> queries = new ArrayList<>(batch.getRowCount());
     ColumnConversion conversion = new ColumnConversion(batch, sent.dictionaries(), allocator);
     IntFunction<String> owner = row -> "query " + (first + row);
-    FieldVector column =
-        find(batch, List.of(NearestColumns.VECTOR, field.name()), "the query vectors");
-    try (FieldVector vectors = conversion.convert(column, ArrowSchemas.vector(field), owner);
-        FieldVector filters =
-            filterColumn == null
+    BiFunction<String, String, FieldVector> strings =
+        (name, content) ->
+            conversion.convert(
+                find(batch, List.of(name), content),
+                ArrowSchemas.column(name, ScalarType.STRING),
+                owner);
+    String filterColumn = command.filterColumn();
+    try (FieldVector vectors =
+            field == null
                 ? null
                 : conversion.convert(
-                    find(batch, List.of(filterColumn), "their filters"),
-                    ArrowSchemas.column(filterColumn, ScalarType.STRING),
-                    owner)) {
+                    find(batch, List.of(NearestColumns.VECTOR, field.name()), "the query vectors"),
+                    ArrowSchemas.vector(field),
+                    owner);
+        FieldVector texts =
+            command.keywords() == null ? null : strings.apply(NearestColumns.MATCH, "their texts");
+        FieldVector filters =
+            filterColumn == null ? null : strings.apply(filterColumn, "their filters")) {
       for (int row = 0; row < batch.getRowCount(); row++) {
-        if (vectors.isNull(row)) {
+        DenseVector query = DenseVector.of();
+        if (field != null && vectors != null && !vectors.isNull(row)) {
+          query = ColumnValues.readVector(vectors, row);
+          field.check(query, owner.apply(row));
+        } else if (texts == null) {
           throw new VicinalException(
-              ErrorCode.INVALID_VECTOR, "query " + (first + row) + " is null; expected a vector");
+              ErrorCode.INVALID_VECTOR, owner.apply(row) + " is null; expected a vector");
         }
-        DenseVector query = ColumnValues.readVector(vectors, row);
-        field.check(query, "query " + (first + row));
-        Object filter = filters == null ? null : filters.getObject(row);
-        String sql = filter == null ? null : filter.toString();
-        meter.take(HeapSize.ofValue(query) + HeapSize.ofValue(sql));
-        queries.add(new NearestQuery(query, sql));
+        String sql = string(filters, row);
+        String text = string(texts, row);
+        meter.take(HeapSize.ofValue(query) + HeapSize.ofValue(sql) + HeapSize.ofValue(text));
+        queries.add(new NearestQuery(query, sql, text));
       }
     }
     return queries;
+  }
+
+  private static @Nullable String string(@Nullable FieldVector column, int row) {
+    return column == null ? null : Objects.toString(column.getObject(row), null);
   }
 
   /** The first of some columns that the batch has. */

@@ -32,10 +32,13 @@ public final class SearchAction {
     CallMemory.current().account().advise(Remedy.SEARCH);
     SearchMessage message = SearchMessage.of(body);
     NearestDocument command = Json.readRequest(message.document(), NearestDocument.class, "search");
-    if (command.filterColumn() != null || command.search().groupBy() != null) {
+    if (command.filterColumn() != null
+        || command.keywords() != null
+        || command.search().groupBy() != null) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          "the key 'groupBy' or 'filterColumn' in a single search; expected them in DoExchange");
+          "the key 'groupBy', 'keywords' or 'filterColumn' in a single search; expected them in"
+              + " DoExchange");
     }
     VectorCollection collection = database.records(command.collection());
     if (command.read() != null) {

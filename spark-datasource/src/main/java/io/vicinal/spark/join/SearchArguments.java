@@ -1,8 +1,14 @@
 package io.vicinal.spark.join;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.MatchQuery;
 import io.vicinal.api.Metric;
 import io.vicinal.api.VicinalException;
+import io.vicinal.protocol.search.FusedDocument.FusionName;
+import io.vicinal.protocol.search.FusionOptions;
+import io.vicinal.protocol.search.KeywordOptions;
+import io.vicinal.spark.columns.ColumnNames;
+import io.vicinal.spark.columns.StoredTypes;
 import io.vicinal.spark.functions.VectorType;
 import io.vicinal.spark.interop.Aliases;
 import io.vicinal.spark.interop.Conversions;
@@ -26,48 +32,40 @@ import org.apache.spark.sql.catalyst.plans.logical.LogicalPlan;
 import org.apache.spark.sql.types.ArrayType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.Metadata;
+import org.apache.spark.sql.types.NullType;
 import org.apache.spark.sql.types.NumericType;
 
-/** The table function {@value #NAME}; the names of its arguments are Lance's and Databricks'. */
-public final class VectorSearchFunction {
-  /** As SQL calls it. */
-  public static final String NAME = "vector_search";
-
+/** Reads the arguments of a {@link SearchFunction} into a plan. */
+final class SearchArguments {
   private static final int DEFAULT_RESULTS = 10;
-  private static final List<String> PARAMETERS =
-      List.of(
-          "table",
-          "query_vector",
-          "num_results",
-          "vector_column",
-          "filter",
-          "max_distance",
-          "distance_type",
-          "exact",
-          "ef",
-          "recall_target");
 
   private final SparkSession session = SparkSession.active();
+  private final SearchFunction function;
   private final NamedArguments arguments;
 
-  private VectorSearchFunction(List<Expression> given) {
-    this.arguments = new NamedArguments(NAME, PARAMETERS, given);
+  SearchArguments(SearchFunction function, NamedArguments arguments) {
+    this.function = function;
+    this.arguments = arguments;
   }
 
-  /**
-   * The plan of a call in the active session.
-   *
-   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if an argument is wrong
-   */
-  public static LogicalPlan call(List<Expression> arguments) {
-    return new VectorSearchFunction(arguments).plan();
-  }
-
-  private LogicalPlan plan() {
+  LogicalPlan plan() {
 
     // A view's own columns may be in the query, too.
     LogicalPlan table = Plans.renewed(session.table(arguments.requireText("table")));
-    Attribute vector = vectorColumn(table);
+    List<Expression> queries = new ArrayList<>();
+    List<Attribute> searched = new ArrayList<>();
+    NearestSpec spec = spec();
+    if (function != SearchFunction.KEYWORD_SEARCH) {
+      searched.add(vectorColumn(table));
+      queries.add(queryVector());
+      spec = spec.by(metric(table, searched.get(0)));
+    }
+    if (function != SearchFunction.VECTOR_SEARCH) {
+      searched.add(textColumn(table));
+      queries.add(queryText());
+      spec = spec.matching(keywords());
+    }
+
     List<Attribute> output = new ArrayList<>();
     Seqs.toList(table.output())
         .forEach(
@@ -75,12 +73,67 @@ public final class VectorSearchFunction {
                 output.add(column.newInstance().withNullability(true).withQualifier(Seqs.of())));
     output.add(NearestJoin.distanceBeside(output).withMetadata(Metadata.empty()));
     return new VectorSearch(
-        query(),
+        Seqs.of(queries),
         Seqs.of(output),
-        new VectorSearch.Request(table, vector, filter(table), spec(table, vector)));
+        new VectorSearch.Request(function, table, searched, filter(table), spec));
   }
 
-  private Expression query() {
+  private Expression queryText() {
+    Expression text = arguments.require("query_text");
+    if (!StoredTypes.isText(text.dataType()) && !(text.dataType() instanceof NullType)) {
+      throw arguments.invalid(
+          "query_text", "has type " + text.dataType().sql() + "; expected a STRING");
+    }
+    return NamedArguments.cast(text, DataTypes.StringType);
+  }
+
+  /** A named column without an index is left to the planner, which says why it has none. */
+  private Attribute textColumn(LogicalPlan table) {
+    Optional<String> name = arguments.text("text_column");
+    List<Attribute> columns = Seqs.toList(table.output());
+    List<Attribute> indexed =
+        columns.stream().filter(column -> StoredTables.hasTextIndex(table, column)).toList();
+    List<Attribute> chosen =
+        name.isEmpty()
+            ? indexed
+            : ColumnNames.find(table.schema(), name.get()).stream()
+                .map(found -> columns.get(table.schema().fieldIndex(found.name())))
+                .toList();
+    if (chosen.size() != 1) {
+      throw arguments.invalid(
+          "text_column",
+          name.map(text -> "is '" + text + "'").orElse("is missing")
+              + "; expected one of the table's columns with a text index, "
+              + indexed.stream().map(Attribute::name).toList()
+              + ". A collection or an index directory gets one by the property or write option"
+              + " 'text.COLUMN.analyzer'");
+    }
+    return chosen.get(0);
+  }
+
+  private KeywordOptions keywords() {
+    return new KeywordOptions(
+        null,
+        arguments.choice("operator", MatchQuery.Operator.values()).orElse(null),
+        function == SearchFunction.HYBRID_SEARCH ? fusion() : null);
+  }
+
+  private FusionOptions fusion() {
+    FusionName fusion = arguments.choice("fusion", FusionName.values()).orElse(null);
+    Integer constant = arguments.integer("rrf_constant").orElse(null);
+    if (constant != null && fusion == FusionName.WEIGHTED) {
+      throw arguments.invalid(
+          "rrf_constant", "is given with the fusion 'weighted'; expected 'rrf'");
+    }
+    return new FusionOptions(
+        fusion,
+        constant,
+        arguments.number("text_weight").orElse(null),
+        arguments.number("vector_weight").orElse(null),
+        arguments.integer("candidates").orElse(null));
+  }
+
+  private Expression queryVector() {
     Expression query = arguments.require("query_vector");
     if (VectorType.of(query.dataType()).isPresent()) {
       return query;
@@ -141,7 +194,9 @@ public final class VectorSearchFunction {
       return session.sessionState().sqlParser().parseExpression(text);
     } catch (ParseException e) {
       throw new VicinalException(
-          ErrorCode.INVALID_FILTER, "argument 'filter' of " + NAME + ": " + e.getMessage(), e);
+          ErrorCode.INVALID_FILTER,
+          "argument 'filter' of " + function.sqlName() + ": " + e.getMessage(),
+          e);
     }
   }
 
@@ -153,23 +208,30 @@ public final class VectorSearchFunction {
                 arguments.invalid("distance_type", "is '" + name + "'; expected one of " + names));
   }
 
-  private NearestSpec spec(LogicalPlan table, Attribute vector) {
-    Metric metric =
+  private Metric metric(LogicalPlan table, Attribute vector) {
+    Optional<Metric> metric =
         arguments
             .text("distance_type")
             .map(this::metric)
-            .or(() -> StoredTables.metric(table, vector))
-            .orElseThrow(
-                () ->
-                    arguments.invalid(
-                        "distance_type",
-                        "is missing, and column '"
-                            + vector.name()
-                            + "' is no vector field; expected a metric, as 'cosine'"));
+            .or(() -> StoredTables.metric(table, vector));
+    if (metric.isPresent()) {
+      return metric.get();
+    }
+    throw function == SearchFunction.HYBRID_SEARCH
+        ? arguments.invalid(
+            "table",
+            "has no vector field '%s'; expected a collection or an index directory, so write the"
+                    .formatted(vector.name())
+                + " rows to one first")
+        : arguments.invalid(
+            "distance_type",
+            "is missing, and column '%s' is no vector field; expected a metric, as 'cosine'"
+                .formatted(vector.name()));
+  }
+
+  private NearestSpec spec() {
     NearestSpec spec =
-        NearestSpec.NEAREST
-            .by(metric)
-            .withK(arguments.integer("num_results").orElse(DEFAULT_RESULTS));
+        NearestSpec.NEAREST.withK(arguments.integer("num_results").orElse(DEFAULT_RESULTS));
     spec = arguments.flag("exact").orElse(false) ? spec.exact() : spec;
     spec = arguments.number("max_distance").map(Double::floatValue).map(spec::within).orElse(spec);
     spec = arguments.number("recall_target").map(spec::withRecallTarget).orElse(spec);

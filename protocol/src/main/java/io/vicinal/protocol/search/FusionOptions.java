@@ -1,0 +1,90 @@
+package io.vicinal.protocol.search;
+
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.FusedBranch;
+import io.vicinal.api.FusedRequest;
+import io.vicinal.api.MatchQuery;
+import io.vicinal.api.SearchRequest;
+import io.vicinal.api.VicinalException;
+import io.vicinal.protocol.search.FusedDocument.FusionName;
+import java.io.Serializable;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Says how a stream of searches fuses the matches of each text with the neighbors of its vector.
+ *
+ * @param fusion rrf if absent
+ * @param constant that of rrf; 60 if absent
+ * @param textWeight how much the matches count; 1 if absent
+ * @param vectorWeight how much the neighbors count; 1 if absent
+ * @param candidates how many records each of the two finds; the larger of 100 and k if absent
+ */
+public record FusionOptions(
+    @Nullable FusionName fusion,
+    @Nullable Integer constant,
+    @Nullable Double textWeight,
+    @Nullable Double vectorWeight,
+    @Nullable Integer candidates)
+    implements Serializable {
+  /** Reciprocal ranks of equal weight. */
+  public static final FusionOptions DEFAULT = new FusionOptions(null, null, null, null, null);
+
+  private static final long serialVersionUID = 1L;
+  private static final int BRANCHES = 2;
+  private static final int MAX_CANDIDATES = SearchRequest.MAX_K / BRANCHES;
+
+  /** Refuses what is outside its range, and a constant of another fusion than rrf. */
+  public FusionOptions {
+    FusedDocument.fusion(fusion, constant);
+    checkWeight("text", textWeight);
+    checkWeight("vector", vectorWeight);
+    if (candidates != null && (candidates < 1 || candidates > MAX_CANDIDATES)) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "candidates is " + candidates + "; expected 1.." + MAX_CANDIDATES);
+    }
+  }
+
+  private static void checkWeight(String branch, @Nullable Double weight) {
+    if (weight != null && !(weight > 0 && weight <= FusedBranch.MAX_WEIGHT)) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "the %s weight is %s; expected a number above 0 and at most %d"
+              .formatted(branch, weight, FusedBranch.MAX_WEIGHT));
+    }
+  }
+
+  /**
+   * The hybrid search of one query.
+   *
+   * @param nearest the search of its vector, which is empty if it has none
+   */
+  FusedRequest request(SearchRequest nearest, String textField, MatchQuery text) {
+    int found =
+        Objects.requireNonNullElse(
+            candidates, FusedDocument.candidates(BRANCHES, nearest.selection().depth()));
+    FusedBranch matches =
+        FusedBranch.of(textField, text, found)
+            .weighted(Objects.requireNonNullElse(textWeight, 1.0));
+    // A text without terms finds nothing, and so stands for a missing vector.
+    FusedBranch neighbors =
+        nearest.vector().dimension() == 0
+            ? FusedBranch.of(textField, MatchQuery.of(""), found)
+            : new FusedBranch(
+                nearest.vectorField(),
+                nearest.vector(),
+                found,
+                Objects.requireNonNullElse(vectorWeight, 1.0),
+                nearest.effort());
+    return new FusedRequest(
+        List.of(matches, neighbors),
+        FusedDocument.fusion(fusion, constant),
+        nearest.k(),
+        nearest.selection().offset(),
+        nearest.filter(),
+        nearest.mode(),
+        nearest.projection());
+  }
+}
