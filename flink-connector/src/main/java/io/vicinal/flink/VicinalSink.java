@@ -7,6 +7,7 @@ import io.vicinal.flink.connection.CollectionWatch;
 import io.vicinal.flink.connection.KnownCollection;
 import io.vicinal.flink.connection.RenameWatch;
 import io.vicinal.flink.connection.Target;
+import io.vicinal.flink.functions.RetractionCheck;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
@@ -20,6 +21,8 @@ import org.apache.flink.api.connector.sink2.StatefulSinkWriter;
 import org.apache.flink.api.connector.sink2.SupportsWriterState;
 import org.apache.flink.api.connector.sink2.WriterInitContext;
 import org.apache.flink.core.io.SimpleVersionedSerializer;
+import org.apache.flink.streaming.api.connector.sink2.SupportsPreWriteTopology;
+import org.apache.flink.streaming.api.datastream.DataStream;
 
 /**
  * Writes a stream to a collection: upserts, patches, merges and deletes.
@@ -49,7 +52,10 @@ import org.apache.flink.core.io.SimpleVersionedSerializer;
  * @param <IN> the elements of the stream
  */
 public sealed class VicinalSink<IN>
-    implements Sink<IN>, WriterSink<IN>, SupportsWriterState<IN, KnownCollection>
+    implements Sink<IN>,
+        WriterSink<IN>,
+        SupportsWriterState<IN, KnownCollection>,
+        SupportsPreWriteTopology<IN>
     permits ExactlyOnceSink {
   private static final long serialVersionUID = 1L;
 
@@ -82,6 +88,13 @@ public sealed class VicinalSink<IN>
   /** Where it writes. */
   final Target target() {
     return options.target();
+  }
+
+  /** Called by Flink before the job starts. Checks the stream, and adds no operator. */
+  @Override
+  public DataStream<IN> addPreWriteTopology(DataStream<IN> input) {
+    RetractionCheck.of(input.getTransformation());
+    return input;
   }
 
   @Override

@@ -41,6 +41,8 @@ public final class MockEndpoint implements AutoCloseable {
   private final Queue<Reaction> planned = new ConcurrentLinkedQueue<>();
   private final List<String> requests = new CopyOnWriteArrayList<>();
 
+  private volatile boolean jitters;
+
   private MockEndpoint(HttpServer server) {
     this.server = server;
   }
@@ -89,9 +91,15 @@ public final class MockEndpoint implements AutoCloseable {
     return this;
   }
 
+  /** From now on, the last bits of a text's vector differ from one request to the next. */
+  public MockEndpoint jitters() {
+    jitters = true;
+    return this;
+  }
+
   /** Plans to serve one more request as usual. */
   public MockEndpoint thenEmbeds() {
-    planned.add(MockEndpoint::embed);
+    planned.add(this::embed);
     return this;
   }
 
@@ -128,7 +136,7 @@ public final class MockEndpoint implements AutoCloseable {
     }
   }
 
-  private static void embed(HttpExchange exchange, String request) throws IOException {
+  private void embed(HttpExchange exchange, String request) throws IOException {
     String given = exchange.getRequestHeaders().getFirst("Authorization");
     if (!("Bearer " + KEY).equals(given)) {
       respond(exchange, 401, "{'error': {'message': 'Incorrect API key: %s'}}".formatted(given));
@@ -137,7 +145,11 @@ public final class MockEndpoint implements AutoCloseable {
     List<String> data = new ArrayList<>();
     for (String text : inputsOf(request)) {
       ByteBuffer bytes = ByteBuffer.allocate(DIMENSION * Float.BYTES);
-      bytes.order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().put(vector(text));
+      float[] vector = vector(text);
+      if (jitters) {
+        vector[0] += requests.size() * Math.ulp(vector[0]);
+      }
+      bytes.order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().put(vector);
       data.add(
           0,
           "{'object': 'embedding', 'index': %d, 'embedding': '%s'}"

@@ -1,5 +1,8 @@
 package io.vicinal.flink.functions;
 
+import static org.apache.flink.table.api.config.ExecutionConfigOptions.TABLE_EXEC_ASYNC_SCALAR_TIMEOUT;
+
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.flink.table.annotation.DataTypeHint;
@@ -7,6 +10,8 @@ import org.apache.flink.table.annotation.FunctionHint;
 import org.apache.flink.table.data.ArrayData;
 import org.apache.flink.table.functions.AsyncScalarFunction;
 import org.apache.flink.table.functions.FunctionContext;
+import org.apache.flink.table.functions.SpecializedFunction;
+import org.apache.flink.table.functions.UserDefinedFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,20 +20,32 @@ import org.jspecify.annotations.Nullable;
  */
 // Flink cannot convert a null from a future of float[].
 @FunctionHint(output = @DataTypeHint(value = "ARRAY<FLOAT NOT NULL>", bridgedTo = ArrayData.class))
-public final class AsyncEmbed extends AsyncScalarFunction {
+public final class AsyncEmbed extends AsyncScalarFunction implements SpecializedFunction {
   private static final long serialVersionUID = 1L;
 
   private final Embedders embedders;
+  private final Duration timeout;
   private transient @Nullable EmbedQueue queue;
 
   AsyncEmbed(Embedders embedders) {
+    this(embedders, TABLE_EXEC_ASYNC_SCALAR_TIMEOUT.defaultValue());
+  }
+
+  private AsyncEmbed(Embedders embedders, Duration timeout) {
     this.embedders = embedders;
+    this.timeout = timeout;
+  }
+
+  @Override
+  public UserDefinedFunction specialize(SpecializedContext context) {
+    Duration set = context.getConfiguration().get(TABLE_EXEC_ASYNC_SCALAR_TIMEOUT);
+    return new AsyncEmbed(embedders.at(context.getCallContext()), set.isZero() ? timeout : set);
   }
 
   @Override
   public void open(FunctionContext context) {
     if (queue == null) {
-      queue = new EmbedQueue(embedders);
+      queue = new EmbedQueue(embedders, timeout);
     }
   }
 

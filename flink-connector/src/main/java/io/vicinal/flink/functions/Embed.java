@@ -1,19 +1,26 @@
 package io.vicinal.flink.functions;
 
 import org.apache.flink.table.functions.ScalarFunction;
+import org.apache.flink.table.functions.SpecializedFunction;
+import org.apache.flink.table.functions.UserDefinedFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * {@code embed(text [, collection, field] [, model])}: the vector of a text, row by row; null for
  * one that is null or blank. Also implements {@code embed_query}. Flink's generated code calls it.
  */
-public final class Embed extends ScalarFunction {
+public final class Embed extends ScalarFunction implements SpecializedFunction {
   private static final long serialVersionUID = 1L;
 
   private final Embedders embedders;
 
   Embed(Embedders embedders) {
     this.embedders = embedders;
+  }
+
+  @Override
+  public UserDefinedFunction specialize(SpecializedContext context) {
+    return new Embed(embedders.at(context.getCallContext()));
   }
 
   /** By the built-in model. */

@@ -4,6 +4,8 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.embedding.SentenceEmbedder;
 import java.util.Objects;
+import java.util.Optional;
+import org.apache.flink.table.types.inference.CallContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,5 +29,13 @@ record EmbedCall(String model, @Nullable Field field) {
               .formatted(collection, field));
     }
     return new EmbedCall(of(model).model(), new Field(collection, field));
+  }
+
+  /** The model of a call that is being planned, if it has one and that is a literal. */
+  static Optional<String> literalModel(CallContext call) {
+    int last = call.getArgumentDataTypes().size() - 1;
+    return last % 2 == 1 && call.isArgumentLiteral(last)
+        ? call.getArgumentValue(last, String.class)
+        : Optional.empty();
   }
 }

@@ -7,16 +7,20 @@ import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.embedding.FieldEmbedder;
 import io.vicinal.embedding.SharedEmbedder;
+import io.vicinal.embedding.endpoint.EndpointFile;
 import io.vicinal.flink.connection.ConnectorClassLoader;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.Retries;
 import io.vicinal.flink.connection.Target;
+import java.io.File;
 import java.io.Serializable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+import org.apache.flink.table.types.inference.CallContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,18 +42,44 @@ final class Embedders implements Serializable {
   /** Whether the texts are queries, which get the query prompt and name no model. */
   private final boolean queries;
 
+  /** The model that the call names by a literal. */
+  private final @Nullable String literalModel;
+
+  /** Set while the job is planned, and shipped to the tasks. */
+  private boolean needsEqualBits;
+
   private transient @Nullable Map<EmbedCall, Opened> opened;
   private transient long truncated;
 
   Embedders(String uri, @Nullable String apiKey, boolean queries) {
+    this(uri, apiKey, queries, null);
+  }
+
+  private Embedders(
+      String uri, @Nullable String apiKey, boolean queries, @Nullable String literalModel) {
     this.uri = uri;
     this.apiKey = apiKey;
     this.queries = queries;
+    this.literalModel = literalModel;
   }
 
-  /** The vector of one text. */
+  /** Those of one call in a statement. */
+  Embedders at(CallContext call) {
+    return new Embedders(uri, apiKey, queries, EmbedCall.literalModel(call).orElse(null));
+  }
+
+  /** Refuses endpoints: now if the folder is known and on this machine, else when one is opened. */
+  synchronized void requireEqualBits() {
+    needsEqualBits = true;
+    if (literalModel != null && new File(literalModel, EndpointFile.NAME).exists()) {
+      throw RetractionCheck.refusal(literalModel);
+    }
+  }
+
+  /** The vector of one text. Waits for an endpoint that is away, as for a node. */
   float[] embed(EmbedCall call, String text) throws InterruptedException {
-    return embedAll(call, List.of(text)).get(0);
+    Supplier<List<float[]>> attempt = attempt(call, List.of(text));
+    return new Retries(Patience.OF_JOINS.retryTimeout(), System::nanoTime).run(attempt).get(0);
   }
 
   /**
@@ -61,13 +91,16 @@ final class Embedders implements Serializable {
     return opened(call).share().textsPerRequest().orElse(1);
   }
 
-  /** Waits for an endpoint that is away, as for a node. */
-  synchronized List<float[]> embedAll(EmbedCall call, List<String> texts)
+  /** Checks texts and opens their model. The result embeds them, and may be run again. */
+  synchronized Supplier<List<float[]>> attempt(EmbedCall call, List<String> texts)
       throws InterruptedException {
     texts.forEach(Embedders::requireAvailable);
     Opened embedder = opened(call);
-    return new Retries(Patience.OF_JOINS.retryTimeout(), System::nanoTime)
-        .run(() -> embedder.embed().apply(texts));
+    return () -> {
+      synchronized (this) {
+        return embedder.embed().apply(texts);
+      }
+    };
   }
 
   private Opened opened(EmbedCall call) throws InterruptedException {
@@ -108,15 +141,11 @@ final class Embedders implements Serializable {
 
   private Opened open(EmbedCall call) throws InterruptedException {
     SharedEmbedder embedder = load(call.model());
-    if (!queries && embedder.textsPerRequest().isPresent()) {
-      LOG.warn(
-          "Model '{}' is an endpoint, which may give one text different vectors. If the query is"
-              + " updating, set table.exec.sink.upsert-materialize to NONE, or deleted rows"
-              + " can stay",
-          Printable.of(call.model()));
-    }
     IntConsumer cut = index -> countTruncation(call);
     try {
+      if (embedder.textsPerRequest().isPresent()) {
+        checkEndpoint(call.model());
+      }
       if (call.field() == null) {
         return new Opened(
             embedder,
@@ -130,6 +159,18 @@ final class Embedders implements Serializable {
     } catch (InterruptedException | RuntimeException e) {
       embedder.close();
       throw e;
+    }
+  }
+
+  private void checkEndpoint(String model) {
+    if (needsEqualBits) {
+      throw RetractionCheck.refusal(model);
+    }
+    if (!queries) {
+      LOG.warn(
+          "Model '{}' is an endpoint, which may give one text different vectors. An updating"
+              + " query into a table of another connector can lose deletes",
+          Printable.of(model));
     }
   }
 

@@ -16,18 +16,23 @@ import io.vicinal.flink.Warnings;
 import io.vicinal.testkit.BuiltInFolder;
 import io.vicinal.testkit.MockEndpoint;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.flink.api.common.typeinfo.TypeInformation;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.table.api.EnvironmentSettings;
+import org.apache.flink.table.api.Schema;
 import org.apache.flink.table.api.TableEnvironment;
+import org.apache.flink.table.api.TableResult;
 import org.apache.flink.table.api.bridge.java.StreamTableEnvironment;
+import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.data.ArrayData;
 import org.apache.flink.test.junit5.MiniClusterExtension;
 import org.apache.flink.types.Row;
@@ -35,6 +40,7 @@ import org.apache.flink.types.RowKind;
 import org.apache.flink.util.CollectionUtil;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +55,9 @@ final class EmbedFunctionsTest {
       """
       (VALUES (0, 'Someone eats a meal.'), (2, ' '), (1, 'A man is eating food.'),
         (3, CAST(NULL AS STRING)), (4, 'Someone eats a meal.')) AS texts(id, body)""";
+
+  private static final String INSERT_CHUNKS =
+      "INSERT INTO %s SELECT f0, n, %s FROM docs CROSS JOIN UNNEST(f1) AS parts (n, body)";
 
   private static TestNode node;
 
@@ -91,6 +100,101 @@ final class EmbedFunctionsTest {
   /** {@code -Dvicinal.model=FOLDER} tries another model of 384 dimensions, such as an int8 one. */
   @Test
   void deletesTheChunksOfDocumentsThatShrinkOrAreDeleted() throws Exception {
+    TableEnvironment sql = documentsAndChunks("chunks", 384);
+    String model = System.getProperty("vicinal.model", SentenceEmbedder.BUILT_IN);
+
+    try (Warnings warnings = Warnings.of("io.vicinal.flink")) {
+      sql.executeSql(INSERT_CHUNKS.formatted("chunks", "embed_async(body, '" + model + "')"))
+          .await();
+
+      assertOneChunkIsLeft("chunks");
+      assertThat(warnings.containing("TRY_RESOLVE")).hasSize(1);
+    }
+  }
+
+  @Test
+  @Tag("layer")
+  void refusesAnEndpointBeforeTheUpsertMaterializer(@TempDir Path folder) throws Exception {
+    TableEnvironment sql = documentsAndChunks("remote", MockEndpoint.DIMENSION);
+    String remedy = "table.exec.sink.upsert-materialize";
+    try (MockEndpoint endpoint = MockEndpoint.start().jitters()) {
+      endpoint.folder(folder);
+      Function<String, String> insert =
+          call -> INSERT_CHUNKS.formatted("remote", call.formatted(folder));
+
+      for (String call : List.of("embed(body, '%s')", "embed_async(body, 'remote', 'v', '%s')")) {
+        assertThatThrownBy(() -> sql.executeSql(insert.apply(call)))
+            .hasStackTraceContaining("'" + remedy + "' = 'NONE'");
+      }
+      TableResult started =
+          sql.executeSql(insert.apply("embed_async(body, IF(n >= 0, '%s', body))"));
+      assertThatThrownBy(started::await).hasStackTraceContaining("'" + remedy + "' = 'NONE'");
+      assertThat(endpoint.requests()).isEmpty();
+
+      sql.getConfig().set(remedy, "NONE");
+      sql.executeSql(insert.apply("embed_async(body, '%s')")).await();
+      assertOneChunkIsLeft("remote");
+    }
+  }
+
+  @Test
+  @Tag("layer")
+  void followsAChangelogOfTheSinksKeyThroughAnEndpoint(@TempDir Path folder) throws Exception {
+    StreamExecutionEnvironment env =
+        StreamExecutionEnvironment.getExecutionEnvironment().setParallelism(1);
+    StreamTableEnvironment sql = StreamTableEnvironment.create(env);
+    withCatalog(sql);
+    List<Row> changes =
+        List.of(
+            Row.of(1, "a"),
+            Row.of(2, "b"),
+            Row.ofKind(RowKind.UPDATE_AFTER, 2, "bb"),
+            Row.ofKind(RowKind.DELETE, 1, "a"));
+    sql.createTemporaryView(
+        "texts",
+        sql.fromChangelogStream(
+            env.fromData(changes, Types.ROW(Types.INT, Types.STRING)),
+            Schema.newBuilder()
+                .column("f0", "INT NOT NULL")
+                .column("f1", "STRING")
+                .primaryKey("f0")
+                .build(),
+            ChangelogMode.upsert()));
+    sql.executeSql(
+        """
+        CREATE TABLE keyed (id INT PRIMARY KEY NOT ENFORCED, v ARRAY<FLOAT>)
+        WITH ('vector.v.dimension' = '3')""");
+
+    try (MockEndpoint endpoint = MockEndpoint.start().jitters()) {
+      String insert = "INSERT INTO keyed SELECT f0, embed(f1, '%s') FROM texts";
+      sql.executeSql(insert.formatted(endpoint.folder(folder))).await();
+    }
+
+    assertThat(node.records("keyed")).containsOnlyKeys("2");
+    assertThat(requireNonNull(vectors(node.records("keyed"), "2").get("v")).toArray())
+        .containsExactly(MockEndpoint.vector("bb"), within(1e-4f));
+  }
+
+  @Test
+  @Tag("layer")
+  void endsAnOutageWithTheErrorOfTheEndpoint(@TempDir Path folder) throws Exception {
+    TableEnvironment sql = catalog(EnvironmentSettings.inStreamingMode());
+    sql.getConfig().set("table.exec.async-scalar.timeout", "4 s");
+    try (MockEndpoint endpoint = MockEndpoint.start()) {
+      for (int request = 0; request < 100; request++) {
+        endpoint.thenResponds(503, "{'error': {'message': 'Back soon'}}", Map.of());
+      }
+      String query =
+          "SELECT embed_async(body, '%s') FROM %s".formatted(endpoint.folder(folder), TEXTS);
+
+      assertThatThrownBy(() -> select(sql, query))
+          .hasStackTraceContaining("Back soon")
+          .hasStackTraceContaining("raise 'table.exec.async-scalar.timeout'");
+    }
+  }
+
+  /** Of four documents with three chunks, one shrinks to its first and the others are deleted. */
+  private static TableEnvironment documentsAndChunks(String table, int dimension) {
     List<Row> changes = new ArrayList<>();
     for (int doc = 0; doc < 4; doc++) {
       changes.add(document(RowKind.INSERT, doc, 3));
@@ -108,22 +212,16 @@ final class EmbedFunctionsTest {
     sql.createTemporaryView("docs", sql.fromChangelogStream(env.fromData(changes, type)));
     sql.executeSql(
         """
-        CREATE TABLE chunks (doc INT, n INT, v ARRAY<FLOAT>, PRIMARY KEY (doc, n) NOT ENFORCED)
-        WITH ('vector.v.dimension' = '384')""");
+        CREATE TABLE %s (doc INT, n INT, v ARRAY<FLOAT>, PRIMARY KEY (doc, n) NOT ENFORCED)
+        WITH ('vector.v.dimension' = '%d')"""
+            .formatted(table, dimension));
+    return sql;
+  }
 
-    try (Warnings warnings = Warnings.of("io.vicinal.flink")) {
-      sql.executeSql(
-              """
-              INSERT INTO chunks SELECT f0, n, embed_async(body, '%s')
-              FROM docs CROSS JOIN UNNEST(f1) AS parts (n, body)"""
-                  .formatted(System.getProperty("vicinal.model", SentenceEmbedder.BUILT_IN)))
-          .await();
-
-      assertThat(node.records("chunks").values())
-          .map(VectorRecord::attributes)
-          .containsExactly(Map.of("doc", 1, "n", 0));
-      assertThat(warnings.containing("TRY_RESOLVE")).hasSize(1);
-    }
+  private static void assertOneChunkIsLeft(String table) {
+    assertThat(node.records(table).values())
+        .map(VectorRecord::attributes)
+        .containsExactly(Map.of("doc", 1, "n", 0));
   }
 
   private static Row document(RowKind kind, int id, int chunks) {
@@ -205,7 +303,7 @@ final class EmbedFunctionsTest {
   @Test
   void sendsAnEndpointTheTextsThatHaveQueuedUp(@TempDir Path folder) throws Exception {
     Embedders embedders = new Embedders(node.uri(), null, false);
-    EmbedQueue queue = new EmbedQueue(embedders);
+    EmbedQueue queue = new EmbedQueue(embedders, Duration.ofMinutes(3));
     try (MockEndpoint endpoint = MockEndpoint.start()) {
       EmbedCall call = EmbedCall.of(endpoint.folder(folder, "'max_texts': 2").toString());
       Map<String, CompletableFuture<ArrayData>> vectors = new LinkedHashMap<>();
