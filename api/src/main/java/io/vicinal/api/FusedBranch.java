@@ -6,7 +6,7 @@ import java.util.Optional;
  * One of the searches whose neighbours a {@link FusedRequest} fuses.
  *
  * @param vectorField the field searched
- * @param query the vector whose neighbours are wanted, or the terms to match
+ * @param query the vector whose neighbours are wanted, a text to embed, or the terms to match
  * @param candidates how many neighbours the branch finds, 1..{@value Selection#MAX_K}
  * @param weight how much the branch counts, above 0 and at most {@value #MAX_WEIGHT}
  * @param effort how hard an approximate search tries; as hard as the field says if empty
@@ -36,6 +36,11 @@ public record FusedBranch(
   /** A branch of weight 1. */
   public static FusedBranch of(String vectorField, QueryVector query, int candidates) {
     return new FusedBranch(vectorField, query, candidates, 1, Optional.empty());
+  }
+
+  /** This branch for another query. */
+  public FusedBranch withQuery(QueryVector other) {
+    return new FusedBranch(vectorField, other, candidates, weight, effort);
   }
 
   /** This branch with another weight. */

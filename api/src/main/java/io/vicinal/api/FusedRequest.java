@@ -1,8 +1,10 @@
 package io.vicinal.api;
 
 import io.vicinal.api.filter.Filter;
+import io.vicinal.api.internal.HybridFields;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Several searches, of one vector field or of many, whose neighbours are fused into one list.
@@ -35,6 +37,8 @@ public record FusedRequest(
   /** The most branches. */
   public static final int MAX_BRANCHES = 16;
 
+  private static final int DEFAULT_CANDIDATES = 100;
+
   /** Copies the branches and refuses what is outside its range. */
   public FusedRequest {
     branches = List.copyOf(branches);
@@ -52,6 +56,7 @@ public record FusedRequest(
     }
     // It knows the ranges of the two, and what they may be together.
     Selection.nearest(k).withOffset(offset);
+    requireOneUnit(branches);
   }
 
   /** The k best by reciprocal ranks, without a filter, with ids only. */
@@ -64,6 +69,55 @@ public record FusedRequest(
         Optional.empty(),
         SearchMode.APPROXIMATE,
         Projection.ID_ONLY);
+  }
+
+  /**
+   * A hybrid search from one text, which a node matches in the collection's one text field, and
+   * embeds for its one vector field with a model. The branches are in that order.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if the schema has none or several
+   *     of either
+   */
+  public static FusedRequest ofText(CollectionSchema schema, MatchQuery query, int k) {
+    return ofText(HybridFields.text(schema), HybridFields.vector(schema), query, k);
+  }
+
+  /** As {@link #ofText(CollectionSchema, MatchQuery, int)}, in these two fields. */
+  public static FusedRequest ofText(String textField, String vectorField, MatchQuery query, int k) {
+    int candidates = defaultCandidates(k, MIN_BRANCHES);
+    return of(
+        k,
+        FusedBranch.of(textField, query, candidates),
+        FusedBranch.of(vectorField, new TextQuery(query.text()), candidates));
+  }
+
+  /** The larger of 100 and k, but no more than each of so many branches may find. */
+  public static int defaultCandidates(int k, int branches) {
+    return Math.min(Selection.MAX_K / Math.max(1, branches), Math.max(DEFAULT_CANDIDATES, k));
+  }
+
+  /**
+   * This request with the vector of each {@link TextQuery} in its place.
+   *
+   * @throws VicinalException as {@link #check} and {@link VectorCollection#embed} do
+   */
+  public FusedRequest resolve(VectorCollection collection) {
+    if (branches.stream().noneMatch(branch -> branch.query() instanceof TextQuery)) {
+      return this;
+    }
+    check(collection.schema());
+    return withBranches(branches.stream().map(branch -> embedded(branch, collection)).toList());
+  }
+
+  private static FusedBranch embedded(FusedBranch branch, VectorCollection collection) {
+    return branch.query() instanceof TextQuery text
+        ? branch.withQuery(collection.embed(branch.vectorField(), List.of(text)).get(0))
+        : branch;
+  }
+
+  /** This request with other branches. */
+  public FusedRequest withBranches(List<FusedBranch> others) {
+    return new FusedRequest(others, fusion, k, offset, filter, mode, projection);
   }
 
   /** This request with another fusion. */
@@ -122,6 +176,21 @@ public record FusedRequest(
       } catch (VicinalException e) {
         throw new VicinalException(e.code(), "branch " + i + ": " + e.getMessage(), e);
       }
+    }
+  }
+
+  /** The highlights of a column are one list, however many branches search it. */
+  private static void requireOneUnit(List<FusedBranch> branches) {
+    List<OffsetUnit> units =
+        branches.stream()
+            .map(FusedBranch::query)
+            .flatMap(
+                query ->
+                    query instanceof MatchQuery match ? match.highlight().stream() : Stream.empty())
+            .distinct()
+            .toList();
+    if (units.size() > 1) {
+      throw refused("Cannot highlight in the units " + units + "; expected one for all branches");
     }
   }
 

@@ -1,5 +1,7 @@
 package io.vicinal.api;
 
+import java.util.Optional;
+
 /**
  * Searches a {@link TextField} for the terms of a text. The distance of a hit is its negated BM25
  * score, by the statistics of all records that the collection has.
@@ -7,8 +9,11 @@ package io.vicinal.api;
  * @param text is never syntax, and has at most {@value TextQuery#MAX_LENGTH} characters. One
  *     without terms finds nothing
  * @param operator which records match
+ * @param highlight the unit of the hits' {@linkplain Neighbor#highlights highlights}; they have
+ *     none if empty
  */
-public record MatchQuery(String text, Operator operator) implements QueryVector {
+public record MatchQuery(String text, Operator operator, Optional<OffsetUnit> highlight)
+    implements QueryVector {
   /** Says which records match. */
   public enum Operator {
     /** Those with any of the terms. */
@@ -29,8 +34,28 @@ public record MatchQuery(String text, Operator operator) implements QueryVector 
     }
   }
 
+  /** A query without highlights. */
+  public MatchQuery(String text, Operator operator) {
+    this(text, operator, Optional.empty());
+  }
+
   /** Matches any term of a text. */
   public static MatchQuery of(String text) {
     return new MatchQuery(text, Operator.ANY);
+  }
+
+  /** This query with highlights, whose offsets fit {@link String#substring(int, int)}. */
+  public MatchQuery highlighted() {
+    return highlighted(OffsetUnit.UTF16);
+  }
+
+  /** This query with highlights whose offsets count a unit. */
+  public MatchQuery highlighted(OffsetUnit unit) {
+    return new MatchQuery(text, operator, Optional.of(unit));
+  }
+
+  /** This query without highlights. */
+  public MatchQuery plain() {
+    return new MatchQuery(text, operator);
   }
 }

@@ -1,5 +1,5 @@
 package io.vicinal.api;
 
-/** A query that an index takes as it is: a vector of the field's kind, or the terms of a text. */
+/** A query that names no records: a vector of the field's kind, or a text to match or to embed. */
 public sealed interface QueryVector extends SearchQuery
-    permits DenseVector, SparseVector, MatchQuery {}
+    permits DenseVector, SparseVector, MatchQuery, TextQuery {}

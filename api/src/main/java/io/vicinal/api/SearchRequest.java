@@ -234,7 +234,7 @@ public record SearchRequest(
   }
 
   private void checkSparse() {
-    if (!(query instanceof QueryVector)) {
+    if (query instanceof Examples || query instanceof TextQuery) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           (query instanceof Examples ? "examples" : "a text")

@@ -6,7 +6,7 @@ package io.vicinal.api;
  *
  * @param text not blank, and of at most {@value #MAX_LENGTH} characters
  */
-public record TextQuery(String text) implements SearchQuery {
+public record TextQuery(String text) implements QueryVector {
   /** The most characters. A model reads only the start of a long text. */
   public static final int MAX_LENGTH = 32_768;
 

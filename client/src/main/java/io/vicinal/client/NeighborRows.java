@@ -11,6 +11,7 @@ import io.vicinal.arrow.ColumnValues;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.protocol.NearestColumns;
 import io.vicinal.protocol.SearchOptions;
+import io.vicinal.protocol.search.HighlightColumn;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,19 +24,22 @@ import org.apache.arrow.vector.VectorSchemaRoot;
 /** The neighbours of one query, read from batches. For one thread. */
 final class NeighborRows {
   private final RecordBatches records;
+  private final HighlightColumn highlights;
   private final Optional<Attribute> groupBy;
   private final List<Neighbor> neighbors = new ArrayList<>();
   private final Map<Optional<Object>, List<Neighbor>> groups = new LinkedHashMap<>();
 
   NeighborRows(RecordBatches records, CollectionSchema schema, SearchOptions options) {
     this.records = records;
+    this.highlights = NearestColumns.highlights(schema, options);
     this.groupBy =
         options.grouping().map(grouping -> ValuePath.of(schema, grouping.attribute()).column());
   }
 
   void add(VectorSchemaRoot batch, int row) {
     Float4Vector distances = NearestColumns.distances(batch);
-    Neighbor neighbor = new Neighbor(records.read(batch, row), distances.get(row));
+    Neighbor neighbor =
+        new Neighbor(records.read(batch, row), distances.get(row), highlights.read(batch, row));
     neighbors.add(neighbor);
     if (groupBy.isPresent()) {
       Optional<Object> group = group(groupBy.get(), batch, row);

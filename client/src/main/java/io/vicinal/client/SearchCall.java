@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request that fits the schema. One query is a unary call; several go over a {@link
- * NeighborStream}, as do searches that group and those of nodes that lack the call.
+ * NeighborStream}, as do searches that group or highlight, and those of nodes that lack the call.
  */
 final class SearchCall {
   /** Queries of a batch: enough for the threads of a node to share scans. */
@@ -66,7 +66,9 @@ final class SearchCall {
 
   /** The result of the request's own query, which the options carry unless it is a dense vector. */
   SearchResult run() {
-    if (request.selection().grouping().isEmpty() && connection.mayKnow(Actions.SEARCH)) {
+    if (request.selection().grouping().isEmpty()
+        && options.highlight() == null
+        && connection.mayKnow(Actions.SEARCH)) {
       try {
         return connection.attempt(Effect.NONE, this::unary);
       } catch (VicinalException e) {

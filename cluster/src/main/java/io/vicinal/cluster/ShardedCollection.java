@@ -352,7 +352,8 @@ public final class ShardedCollection implements VectorCollection {
 
   @Override
   public FusedResult searchFused(FusedRequest request) {
-    return read(reader -> reader.coordinator().searchFused(request));
+    FusedRequest resolved = request.resolve(this);
+    return read(reader -> reader.coordinator().searchFused(resolved));
   }
 
   @Override

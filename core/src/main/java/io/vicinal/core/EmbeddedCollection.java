@@ -241,7 +241,7 @@ public final class EmbeddedCollection implements VectorCollection {
 
   @Override
   public FusedResult searchFused(FusedRequest request) {
-    return checked(reader.searchFused(request));
+    return checked(reader.searchFused(request.resolve(this)));
   }
 
   @Override

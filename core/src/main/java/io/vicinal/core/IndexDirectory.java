@@ -2,9 +2,10 @@ package io.vicinal.core;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
-import io.vicinal.api.QueryVector;
+import io.vicinal.api.Examples;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
+import io.vicinal.api.TextQuery;
 import io.vicinal.api.VicinalException;
 import io.vicinal.core.engine.collection.DirectoryVersion;
 import io.vicinal.core.io.FileSystemDirectory;
@@ -65,7 +66,7 @@ public final class IndexDirectory implements AutoCloseable {
    *     directory is closed
    */
   public SearchResult search(SearchRequest request) {
-    if (!(request.query() instanceof QueryVector)) {
+    if (request.query() instanceof Examples || request.query() instanceof TextQuery) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           "an index directory embeds no text and takes no examples; expected a vector or a match");

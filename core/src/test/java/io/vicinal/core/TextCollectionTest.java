@@ -11,13 +11,18 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.FusedBranch;
 import io.vicinal.api.FusedRequest;
+import io.vicinal.api.Highlight;
 import io.vicinal.api.IdType;
 import io.vicinal.api.IndexType;
 import io.vicinal.api.MatchQuery;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Neighbor;
+import io.vicinal.api.OffsetUnit;
+import io.vicinal.api.Projection;
+import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.ScanRequest;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.TextAnalyzer;
@@ -26,6 +31,7 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaRef;
@@ -44,8 +50,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -110,6 +119,7 @@ class TextCollectionTest {
       MatchQuery query = texts.query();
       SearchRequest request = SearchRequest.nearest(field.name(), query, trial % 5 == 0 ? 300 : 5);
       Map<Long, Float> expected = lucene.scores(query);
+      assertFiltersAsLucene(notes, field, query, expected.keySet());
       if (trial % 3 == 0) {
         request = request.where(FilterParser.parse("shelf = 3"));
         expected.keySet().removeIf(id -> id % 7 != 3);
@@ -127,6 +137,38 @@ class TextCollectionTest {
             .isCloseTo(expected.get(id(found.get(rank))), withinPercentage(1e-3));
       }
     }
+  }
+
+  private void assertFiltersAsLucene(
+      VectorCollection notes, TextField field, MatchQuery query, Set<Long> matches) {
+    String match = "%s MATCH %s '%s'".formatted(field.name(), query.operator(), query.text());
+    // The map of live records has none whose text is null.
+    Map<String, Predicate<Long>> filters =
+        Map.of(
+            match,
+            matches::contains,
+            "NOT " + match,
+            id -> live.containsKey(id) && !matches.contains(id),
+            "(" + match + ") IS NOT TRUE",
+            id -> !matches.contains(id),
+            "(" + match + ") IS NOT FALSE",
+            id -> !live.containsKey(id) || matches.contains(id),
+            "shelf = 3 AND " + match,
+            id -> id % 7 == 3 && matches.contains(id),
+            "shelf = 3 OR " + match,
+            id -> id % 7 == 3 || matches.contains(id));
+    String sql = filters.keySet().stream().sorted().toList().get(random.nextInt(filters.size()));
+    assertThat(scan(notes, ScanRequest.ALL.where(FilterParser.parse(sql))))
+        .as("%s, %s", sql, Seed.ofRun())
+        .isEqualTo(scan(notes, ScanRequest.ALL).stream().filter(filters.get(sql)).toList());
+  }
+
+  private static List<Long> scan(VectorCollection notes, ScanRequest request) {
+    List<Long> ids = new ArrayList<>();
+    try (RecordCursor records = notes.scan(request.returning(Projection.ID_ONLY))) {
+      records.forEachRemaining(record -> ids.add(((RecordId.Int64) record.id()).value()));
+    }
+    return ids.stream().sorted().toList();
   }
 
   private long termFiles() throws IOException {
@@ -219,10 +261,77 @@ class TextCollectionTest {
       assertThat(find(notes, "body", MatchQuery.of("to be"))).isEmpty();
       assertThat(find(notes, "body", new MatchQuery("whale harpoon", MatchQuery.Operator.PHRASE)))
           .containsExactly(3L);
+      assertThat(highlights(notes, new MatchQuery("whale harpoon", MatchQuery.Operator.PHRASE)))
+          .containsExactly(new Highlight(10_199_994, 10_200_007));
+      assertThat(highlights(notes, MatchQuery.of("whale"))).hasSize(Highlight.MAX_PER_TEXT);
       assertThat(find(notes, "body", MatchQuery.of("z".repeat(300)))).containsExactly(4L);
       assertThat(find(notes, "body", MatchQuery.of("-dog* AND (\"cat"))).containsExactly(5L, 6L);
       assertThatThrownBy(() -> find(notes, "body", MatchQuery.of("x ".repeat(5000))))
           .hasMessageContainingAll("5000 tokens", "4096");
+    }
+  }
+
+  private static List<Highlight> highlights(VectorCollection notes, MatchQuery query) {
+    Neighbor best =
+        notes.search(SearchRequest.nearest("body", query.highlighted(), 1)).neighbors().get(0);
+    assertThat(best.record().attributes()).isEmpty();
+    assertThat(best.highlights()).containsOnlyKeys("body");
+    return best.highlights().getOrDefault("body", List.of());
+  }
+
+  @Test
+  void aMatchFilterFollowsTheAnalyzerInSearchesCountsAndWrites() {
+    try (EmbeddedDatabase database = EmbeddedDatabase.open(folder, DatabaseOptions.DEFAULT)) {
+      EmbeddedCollection english =
+          database.createCollection(CollectionSpec.of("notes", PLAIN.withTextField(BODY)));
+      // So many match that searches keep them in the cache.
+      english.upsert(
+          LongStream.range(0, 600).mapToObj(id -> note(id, id < 300 ? "Cats" : "cat")).toList());
+      english.flush();
+      Filter cat = FilterParser.parse("body MATCH 'cat'");
+      SearchRequest first = SearchRequest.nearest("v", DenseVector.of(0, 0), 1).where(cat);
+      assertThat(id(english.search(first).neighbors().get(0))).isZero();
+
+      setProperty(database, "text.body.analyzer", "whitespace");
+      VectorCollection notes = database.collection("notes");
+
+      assertThat(id(notes.search(first).neighbors().get(0))).isEqualTo(300);
+      assertThat(notes.count(Optional.of(cat))).isEqualTo(300);
+      assertThat(notes.deleteWhere(cat).deleted()).isEqualTo(300);
+      assertThatThrownBy(() -> english.deleteWhere(cat)).hasMessageContaining("Cannot write by");
+    }
+    try (EmbeddedDatabase database = EmbeddedDatabase.open(folder, DatabaseOptions.DEFAULT)) {
+      assertThat(scan(database.collection("notes"), ScanRequest.ALL)).hasSize(300).endsWith(299L);
+    }
+  }
+
+  @Test
+  void aHybridSearchHighlightsWhatAnyBranchMatchesInEveryHit() {
+    try (EmbeddedDatabase database = EmbeddedDatabase.open(folder, DatabaseOptions.DEFAULT)) {
+      EmbeddedCollection notes =
+          database.createCollection(CollectionSpec.of("notes", PLAIN.withTextField(BODY)));
+      notes.upsert(List.of(note(1, "cat cat"), note(2, "big dog, red cat"), note(3, null)));
+      FusedBranch cats = FusedBranch.of("body", MatchQuery.of("cats").highlighted(), 1);
+      MatchQuery phrase = new MatchQuery("red cats", MatchQuery.Operator.PHRASE);
+      FusedRequest request =
+          FusedRequest.of(
+              3,
+              cats,
+              cats.withQuery(phrase.highlighted()),
+              cats.withQuery(MatchQuery.of("dog")),
+              FusedBranch.of("v", DenseVector.of(3, 0), 1));
+
+      assertThat(notes.searchFused(request).neighbors())
+          .extracting(hit -> hit.highlights().get("body"))
+          .containsExactly(
+              List.of(new Highlight(9, 16)),
+              List.of(new Highlight(0, 3), new Highlight(4, 7)),
+              List.of());
+      assertThatThrownBy(
+              () -> FusedRequest.of(1, cats, cats.withQuery(phrase.highlighted(OffsetUnit.UTF8))))
+          .hasMessageContaining("[UTF16, UTF8]");
+      assertThatThrownBy(() -> FusedRequest.ofText(notes.schema(), phrase, 1))
+          .hasMessageContainingAll("no vector field with a model", "embedding.FIELD.model");
     }
   }
 

@@ -4,6 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Grouping;
 import io.vicinal.api.internal.ValuePath;
 import io.vicinal.arrow.ArrowSchemas;
+import io.vicinal.protocol.search.HighlightColumn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -23,8 +24,8 @@ import org.apache.arrow.vector.types.pojo.Schema;
  * <pre>
  * queries     vector: fixed_size_list or list of float32; a filter: utf8, if the command names its
  *             column; match: utf8, if the command has keywords; other columns are ignored
- * neighbours  _query: int32, _rank: int32, _distance: float32, id, the fields projected
- *             and, where they are grouped, _group: as the attribute, last
+ * neighbours  _query: int32, _rank: int32, _distance: float32, id, the fields projected, any
+ *             {@link HighlightColumn} and, where they are grouped, _group: as the attribute, last
  * </pre>
  *
  * <p>Neighbours come in the order of their queries, nearest first; where they are grouped, group by
@@ -91,8 +92,14 @@ public final class NearestColumns {
     columns.add(new Field(schema.systemColumn(RANK), FieldType.notNullable(int32()), null));
     columns.add(new Field(schema.systemColumn(DISTANCE), FieldType.notNullable(float32()), null));
     columns.addAll(ArrowSchemas.records(schema, options.projection()).getFields());
+    columns.addAll(highlights(schema, options).fields());
     options.grouping().ifPresent(grouping -> columns.add(group(schema, grouping)));
     return new Schema(columns);
+  }
+
+  /** The column of highlights in batches of neighbours. */
+  public static HighlightColumn highlights(CollectionSchema schema, SearchOptions options) {
+    return new HighlightColumn(schema, options.highlighted(schema));
   }
 
   /** The column {@value #QUERY} of a batch of neighbours. */

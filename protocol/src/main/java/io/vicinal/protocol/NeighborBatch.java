@@ -10,6 +10,7 @@ import io.vicinal.arrow.ColumnValues;
 import io.vicinal.arrow.RecordBatches;
 import io.vicinal.arrow.TableBatch;
 import io.vicinal.arrow.TableView;
+import io.vicinal.protocol.search.HighlightColumn;
 import java.util.List;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.FieldVector;
@@ -21,13 +22,19 @@ import org.jspecify.annotations.Nullable;
 /** The one batch that neighbours are handed over in, loaded again and again. For one thread. */
 public final class NeighborBatch implements AutoCloseable {
   private final RecordBatches records;
+  private final HighlightColumn highlights;
   private final @Nullable Attribute groupBy;
   private final VectorSchemaRoot root;
   private final TableBatch shown;
 
   private NeighborBatch(
-      RecordBatches records, @Nullable Attribute groupBy, VectorSchemaRoot root, TableView view) {
+      RecordBatches records,
+      HighlightColumn highlights,
+      @Nullable Attribute groupBy,
+      VectorSchemaRoot root,
+      TableView view) {
     this.records = records;
+    this.highlights = highlights;
     this.groupBy = groupBy;
     this.root = root;
     this.shown = view.open(root);
@@ -45,6 +52,7 @@ public final class NeighborBatch implements AutoCloseable {
     RecordBatches records = RecordBatches.of(schema, options.projection());
     return new NeighborBatch(
         records,
+        NearestColumns.highlights(schema, options),
         options
             .grouping()
             .map(grouping -> ValuePath.of(schema, grouping.attribute()).column())
@@ -75,6 +83,7 @@ public final class NeighborBatch implements AutoCloseable {
         queries.setSafe(row, firstQuery + i);
         ranks.setSafe(row, rank);
         distances.setSafe(row, neighbor.distance());
+        highlights.write(root, row, neighbor.highlights());
         records.write(root, row++, neighbor.record());
       }
     }

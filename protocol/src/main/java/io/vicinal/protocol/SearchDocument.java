@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.MatchQuery.Operator;
+import io.vicinal.api.OffsetUnit;
 import io.vicinal.api.Projection;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchQuery;
@@ -44,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  * @param text what the field's model makes the query of
  * @param match a text whose terms are searched in a text field
  * @param operator which records match it; those with any term if absent
+ * @param highlight the unit of the offsets of its matches; none are returned if absent
  */
 public record SearchDocument(
     @Nullable JsonNode vector,
@@ -65,7 +67,8 @@ public record SearchDocument(
     @Nullable Boolean explain,
     @Nullable String text,
     @Nullable String match,
-    @Nullable Operator operator) {
+    @Nullable Operator operator,
+    @Nullable OffsetUnit highlight) {
 
   /** Refuses a document without k, and one with none or several of the keys of queries. */
   public SearchDocument {
@@ -121,6 +124,7 @@ public record SearchDocument(
         explain,
         text,
         match,
-        operator);
+        operator,
+        highlight);
   }
 }

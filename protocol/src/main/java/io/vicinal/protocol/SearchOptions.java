@@ -4,7 +4,9 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Examples;
 import io.vicinal.api.Grouping;
+import io.vicinal.api.MatchQuery;
 import io.vicinal.api.MatchQuery.Operator;
+import io.vicinal.api.OffsetUnit;
 import io.vicinal.api.Projection;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchQuery;
@@ -23,6 +25,7 @@ import io.vicinal.protocol.search.ExamplesDocument;
 import io.vicinal.protocol.search.FieldChoice;
 import io.vicinal.protocol.search.MatchKeys;
 import io.vicinal.protocol.search.MmrDocument;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +51,7 @@ import org.jspecify.annotations.Nullable;
  * @param text what the field's model makes the query of, in place of query vectors
  * @param match a text whose terms are searched in a text field, in place of query vectors
  * @param operator which records match it; those with any term if absent
+ * @param highlight the unit of the offsets of its matches; none are returned if absent
  */
 public record SearchOptions(
     @Nullable String field,
@@ -67,7 +71,8 @@ public record SearchOptions(
     @Nullable Boolean explain,
     @Nullable String text,
     @Nullable String match,
-    @Nullable Operator operator) {
+    @Nullable Operator operator,
+    @Nullable OffsetUnit highlight) {
 
   /** Refuses a document without k, and one with the size of groups that there are not. */
   public SearchOptions {
@@ -92,7 +97,7 @@ public record SearchOptions(
           ErrorCode.INVALID_ARGUMENT,
           "the key 'match' beside 'text', 'recommend' or 'sparse'; expected one of them");
     }
-    MatchKeys.check(match, operator);
+    MatchKeys.check(match, operator, highlight);
     EffortKeys.check(ef, recallTarget);
   }
 
@@ -100,7 +105,7 @@ public record SearchOptions(
   public static SearchOptions nearest(int k) {
     return new SearchOptions(
         null, k, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-        null, null);
+        null, null, null);
   }
 
   /** The options of a request; its query too, if it is examples. */
@@ -123,7 +128,8 @@ public record SearchOptions(
         request.explained() ? true : null,
         request.query() instanceof TextQuery query ? query.text() : null,
         MatchKeys.match(request.query()),
-        MatchKeys.operator(request.query()));
+        MatchKeys.operator(request.query()),
+        MatchKeys.highlight(request.query()));
   }
 
   /** These options for the vector field of that name. */
@@ -151,7 +157,8 @@ public record SearchOptions(
         explain,
         text,
         match,
-        operator);
+        operator,
+        highlight);
   }
 
   /** These options with the width of the index search. */
@@ -195,6 +202,13 @@ public record SearchOptions(
         .map(attribute -> new Grouping(attribute, groupSize == null ? 1 : groupSize));
   }
 
+  /** The column that has highlights, if they are asked for. */
+  public List<String> highlighted(CollectionSchema schema) {
+    return match == null || highlight == null
+        ? List.of()
+        : List.of(FieldChoice.of(schema, field, MatchQuery.of(match)));
+  }
+
   /** What is returned of each neighbour. */
   public Projection projection() {
     return fields == null ? Projection.ID_ONLY : fields;
@@ -223,7 +237,7 @@ public record SearchOptions(
       return Optional.of(new TextQuery(text));
     }
     if (match != null) {
-      return Optional.of(MatchKeys.query(match, operator));
+      return Optional.of(MatchKeys.query(match, operator, highlight));
     }
     return Optional.ofNullable(sparse).map(vector -> vector.toVector("query"));
   }
@@ -273,6 +287,7 @@ public record SearchOptions(
         explain,
         text,
         match,
-        operator);
+        operator,
+        highlight);
   }
 }

@@ -14,6 +14,7 @@ import io.vicinal.api.FusedNeighbor;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.FusedResult;
 import io.vicinal.api.Grouping;
+import io.vicinal.api.MatchQuery;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Neighbor;
@@ -32,6 +33,7 @@ import io.vicinal.api.Selection;
 import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.SparseVector;
+import io.vicinal.api.TextQuery;
 import io.vicinal.api.Timestamps;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
@@ -199,6 +201,9 @@ public final class ExactCollection implements VectorCollection {
   public synchronized SearchResult search(SearchRequest request) {
     requireOpen();
     request.check(schema());
+    if (request.query() instanceof MatchQuery || request.query() instanceof TextQuery) {
+      throw FilterOracle.withoutAnalyzers("search by a text");
+    }
     if (request.query() instanceof SparseVector sparse) {
       return searchSparse(request, sparse);
     }

@@ -2,11 +2,13 @@ package io.vicinal.testkit;
 
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
 import io.vicinal.api.IdType;
 import io.vicinal.api.LogicalType;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.FieldReference;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterBinding;
@@ -35,7 +37,30 @@ final class FilterOracle {
   /** Refuses a filter that does not fit. */
   static FilterOracle of(Filter filter, CollectionSchema schema) {
     FilterBinding.bind(filter, schema);
+    if (hasMatch(filter)) {
+      throw withoutAnalyzers("filter by MATCH");
+    }
     return new FilterOracle(filter, schema);
+  }
+
+  /** The refusal of whatever needs the terms of a text. */
+  static VicinalException withoutAnalyzers(String action) {
+    return new VicinalException(
+        ErrorCode.INVALID_ARGUMENT,
+        "Cannot " + action + ": the exact database has no analyzers or models; use a real one");
+  }
+
+  private static boolean hasMatch(Filter condition) {
+    if (condition instanceof Filter.And and) {
+      return and.operands().stream().anyMatch(FilterOracle::hasMatch);
+    } else if (condition instanceof Filter.Or or) {
+      return or.operands().stream().anyMatch(FilterOracle::hasMatch);
+    } else if (condition instanceof Filter.Not not) {
+      return hasMatch(not.operand());
+    }
+    return condition instanceof Filter.Is is
+        ? hasMatch(is.operand())
+        : condition instanceof Filter.Match;
   }
 
   boolean passes(VectorRecord record) {

@@ -1,7 +1,10 @@
 package io.vicinal.api.filter;
 
+import io.vicinal.api.MatchQuery;
+import io.vicinal.api.TextAnalyzer;
 import io.vicinal.api.internal.LikeMatcher;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A condition on a record, as a tree. Immutable.
@@ -112,6 +115,26 @@ public sealed interface Filter {
           "Cannot map the case in "
               + FilterText.toSql(condition)
               + "; expected a comparison, IN or LIKE");
+    }
+  }
+
+  /**
+   * {@code field MATCH [ANY | ALL | PHRASE] text}: true of the records that a search for the query
+   * would find; unknown where the field is null.
+   *
+   * @param field a column with a text index
+   * @param analyzer that of the index, which a binding sets; empty before
+   */
+  record Match(FieldReference field, MatchQuery query, Optional<TextAnalyzer> analyzer)
+      implements Filter {
+    /** Ignores whether the query asks for highlights. */
+    public Match {
+      query = query.plain();
+    }
+
+    /** A condition that is not bound. */
+    public Match(FieldReference field, MatchQuery query) {
+      this(field, query, Optional.empty());
     }
   }
 

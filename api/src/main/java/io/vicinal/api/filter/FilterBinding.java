@@ -17,6 +17,7 @@ import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * Fits a filter to a schema: checks names and types, and turns every literal into the class of the
@@ -86,6 +87,9 @@ public final class FilterBinding {
     }
     if (filter instanceof Filter.Like like) {
       return new Filter.Like(textField(like.field(), "LIKE"), like.pattern());
+    }
+    if (filter instanceof Filter.Match match) {
+      return match(match);
     }
     if (filter instanceof Filter.CaseMapped mapped) {
       return new Filter.CaseMapped(mapped.letters(), onMappedText(mapped));
@@ -189,6 +193,16 @@ public final class FilterBinding {
       throw mismatch(field, type, operation, "a STRING or JSON attribute");
     }
     return field;
+  }
+
+  private Filter match(Filter.Match filter) {
+    FieldReference field = resolve(filter.field());
+    AttributeType type = target(field);
+    if (!field.path().isEmpty()) {
+      throw mismatch(field, type, "MATCH at a path", "a string column with a text index");
+    }
+    return new Filter.Match(
+        field, filter.query(), Optional.of(schema.textField(field.name()).analyzer()));
   }
 
   private Filter arrayContains(Filter.ArrayContains filter) {

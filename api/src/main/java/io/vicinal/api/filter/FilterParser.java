@@ -1,5 +1,6 @@
 package io.vicinal.api.filter;
 
+import io.vicinal.api.MatchQuery;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.Filter.Operator;
 import io.vicinal.api.filter.FilterLexer.Kind;
@@ -34,8 +35,8 @@ public final class FilterParser {
   private static final String LITERAL =
       "a literal: a number, a 'string', TRUE, FALSE, DATE '…' or TIMESTAMP '…'";
   private static final String OPERATOR =
-      "an operator: =, <>, <, <=, >, >=, [NOT] IN, [NOT] BETWEEN, [NOT] LIKE, [NOT] ILIKE"
-          + " or IS [NOT] NULL, TRUE or FALSE";
+      "an operator: =, <>, <, <=, >, >=, [NOT] IN, [NOT] BETWEEN, [NOT] LIKE, [NOT] ILIKE,"
+          + " [NOT] MATCH or IS [NOT] NULL, TRUE or FALSE";
   private static final String OPERATOR_OR_QUOTES = OPERATOR + FilterLexer.QUOTING;
 
   /** What no record passes: each has an id. */
@@ -241,7 +242,7 @@ public final class FilterParser {
       return isNull(field);
     }
     if (skipWord("NOT")) {
-      return new Filter.Not(membership(field, "IN, BETWEEN, LIKE or ILIKE"));
+      return new Filter.Not(membership(field, "IN, BETWEEN, LIKE, ILIKE or MATCH"));
     }
     return membership(field, peek().kind() == Kind.SYMBOL ? OPERATOR : OPERATOR_OR_QUOTES);
   }
@@ -275,7 +276,32 @@ public final class FilterParser {
     if (skipWord("ILIKE")) {
       return new Filter.CaseMapped(LetterCase.LOWER, like(field, LetterCase.LOWER::apply));
     }
+    if (skipWord("MATCH")) {
+      return match(field);
+    }
     throw unexpected(expected);
+  }
+
+  /** MATCH follows a field, where no name can stand, so it is not reserved. */
+  private Filter match(FieldReference field) {
+    MatchQuery.Operator operator = matchOperator();
+    int start = next;
+    boolean isValue =
+        peek().kind() == Kind.STRING || (peek().isSymbol("?") && nextValue < values.size());
+    if (isValue && constant() instanceof String text) {
+      return new Filter.Match(field, new MatchQuery(text, operator));
+    }
+    next = start;
+    throw unexpected("a 'string', as in MATCH 'red fox', MATCH ALL '…' or MATCH PHRASE '…'");
+  }
+
+  private MatchQuery.Operator matchOperator() {
+    for (MatchQuery.Operator operator : MatchQuery.Operator.values()) {
+      if (skipWord(operator.name())) {
+        return operator;
+      }
+    }
+    return MatchQuery.Operator.ANY;
   }
 
   private Filter in(FieldReference field) {

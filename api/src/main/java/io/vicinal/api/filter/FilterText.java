@@ -1,5 +1,6 @@
 package io.vicinal.api.filter;
 
+import io.vicinal.api.MatchQuery;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.LikeMatcher;
 import java.math.BigDecimal;
@@ -47,6 +48,10 @@ public final class FilterText {
     }
     if (filter instanceof Filter.Like like) {
       return subject.apply(like.field()) + " LIKE " + withEscape(like.pattern());
+    }
+    if (filter instanceof Filter.Match match) {
+      MatchQuery query = match.query();
+      return name(match.field()) + " MATCH " + query.operator() + " " + string(query.text());
     }
     if (filter instanceof Filter.CaseMapped mapped) {
       return toSql(mapped.condition(), field -> mapped.letters() + "(" + name(field) + ")");

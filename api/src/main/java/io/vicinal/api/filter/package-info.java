@@ -13,6 +13,7 @@
  *           | value [NOT] IN '(' literal { ',' literal } ')'
  *           | value [NOT] BETWEEN literal AND literal
  *           | value [NOT] ( LIKE | ILIKE ) string [ESCAPE string]
+ *           | field [NOT] MATCH [ ANY | ALL | PHRASE ] string
  *           | value IS [NOT] NULL
  *           | field                                  -- as field = TRUE
  * value     = field | ( LOWER | UPPER ) '(' field ')'
@@ -41,6 +42,8 @@
  *       negation of IN, and no literal is null.
  *   <li>IS TRUE and IS FALSE are false where their operand is unknown.
  *   <li>LOWER, UPPER and ILIKE map text as {@link io.vicinal.api.filter.LetterCase} says.
+ *   <li>MATCH analyzes the value and the string as the column's text index does, and compares their
+ *       terms as {@link io.vicinal.api.MatchQuery} says. It is false for a string without terms.
  *   <li>A literal has the class of its attribute, so both sides of a comparison are of one type.
  *   <li>Integers are compared exactly, whatever the literal: {@code int32 < 3000000000} is true of
  *       every value, {@code int32 = 2.5} of none, and {@code int64 = 9007199254740993.0} of one,

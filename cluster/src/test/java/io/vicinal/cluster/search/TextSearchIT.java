@@ -19,6 +19,7 @@ import io.vicinal.api.TextAnalyzer;
 import io.vicinal.api.TextField;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.cluster.Points;
 import io.vicinal.cluster.TestCluster;
@@ -28,6 +29,7 @@ import io.vicinal.testkit.Seed;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,9 +66,10 @@ class TextSearchIT {
       for (int trial = 0; trial < 40; trial++) {
         VectorCollection asked =
             cluster.node(nodes.get(trial % 4)).collection("eight").reading(LATEST);
-        MatchQuery query = texts.query();
+        MatchQuery query = trial % 2 == 0 ? texts.query() : texts.query().highlighted();
         SearchRequest request = SearchRequest.nearest("body", query, 20);
         request = trial % 3 == 0 ? request.where(FilterParser.parse("n = 4")) : request;
+        request = trial % 7 == 0 ? request.where(FilterParser.parse("body MATCH 'x'")) : request;
         FusedRequest hybrid =
             FusedRequest.of(
                     5,
@@ -83,6 +86,8 @@ class TextSearchIT {
       }
       assertThat(one.search(SearchRequest.nearest("body", MatchQuery.of("cat"), 20)).neighbors())
           .hasSize(20);
+      Filter cats = FilterParser.parse("body MATCH 'cats'");
+      assertThat(eight.deleteWhere(cats).deleted()).isEqualTo(one.count(Optional.of(cats)));
     }
   }
 }

@@ -3,7 +3,9 @@ package io.vicinal.core.analysis;
 import io.vicinal.api.TextAnalyzer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import org.apache.lucene.analysis.TokenStream;
+import org.apache.lucene.analysis.tokenattributes.OffsetAttribute;
 import org.apache.lucene.analysis.tokenattributes.PositionIncrementAttribute;
 import org.apache.lucene.analysis.tokenattributes.TermToBytesRefAttribute;
 import org.apache.lucene.util.BytesRef;
@@ -32,6 +34,19 @@ public final class Tokens {
     void accept(byte[] bytes, int from, int to, int position);
   }
 
+  /** Takes tokens with their places in the text. */
+  @FunctionalInterface
+  public interface Visitor {
+    /**
+     * As {@link Sink#accept}; says whether it wants more.
+     *
+     * @param term is valid during the call
+     * @param start the token's first char in the text; never falling
+     * @param end the char after its last
+     */
+    boolean visit(ByteBuffer term, int position, int start, int end);
+  }
+
   /** Gives a sink the tokens of a text, and says how many they are. */
   public static int split(TextAnalyzer analyzer, String text, Sink sink) {
     try (TokenStream stream = Analyzers.of(analyzer).tokenStream("", text)) {
@@ -42,13 +57,36 @@ public final class Tokens {
       for (int position = -1; stream.incrementToken(); count++) {
         position += step.getPositionIncrement();
         BytesRef bytes = term.getBytesRef();
-        int length = Math.min(bytes.length, MOST_TERM_BYTES);
-        sink.accept(bytes.bytes, bytes.offset, bytes.offset + length, position);
+        sink.accept(bytes.bytes, bytes.offset, bytes.offset + length(bytes), position);
       }
       stream.end();
       return count;
     } catch (IOException e) {
       throw new UncheckedIOException("cannot analyze a text in memory", e);
     }
+  }
+
+  /** Gives a visitor the same tokens as {@link #split}, until it wants no more. */
+  public static void visit(TextAnalyzer analyzer, String text, Visitor visitor) {
+    try (TokenStream stream = Analyzers.of(analyzer).tokenStream("", text)) {
+      TermToBytesRefAttribute term = stream.getAttribute(TermToBytesRefAttribute.class);
+      PositionIncrementAttribute step = stream.addAttribute(PositionIncrementAttribute.class);
+      OffsetAttribute place = stream.addAttribute(OffsetAttribute.class);
+      stream.reset();
+      boolean wantsMore = true;
+      for (int position = -1; wantsMore && stream.incrementToken(); ) {
+        position += step.getPositionIncrement();
+        BytesRef bytes = term.getBytesRef();
+        ByteBuffer buffer = ByteBuffer.wrap(bytes.bytes, bytes.offset, length(bytes));
+        wantsMore = visitor.visit(buffer, position, place.startOffset(), place.endOffset());
+      }
+      stream.end();
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot analyze a text in memory", e);
+    }
+  }
+
+  private static int length(BytesRef term) {
+    return Math.min(term.length, MOST_TERM_BYTES);
   }
 }

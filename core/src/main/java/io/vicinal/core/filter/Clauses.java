@@ -53,6 +53,9 @@ final class Clauses {
     if (filter instanceof Filter.Or or) {
       return wanted ? any(clauses(or.operands(), true)) : all(clauses(or.operands(), false));
     }
+    if (filter instanceof Filter.Match match) {
+      return new Clause.Terms(match, wanted);
+    }
     if (filter instanceof Filter.Is is) {
       Clause holds = clause(is.operand(), is.truth());
       return wanted ? holds : complement(holds, new Filter.Not(is));
@@ -62,6 +65,10 @@ final class Clauses {
 
   /** All other rows, those with nulls too. Only an index of values has one key for every row. */
   private static Clause complement(Clause clause, Filter filter) {
+    if (clause instanceof Clause.Terms terms) {
+      Clause isNull = new Clause.Residual(new Filter.IsNull(terms.condition().field()), 1);
+      return any(List.of(new Clause.Terms(terms.condition(), !terms.wanted()), isNull));
+    }
     return clause instanceof Lookup lookup && lookup.field().kind() == Kind.VALUE
         ? new Lookup(filter, lookup.testCost(), lookup.field(), lookup.keys().complement())
         : new Clause.Residual(filter, clause.testCost());
@@ -112,6 +119,7 @@ final class Clauses {
     }
     Filter filter = new Filter.Or(filters(operands));
     return operands.stream().anyMatch(Clause.Residual.class::isInstance)
+            && operands.stream().noneMatch(Clause::analyzes)
         ? new Clause.Residual(filter, testCost(operands))
         : new Clause.Any(filter, testCost(operands), operands);
   }

@@ -29,6 +29,8 @@ public final class FilterExtensions {
       return ofLiteral(contains.literal(), contains.field(), schema);
     } else if (filter instanceof Filter.In in) {
       return in.literals().stream().flatMap(each -> ofLiteral(each, in.field(), schema));
+    } else if (filter instanceof Filter.Match) {
+      return Stream.of("MATCH");
     } else if (filter instanceof Filter.CaseMapped) {
       return Stream.of("ILIKE, lower or upper");
     }

@@ -9,6 +9,9 @@ import io.vicinal.core.attribute.Postings;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.segment.RowChunk;
 import io.vicinal.core.segment.Rows;
+import io.vicinal.core.segment.Segment;
+import io.vicinal.core.text.MatchingRows;
+import io.vicinal.core.text.QueryTerms;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -18,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Finds the rows that pass a filter by the indexes of a segment's attributes. For one request, and
- * one thread at a time.
+ * Finds the rows that pass a filter by the indexes of a segment's attributes and texts. For one
+ * request, and one thread at a time.
  *
  * <p>An index counts the rows of a lookup before it reads any. The cheapest operand of an AND
  * leads, as Qdrant's primary clause does. Each other operand is read from its index if that is
@@ -82,13 +85,19 @@ public final class FilterPlanner {
   }
 
   /** A plan for the rows of a segment; empty if every row has to be tested. May build indexes. */
-  public Optional<Plan> plan(Rows rows, AttributeIndexes indexes) {
-    return plan(rows, indexes, Long.MAX_VALUE);
+  public Optional<Plan> plan(Rows all, Segment segment) {
+    return plan(all, segment, Long.MAX_VALUE);
   }
 
   /** As above, where only so many of the rows are wanted: testing ends when it has them. */
-  public Optional<Plan> plan(Rows rows, AttributeIndexes indexes, long wanted) {
-    if (rows.count() < AttributeIndexes.LEAST_ROWS) {
+  public Optional<Plan> plan(Rows all, Segment segment, long wanted) {
+    return plan(IndexedRows.of(all, segment, budget), wanted);
+  }
+
+  Optional<Plan> plan(IndexedRows source, long wanted) {
+    Rows rows = source.rows();
+    // A few texts can be long.
+    if (rows.count() < (filter.matchesText() ? 1 : AttributeIndexes.LEAST_ROWS)) {
       return Optional.empty();
     }
     if (clause == null) {
@@ -98,21 +107,30 @@ public final class FilterPlanner {
     }
     // With m matches, an index reads m rows, where about wanted · rows / m would be tested.
     double most = Math.sqrt((double) clause.testCost() * wanted * rows.count());
-    return plan(clause, rows, indexes).filter(plan -> plan.cost() <= Math.max(NEGLIGIBLE, most));
+    return plan(clause, source).filter(plan -> plan.cost() <= Math.max(NEGLIGIBLE, most));
   }
 
-  private Optional<Plan> plan(Clause part, Rows rows, AttributeIndexes indexes) {
-    if (part instanceof Clause.Lookup lookup) {
+  private Optional<Plan> plan(Clause part, IndexedRows source) {
+    Rows rows = source.rows();
+    if (part instanceof Clause.Terms terms) {
+      QueryTerms query = filter.matcher(terms.condition()).query();
+      return source
+          .text()
+          .apply(query.field())
+          .map(indexes -> read(terms, new MatchingRows(query, indexes), rows));
+    }
+    if (part instanceof Clause.Lookup lookup && rows.count() >= AttributeIndexes.LEAST_ROWS) {
       // A lookup may sort the rows first.
       RequestMeter.current().requireWanted();
-      return indexes
+      return source
+          .attributes()
           .find(lookup.field(), lookup.keys(), FieldValues.keys(rows, lookup.field()), budget)
           .map(postings -> read(lookup, postings, rows));
     }
     if (part instanceof Clause.All all) {
-      return intersection(all.operands(), rows, indexes);
+      return intersection(all.operands(), source);
     }
-    return part instanceof Clause.Any any ? union(any.operands(), rows, indexes) : Optional.empty();
+    return part instanceof Clause.Any any ? union(any, source) : Optional.empty();
   }
 
   private Plan read(Clause lookup, Postings postings, Rows rows) {
@@ -129,16 +147,47 @@ public final class FilterPlanner {
         });
   }
 
-  private Optional<Plan> union(List<Clause> operands, Rows rows, AttributeIndexes indexes) {
+  private Plan read(Clause.Terms terms, MatchingRows matching, Rows rows) {
+    long most = matching.most();
+    Supplier<RoaringBitmap> matches = () -> RoaringBitmap.and(matching.find(), all(rows));
+    if (terms.wanted()) {
+      return new Plan(Math.min(rows.count(), most), most, matches);
+    }
+    Filter hasText = new Filter.Not(new Filter.IsNull(terms.condition().field()));
+    return new Plan(
+        rows.count(),
+        most + rows.count(),
+        () -> filter.matches(hasText, rows, RoaringBitmap.andNot(all(rows), matches.get())));
+  }
+
+  private static RoaringBitmap all(Rows rows) {
+    return RoaringBitmap.bitmapOfRange(0, rows.count());
+  }
+
+  private Optional<Plan> union(Clause.Any any, IndexedRows source) {
     // All are asked for, also after one has no index, so that each gets one.
     List<Plan> plans = new ArrayList<>();
-    operands.forEach(operand -> plan(operand, rows, indexes).ifPresent(plans::add));
-    if (plans.size() < operands.size()) {
+    boolean analyzes = any.analyzes();
+    for (Clause operand : any.operands()) {
+      // To test the other operands on all rows is cheaper than to analyze their texts.
+      boolean mayTest = analyzes && !operand.analyzes();
+      plan(operand, source)
+          .or(() -> mayTest ? Optional.of(tested(operand, source.rows())) : Optional.empty())
+          .ifPresent(plans::add);
+    }
+    if (plans.size() < any.operands().size()) {
       return Optional.empty();
     }
-    long count = Math.min(rows.count(), plans.stream().mapToLong(Plan::count).sum());
+    long count = Math.min(source.count(), plans.stream().mapToLong(Plan::count).sum());
     long cost = plans.stream().mapToLong(Plan::cost).sum();
     return Optional.of(new Plan(count, cost, () -> united(plans)));
+  }
+
+  private Plan tested(Clause part, Rows rows) {
+    return new Plan(
+        rows.count(),
+        part.testCost() * rows.count(),
+        () -> filter.matches(part.filter(), rows, all(rows)));
   }
 
   private static RoaringBitmap united(List<Plan> plans) {
@@ -147,15 +196,19 @@ public final class FilterPlanner {
     return found;
   }
 
-  private Optional<Plan> intersection(List<Clause> clauses, Rows rows, AttributeIndexes indexes) {
+  private Optional<Plan> intersection(List<Clause> clauses, IndexedRows source) {
+    Rows rows = source.rows();
     List<Operand> operands = new ArrayList<>();
     long fewest = Long.MAX_VALUE;
     for (Clause each : clauses) {
       Optional<Plan> plan =
-          fewest > NEGLIGIBLE / each.testCost() ? plan(each, rows, indexes) : Optional.empty();
+          fewest > NEGLIGIBLE / each.testCost() ? plan(each, source) : Optional.empty();
       boolean isCommon = plan.filter(found -> found.count() > rows.count() / 2).isPresent();
       operands.add(
-          new Operand(each, plan, isCommon ? exceptions(each, rows, indexes) : Optional.empty()));
+          new Operand(
+              each,
+              plan,
+              isCommon ? exceptions(each, rows, source.attributes()) : Optional.empty()));
       fewest = Math.min(fewest, plan.map(Plan::count).orElse(fewest));
     }
     operands.sort(Comparator.comparingLong(Operand::cost));

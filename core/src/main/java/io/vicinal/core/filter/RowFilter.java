@@ -1,6 +1,7 @@
 package io.vicinal.core.filter;
 
 import io.vicinal.api.CodePointOrder;
+import io.vicinal.api.TextField;
 import io.vicinal.api.filter.FieldReference;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.internal.LikeMatcher;
@@ -8,9 +9,14 @@ import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.core.segment.RowChunk;
 import io.vicinal.core.segment.RowVerifier;
 import io.vicinal.core.segment.Rows;
+import io.vicinal.core.text.QueryTerms;
+import io.vicinal.core.text.TextMatcher;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.function.IntConsumer;
@@ -39,7 +45,7 @@ public final class RowFilter {
   }
 
   /** Compiles the conditions of a filter for one chunk, and counts the tests of a long filter. */
-  private static final class Conditions {
+  private final class Conditions {
     /** So many conditions are not counted: short filters pass a chunk quickly. */
     private static final int FEW = 8;
 
@@ -58,6 +64,10 @@ public final class RowFilter {
     FieldValues values(FieldReference field) {
       columns.add(field.name());
       return FieldValues.of(field, chunk);
+    }
+
+    TextMatcher matcher(Filter.Match condition) {
+      return RowFilter.this.matcher(condition);
     }
 
     IntPredicate compile(Filter condition, boolean wanted) {
@@ -84,6 +94,9 @@ public final class RowFilter {
   private final boolean verifies;
   private final int hash;
 
+  /** Of its MATCH conditions, whose texts are analyzed once. Never changed. */
+  private final Map<Filter.Match, TextMatcher> matchers = new HashMap<>();
+
   /** Of its text, once somebody has asked; threads that race come to the same. */
   private int characters;
 
@@ -91,6 +104,34 @@ public final class RowFilter {
     this.filter = filter;
     this.verifies = verifies;
     this.hash = filter.hashCode();
+    addMatchers(filter);
+  }
+
+  private void addMatchers(Filter part) {
+    if (part instanceof Filter.And and) {
+      and.operands().forEach(this::addMatchers);
+    } else if (part instanceof Filter.Or or) {
+      or.operands().forEach(this::addMatchers);
+    } else if (part instanceof Filter.Not not) {
+      addMatchers(not.operand());
+    } else if (part instanceof Filter.Is is) {
+      addMatchers(is.operand());
+    } else if (part instanceof Filter.Match match) {
+      TextField field = TextField.of(match.field().name(), match.analyzer().orElseThrow());
+      QueryTerms terms = QueryTerms.of(match.query(), field);
+      RequestMeter.current().take(terms.memoryBytes());
+      matchers.put(match, new TextMatcher(terms));
+    }
+  }
+
+  /** Whether it has a MATCH. */
+  boolean matchesText() {
+    return !matchers.isEmpty();
+  }
+
+  /** That of one of its conditions. */
+  TextMatcher matcher(Filter.Match condition) {
+    return Objects.requireNonNull(matchers.get(condition));
   }
 
   /** A filter whose fields and literals fit the columns it will be asked about. */
@@ -128,7 +169,8 @@ public final class RowFilter {
       known = filter.toString().length();
       characters = known;
     }
-    return BYTES_PER_CHARACTER * known;
+    return BYTES_PER_CHARACTER * known
+        + matchers.values().stream().mapToLong(each -> each.query().memoryBytes()).sum();
   }
 
   /** The rows on which the filter is true. */
@@ -255,6 +297,10 @@ public final class RowFilter {
     if (filter instanceof Filter.Like like) {
       Predicate<String> test = like(like);
       return conditions.values(like.field()).testText(text -> test.test(text) == wanted);
+    }
+    if (filter instanceof Filter.Match match) {
+      TextMatcher matcher = conditions.matcher(match);
+      return conditions.values(match.field()).testText(text -> matcher.matches(text) == wanted);
     }
     if (filter instanceof Filter.CaseMapped mapped) {
       Predicate<String> test = onText(mapped.condition());

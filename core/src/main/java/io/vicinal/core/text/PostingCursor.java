@@ -7,6 +7,9 @@ final class PostingCursor {
   /** The row after the last. */
   static final int END = Integer.MAX_VALUE;
 
+  /** About the heap of a cursor with its buffers. */
+  static final long BYTES = 4096;
+
   private final TextIndex index;
   private final Term term;
   private final int blocks;

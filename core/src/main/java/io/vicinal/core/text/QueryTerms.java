@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntToDoubleFunction;
 
 /**
  * Holds the distinct terms of a query, in the order of their first tokens. Immutable.
@@ -21,6 +22,8 @@ import java.util.Map;
 public record QueryTerms(TextField field, List<QueryTerm> terms, MatchQuery.Operator operator) {
   /** Each takes a cursor in each segment. */
   static final int MOST_TOKENS = 4096;
+
+  private static final long TOKEN_BYTES = 256;
 
   /** A term, and its positions in the query. */
   @SuppressWarnings("ArrayRecordComponent") // Never compared or printed.
@@ -51,6 +54,32 @@ public record QueryTerms(TextField field, List<QueryTerm> terms, MatchQuery.Oper
           "Cannot match a text of %d tokens; expected at most %d".formatted(tokens, MOST_TOKENS));
     }
     return new QueryTerms(field, List.copyOf(terms.values()), query.operator());
+  }
+
+  /** About the heap that it takes, with a {@link TextMatcher}. */
+  public long memoryBytes() {
+    return terms.stream().mapToLong(term -> TOKEN_BYTES * term.positions().size()).sum();
+  }
+
+  /** Whether a row matches only with all terms. */
+  boolean needsAll() {
+    return operator != MatchQuery.Operator.ANY;
+  }
+
+  /** New cursors of the terms that an index has; none if it lacks one that a row needs. */
+  List<ScoredTerm> termsIn(TextIndex index, IntToDoubleFunction weights) {
+    TermDictionary dictionary = index.dictionary();
+    List<ScoredTerm> found = new ArrayList<>();
+    for (int term = 0; term < terms.size(); term++) {
+      QueryTerm asked = terms.get(term);
+      float weight = (float) weights.applyAsDouble(term);
+      dictionary
+          .find(asked.bytes())
+          .map(
+              stored -> new ScoredTerm(new PostingCursor(index, stored), weight, asked.positions()))
+          .ifPresent(found::add);
+    }
+    return needsAll() && found.size() < terms.size() ? List.of() : found;
   }
 
   /** See {@link TextStatistics#settings}. */

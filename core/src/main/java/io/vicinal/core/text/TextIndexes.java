@@ -93,6 +93,17 @@ public final class TextIndexes {
     return index.covering(column);
   }
 
+  /**
+   * As {@link #covering}, for a caller that can do without. It is empty where a sealed segment
+   * would have to be indexed first, which may be refused.
+   */
+  public Optional<List<TextIndex>> coveringIfAtHand(
+      String name, TextColumn column, MemoryBudget budget) {
+    return isGrowing || unindexed(new Key(name, column.analyzer()), column.count()) == 0
+        ? Optional.of(covering(name, column, budget))
+        : Optional.empty();
+  }
+
   /** Gives the memory back. Readers that remain build what they need. */
   public void close() {
     closed = true;

@@ -1,11 +1,9 @@
 package io.vicinal.core.text;
 
-import io.vicinal.api.MatchQuery;
 import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.sparse.NearestRows;
 import io.vicinal.core.sparse.SparseResult;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
 
@@ -16,8 +14,6 @@ import java.util.function.IntPredicate;
  * postings of common terms are never decoded (block-max MaxScore; Ding and Suel, SIGIR 2011).
  */
 public final class TextSearch {
-  /** About the heap of a cursor with its buffers. */
-  private static final long CURSOR_BYTES = 4096;
 
   private static final long WINDOW_BYTES = 24L * Window.ROWS;
 
@@ -46,14 +42,14 @@ public final class TextSearch {
       List<TextIndex> indexes, int k, IntPredicate accept, RowOrder ties, float farthest) {
     NearestRows best = new NearestRows(k, ties, farthest);
     try (RequestMeter meter = RequestMeter.current().part()) {
-      meter.take(WINDOW_BYTES + CURSOR_BYTES * weights.length);
+      meter.take(WINDOW_BYTES + PostingCursor.BYTES * weights.length);
       for (TextIndex index : indexes) {
-        List<ScoredTerm> terms = termsIn(index);
-        boolean needsAll = query.operator() != MatchQuery.Operator.ANY;
-        if (terms.size() >= Math.max(1, needsAll ? weights.length : 1)) {
+        List<ScoredTerm> terms = query.termsIn(index, term -> weights[term]);
+
+        if (!terms.isEmpty()) {
           Window window = new Window(index, scores, accept, best);
           Runnable scorer = scorer(terms, window);
-          while (window.advance(terms, needsAll)) {
+          while (window.advance(terms, query.needsAll())) {
             meter.requireWanted();
             scorer.run();
           }
@@ -61,21 +57,6 @@ public final class TextSearch {
       }
     }
     return best.result();
-  }
-
-  private List<ScoredTerm> termsIn(TextIndex index) {
-    TermDictionary dictionary = index.dictionary();
-    List<ScoredTerm> found = new ArrayList<>();
-    for (int term = 0; term < weights.length; term++) {
-      QueryTerms.QueryTerm asked = query.terms().get(term);
-      float weight = weights[term];
-      dictionary
-          .find(asked.bytes())
-          .map(
-              stored -> new ScoredTerm(new PostingCursor(index, stored), weight, asked.positions()))
-          .ifPresent(found::add);
-    }
-    return found;
   }
 
   private Runnable scorer(List<ScoredTerm> terms, Window window) {

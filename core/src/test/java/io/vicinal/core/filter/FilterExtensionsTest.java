@@ -21,6 +21,7 @@ class FilterExtensionsTest {
         .containsExactly("a DECIMAL literal", "a DECIMAL literal");
     assertThat(in("a_json.s NOT ILIKE 'a' AND a_json.b IS NOT TRUE"))
         .containsExactly("ILIKE, lower or upper", "IS TRUE or IS FALSE");
+    assertThat(in("a_string NOT MATCH 'a'")).containsExactly("MATCH");
   }
 
   private static Stream<String> in(String sql) {

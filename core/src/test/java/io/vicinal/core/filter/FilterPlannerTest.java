@@ -124,8 +124,8 @@ class FilterPlannerTest {
     Filter many = FilterParser.parse("id >= 100");
     assertThat(table.indexed(many)).isPresent();
 
-    assertThat(table.planner(many).plan(table.rows, table.indexes, 10)).isEmpty();
-    assertThat(table.planner(FilterParser.parse("id > 9900")).plan(table.rows, table.indexes, 10))
+    assertThat(table.planner(many).plan(table.indexed(), 10)).isEmpty();
+    assertThat(table.planner(FilterParser.parse("id > 9900")).plan(table.indexed(), 10))
         .isPresent();
   }
 
@@ -238,19 +238,23 @@ class FilterPlannerTest {
       closing.addAll(List.of(rows::release, indexes::close));
     }
 
+    IndexedRows indexed() {
+      return new IndexedRows(rows, indexes, field -> Optional.empty());
+    }
+
     FilterPlanner planner(Filter filter) {
       return new FilterPlanner(RowFilter.of(FilterBinding.bind(filter, schema)), budget);
     }
 
     /** The plan of a filter that was asked for often. */
     Optional<Plan> indexed(Filter filter) {
-      IntStream.range(0, ASKED).forEach(i -> planner(filter).plan(rows, indexes));
+      IntStream.range(0, ASKED).forEach(i -> planner(filter).plan(indexed(), Long.MAX_VALUE));
       return checked(filter);
     }
 
     Optional<Plan> checked(Filter filter) {
       FilterPlanner planner = planner(filter);
-      Optional<Plan> plan = planner.plan(rows, indexes);
+      Optional<Plan> plan = planner.plan(indexed(), Long.MAX_VALUE);
       plan.ifPresent(
           found ->
               assertThat(found.rows().get().toArray())

@@ -24,6 +24,7 @@ import io.vicinal.api.IndexType;
 import io.vicinal.api.ListType;
 import io.vicinal.api.MatchQuery;
 import io.vicinal.api.Metric;
+import io.vicinal.api.OffsetUnit;
 import io.vicinal.api.Precision;
 import io.vicinal.api.Projection;
 import io.vicinal.api.Quantization.Scheme;
@@ -61,6 +62,7 @@ final class ValueTypesModule extends SimpleModule {
     constants(IdType.class);
     constants(SearchMode.class);
     constants(MatchQuery.Operator.class);
+    constants(OffsetUnit.class);
     constants(ReadLevel.class);
     constants(ShardOutcome.class);
     constants(Way.class);

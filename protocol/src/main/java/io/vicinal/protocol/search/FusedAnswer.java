@@ -60,6 +60,7 @@ public record FusedAnswer(
       }
     }
     json.setAll(codec.encode(neighbor.record()));
+    HighlightColumn.put(json, neighbor.highlights());
     return json;
   }
 }

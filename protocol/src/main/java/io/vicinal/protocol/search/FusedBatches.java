@@ -2,6 +2,7 @@ package io.vicinal.protocol.search;
 
 import io.vicinal.api.BranchRank;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.FusedBranch;
 import io.vicinal.api.FusedNeighbor;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.SearchStatistics;
@@ -28,7 +29,7 @@ import org.apache.arrow.vector.types.pojo.Schema;
  *
  * <pre>
  * _score: float64, of each branch _rank_0: int32 and _distance_0: float32, which are null where
- * it did not find the neighbour, id, the fields projected
+ * it did not find the neighbour, id, the fields projected, and any {@link HighlightColumn}
  * </pre>
  *
  * <p>How the search went is in the metadata of the schema. Immutable; the batches are the caller's.
@@ -45,18 +46,26 @@ public final class FusedBatches {
 
   private final CollectionSchema collection;
   private final RecordBatches records;
+  private final HighlightColumn highlights;
   private final int branches;
 
-  private FusedBatches(CollectionSchema collection, RecordBatches records, int branches) {
+  private FusedBatches(CollectionSchema collection, FusedRequest request) {
     this.collection = collection;
-    this.records = records;
-    this.branches = branches;
+    this.records = RecordBatches.of(collection, request.projection());
+    this.highlights =
+        new HighlightColumn(
+            collection,
+            request.branches().stream()
+                .filter(branch -> MatchKeys.highlight(branch.query()) != null)
+                .map(FusedBranch::vectorField)
+                .distinct()
+                .toList());
+    this.branches = request.branches().size();
   }
 
   /** The batches of a request that fits the schema. */
   public static FusedBatches of(CollectionSchema collection, FusedRequest request) {
-    return new FusedBatches(
-        collection, RecordBatches.of(collection, request.projection()), request.branches().size());
+    return new FusedBatches(collection, request);
   }
 
   /** The columns, and how the search went. */
@@ -77,6 +86,7 @@ public final class FusedBatches {
               collection.systemColumn(DISTANCE + branch), FieldType.nullable(distance), null));
     }
     columns.addAll(records.schema().getFields());
+    columns.addAll(highlights.fields());
     Map<String, String> metadata = new HashMap<>();
     metadata.put(COMPUTATIONS, Long.toString(statistics.distanceComputations()));
     metadata.put(PLAN, statistics.plan());
@@ -118,6 +128,7 @@ public final class FusedBatches {
       }
     }
     records.write(batch, row, neighbor.record());
+    highlights.write(batch, row, neighbor.highlights());
   }
 
   /** The neighbour in a row. */
@@ -133,7 +144,7 @@ public final class FusedBatches {
               : Optional.of(new BranchRank(ranks.get(row), distances.get(row))));
     }
     double score = ((Float8Vector) batch.getVector(collection.systemColumn(SCORE))).get(row);
-    return new FusedNeighbor(records.read(batch, row), score, places);
+    return new FusedNeighbor(records.read(batch, row), score, places, highlights.read(batch, row));
   }
 
   private static ArrowType real(FloatingPointPrecision precision) {

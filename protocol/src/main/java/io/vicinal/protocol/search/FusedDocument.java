@@ -8,14 +8,16 @@ import io.vicinal.api.FusedBranch;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.Fusion;
 import io.vicinal.api.MatchQuery.Operator;
+import io.vicinal.api.OffsetUnit;
 import io.vicinal.api.Projection;
 import io.vicinal.api.QueryVector;
 import io.vicinal.api.SearchMode;
-import io.vicinal.api.Selection;
 import io.vicinal.api.SparseVector;
+import io.vicinal.api.TextQuery;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.filter.FilterParser;
 import io.vicinal.api.filter.FilterText;
+import io.vicinal.api.internal.HybridFields;
 import io.vicinal.protocol.json.NamedConstant;
 import io.vicinal.protocol.json.Required;
 import io.vicinal.protocol.records.RecordCodec;
@@ -29,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Searches whose neighbours are fused: {@code {"branches": [{"field": "title", "vector": [0.1]},
- * {"field": "text", "vector": [0.2, 0.3]}], "k": 10}}.
+ * {"field": "text", "vector": [0.2, 0.3]}], "k": 10}}. In place of the branches, one text stands
+ * for a keyword branch and a vector branch: {@code {"text": "whales", "k": 10}}.
  *
  * @param branches the searches
  * @param fusion how their neighbours become one list; rrf if absent
@@ -40,22 +43,46 @@ import org.jspecify.annotations.Nullable;
  * @param filter a condition in SQL, for every branch; none if absent
  * @param mode of every branch; approximate if absent
  * @param fields what is returned of each neighbour, only the id if absent
+ * @param highlight that of every keyword branch which has none of its own
+ * @param candidates those of every branch which has none of its own
+ * @param text is matched and embedded
+ * @param textField where it is matched; the only column with a text index if absent
+ * @param vectorField where its vector is searched; the only field with a model if absent
+ * @param operator which records match it; those with any term if absent
  */
 public record FusedDocument(
-    List<BranchDocument> branches,
+    @Nullable List<BranchDocument> branches,
     @Nullable FusionName fusion,
     @Nullable Integer constant,
     Integer k,
     @Nullable Integer offset,
     @Nullable String filter,
     @Nullable SearchMode mode,
-    @Nullable Projection fields) {
-  /** So many neighbours a branch finds where nobody says how many, or k if that is more. */
-  static final int DEFAULT_CANDIDATES = 100;
+    @Nullable Projection fields,
+    @Nullable OffsetUnit highlight,
+    @Nullable Integer candidates,
+    @Nullable String text,
+    @Nullable String textField,
+    @Nullable String vectorField,
+    @Nullable Operator operator) {
 
-  /** Refuses a document without branches or k, and a constant of another fusion than rrf. */
+  /** Refuses a document without a query or k, and a constant of another fusion than rrf. */
   public FusedDocument {
-    branches = Required.elements(branches, "branches");
+    if ((branches == null) == (text == null)) {
+      throw refused("expected exactly one of the keys 'branches' and 'text'");
+    }
+    if (branches != null) {
+      branches = Required.elements(branches, "branches");
+      if (textField != null || vectorField != null || operator != null) {
+        throw refused(
+            "key 'textField', 'vectorField' or 'operator' beside 'branches'; expected 'field' and"
+                + " 'operator' in each branch");
+      }
+      if (highlight != null && branches.stream().allMatch(branch -> branch.match() == null)) {
+        throw refused(
+            "key 'highlight' without a branch with the key 'match'; add one, or leave it out");
+      }
+    }
     k = Required.present(k, "k");
     fusion(fusion, constant);
   }
@@ -71,7 +98,13 @@ public record FusedDocument(
         request.offset() == 0 ? null : request.offset(),
         request.filter().map(FilterText::toSql).orElse(null),
         request.mode(),
-        request.projection());
+        request.projection(),
+        null,
+        null,
+        null,
+        null,
+        null,
+        null);
   }
 
   /**
@@ -81,17 +114,20 @@ public record FusedDocument(
    */
   public FusedRequest toRequest(CollectionSchema schema) {
     List<FusedBranch> read = new ArrayList<>();
-    for (BranchDocument branch : branches) {
+    List<BranchDocument> written =
+        text == null ? Required.present(branches, "branches") : branchesOf(text, schema);
+    int defaultCandidates =
+        candidates == null ? FusedRequest.defaultCandidates(k, written.size()) : candidates;
+    for (BranchDocument branch : written) {
       String owner = "branch " + read.size();
-      if (offset != null && offset > 0 && branch.candidates() == null) {
+      if (offset != null && offset > 0 && candidates == null && branch.candidates() == null) {
         // A default would depend on k, and pages of different lists overlap.
-        throw new VicinalException(
-            ErrorCode.INVALID_ARGUMENT,
+        throw refused(
             owner
                 + ": no key 'candidates' in a search with the key 'offset'; expected one,"
                 + " the same for every page");
       }
-      read.add(branch.toBranch(schema, owner, candidates(branches.size(), k)));
+      read.add(branch.toBranch(schema, owner, defaultCandidates, highlight));
     }
     return new FusedRequest(
         read,
@@ -116,10 +152,17 @@ public record FusedDocument(
     return Fusion.WEIGHTED;
   }
 
-  /** How many neighbours a branch finds that does not say so; no more than all may together. */
-  static int candidates(int branches, int k) {
-    int most = Selection.MAX_K / Math.max(1, branches);
-    return Math.min(most, Math.max(DEFAULT_CANDIDATES, k));
+  private List<BranchDocument> branchesOf(String query, CollectionSchema schema) {
+    String matched = textField == null ? HybridFields.text(schema) : textField;
+    String embedded = vectorField == null ? HybridFields.vector(schema) : vectorField;
+    return List.of(
+        new BranchDocument(
+            matched, null, null, null, query, operator, null, null, null, null, null),
+        new BranchDocument(embedded, null, null, query, null, null, null, null, null, null, null));
+  }
+
+  private static VicinalException refused(String message) {
+    return new VicinalException(ErrorCode.INVALID_ARGUMENT, message);
   }
 
   /** The fusions by name. */
@@ -136,8 +179,10 @@ public record FusedDocument(
    * @param field the vector field; may be absent where the collection has one only
    * @param vector the query vector
    * @param sparse the query in a sparse field, in place of a vector
+   * @param text what the field's model makes the vector of
    * @param match a text whose terms are searched in a text field, in place of a vector
    * @param operator which records match it; those with any term if absent
+   * @param highlight the unit of the offsets of its matches; none are returned if absent
    * @param candidates how many neighbours the branch finds; the larger of 100 and k if absent, but
    *     no more than its share of what all branches may find
    * @param weight how much the branch counts; 1 if absent
@@ -148,20 +193,23 @@ public record FusedDocument(
       @Nullable String field,
       @Nullable JsonNode vector,
       @Nullable SparseDocument sparse,
+      @Nullable String text,
       @Nullable String match,
       @Nullable Operator operator,
+      @Nullable OffsetUnit highlight,
       @Nullable Integer candidates,
       @Nullable Double weight,
       @Nullable Integer ef,
       @Nullable Double recallTarget) {
     /** Refuses a document without a query, and one with two. */
     public BranchDocument {
-      if (Stream.of(vector != null, sparse != null, match != null).filter(is -> is).count() != 1) {
-        throw new VicinalException(
-            ErrorCode.INVALID_ARGUMENT,
-            "expected exactly one of the keys 'match', 'vector' and 'sparse'");
+      if (Stream.of(vector != null, sparse != null, text != null, match != null)
+              .filter(is -> is)
+              .count()
+          != 1) {
+        throw refused("expected exactly one of the keys 'match', 'text', 'vector' and 'sparse'");
       }
-      MatchKeys.check(match, operator);
+      MatchKeys.check(match, operator, highlight);
       EffortKeys.check(ef, recallTarget);
     }
 
@@ -171,16 +219,22 @@ public record FusedDocument(
           branch.vectorField(),
           query instanceof DenseVector dense ? RecordCodec.encodeVector(dense) : null,
           query instanceof SparseVector one ? SparseDocument.of(one) : null,
+          query instanceof TextQuery embedded ? embedded.text() : null,
           MatchKeys.match(query),
           MatchKeys.operator(query),
+          MatchKeys.highlight(query),
           branch.candidates(),
           branch.weight(),
           EffortKeys.ef(branch.effort()),
           EffortKeys.recallTarget(branch.effort()));
     }
 
-    FusedBranch toBranch(CollectionSchema schema, String owner, int defaultCandidates) {
-      QueryVector query = query(owner);
+    FusedBranch toBranch(
+        CollectionSchema schema,
+        String owner,
+        int defaultCandidates,
+        @Nullable OffsetUnit defaultUnit) {
+      QueryVector query = query(owner, highlight == null ? defaultUnit : highlight);
       return new FusedBranch(
           of(owner, () -> FieldChoice.of(schema, field, query)),
           query,
@@ -189,9 +243,12 @@ public record FusedDocument(
           of(owner, () -> EffortKeys.effort(ef, recallTarget)));
     }
 
-    private QueryVector query(String owner) {
+    private QueryVector query(String owner, @Nullable OffsetUnit unit) {
+      if (text != null) {
+        return of(owner, () -> new TextQuery(text));
+      }
       if (match != null) {
-        return of(owner, () -> MatchKeys.query(match, operator));
+        return of(owner, () -> MatchKeys.query(match, operator, unit));
       }
       return sparse != null
           ? sparse.toVector(owner)

@@ -64,7 +64,7 @@ public record FusionOptions(
   FusedRequest request(SearchRequest nearest, String textField, MatchQuery text) {
     int found =
         Objects.requireNonNullElse(
-            candidates, FusedDocument.candidates(BRANCHES, nearest.selection().depth()));
+            candidates, FusedRequest.defaultCandidates(nearest.selection().depth(), BRANCHES));
     FusedBranch matches =
         FusedBranch.of(textField, text, found)
             .weighted(Objects.requireNonNullElse(textWeight, 1.0));

@@ -58,7 +58,9 @@ public record KeywordOptions(
     if (options.groupBy() != null || options.mmr() != null) {
       throw refused("'hybrid' and 'groupBy' or 'mmr'; a hybrid search has neither");
     }
-    return options.toRequest(schema, DenseVector.of());
+    // The largest distance is a negated score, which the field's metric might refuse.
+    float farthest = Objects.requireNonNullElse(options.maxDistance(), Float.MAX_VALUE);
+    return options.within(Float.MAX_VALUE).toRequest(schema, DenseVector.of()).within(farthest);
   }
 
   /**
@@ -107,7 +109,7 @@ public record KeywordOptions(
   }
 
   private MatchQuery match(@Nullable String text) {
-    return MatchKeys.query(Objects.requireNonNullElse(text, ""), operator);
+    return MatchKeys.query(Objects.requireNonNullElse(text, ""), operator, null);
   }
 
   private static VicinalException refused(String what) {

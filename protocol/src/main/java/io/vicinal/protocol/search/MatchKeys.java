@@ -3,29 +3,36 @@ package io.vicinal.protocol.search;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.MatchQuery;
 import io.vicinal.api.MatchQuery.Operator;
+import io.vicinal.api.OffsetUnit;
 import io.vicinal.api.SearchQuery;
 import io.vicinal.api.VicinalException;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps the keys {@code match} and {@code operator} of a search or a branch to a query, and back.
+ * Maps the keys {@code match}, {@code operator} and {@code highlight} of a search or a branch to a
+ * query, and back.
  */
 public final class MatchKeys {
   private MatchKeys() {}
 
-  /** Refuses an operator without a text. */
-  public static void check(@Nullable String match, @Nullable Operator operator) {
-    if (operator != null && match == null) {
+  /** Refuses an operator or highlights without a text. */
+  public static void check(
+      @Nullable String match, @Nullable Operator operator, @Nullable OffsetUnit highlight) {
+    if (match == null && (operator != null || highlight != null)) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          "key 'operator' without the key 'match'; add it, or leave both out");
+          "key '%s' without the key 'match'; add it, or leave both out"
+              .formatted(operator != null ? "operator" : "highlight"));
     }
   }
 
   /** The query; any term matches unless an operator says otherwise. */
-  public static MatchQuery query(String match, @Nullable Operator operator) {
-    return new MatchQuery(match, Objects.requireNonNullElse(operator, Operator.ANY));
+  public static MatchQuery query(
+      String match, @Nullable Operator operator, @Nullable OffsetUnit highlight) {
+    return new MatchQuery(
+        match, Objects.requireNonNullElse(operator, Operator.ANY), Optional.ofNullable(highlight));
   }
 
   /** The key {@code match} of any query. */
@@ -36,5 +43,10 @@ public final class MatchKeys {
   /** The key {@code operator} of any query. */
   public static @Nullable Operator operator(SearchQuery query) {
     return query instanceof MatchQuery terms ? terms.operator() : null;
+  }
+
+  /** The key {@code highlight} of any query. */
+  public static @Nullable OffsetUnit highlight(SearchQuery query) {
+    return query instanceof MatchQuery terms ? terms.highlight().orElse(null) : null;
   }
 }

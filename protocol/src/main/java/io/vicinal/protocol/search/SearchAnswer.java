@@ -72,6 +72,7 @@ public record SearchAnswer(Iterator<QueryAnswer> results) {
       json.set("id", RecordCodec.encodeId(neighbor.record().id()));
       json.put("distance", neighbor.distance());
       json.setAll(codec.encode(neighbor.record()));
+      HighlightColumn.put(json, neighbor.highlights());
       return json;
     }
   }

@@ -3,6 +3,9 @@ package io.vicinal.server.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.OffsetUnit;
+import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.json.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -37,8 +40,14 @@ final class SearchCommand extends ReadCommand {
   @Option(
       names = "--field",
       paramLabel = "NAME",
-      description = "The vector or text field. Default: the only one.")
+      description = "The field searched; of --hybrid, the vector field. Default: the only one.")
   private @Nullable String field;
+
+  @Option(
+      names = "--text-field",
+      paramLabel = "NAME",
+      description = "The text field of --hybrid. Default: the only one.")
+  private @Nullable String textField;
 
   @Option(
       names = "--ef",
@@ -52,8 +61,13 @@ final class SearchCommand extends ReadCommand {
   @Option(
       names = "--operator",
       paramLabel = "NAME",
-      description = "Of --match: any, all or phrase. Default: any.")
+      description = "Of --match or --hybrid: any, all or phrase. Default: any.")
   private @Nullable String operator;
+
+  @Option(
+      names = "--highlight",
+      description = "Show what --match or --hybrid matched. With --json, offsets in code points.")
+  private boolean highlight;
 
   /** Exactly one of these is given. */
   static final class Query {
@@ -65,6 +79,9 @@ final class SearchCommand extends ReadCommand {
 
     @Option(names = "--match", paramLabel = "TEXT", description = "Words to find by a text index.")
     private @Nullable String match;
+
+    @Option(names = "--hybrid", paramLabel = "TEXT", description = "A text to match and to embed.")
+    private @Nullable String hybrid;
 
     @Option(
         names = "--vector",
@@ -92,7 +109,7 @@ final class SearchCommand extends ReadCommand {
       } else if (match != null) {
         json.put("match", match);
       } else {
-        json.put("text", text);
+        json.put("text", hybrid == null ? text : hybrid);
       }
       return json;
     }
@@ -102,17 +119,39 @@ final class SearchCommand extends ReadCommand {
   public void run() {
     ObjectNode search =
         target()
-            .usage(query::toJson)
+            .usage(this::queryKeys)
             .put("k", neighbors)
-            .put("field", field)
             .put("filter", filter)
-            .put("ef", ef)
             .put("mode", exact ? "exact" : "approximate")
             .putPOJO("fields", fields.projection());
     if (operator != null) {
       search.put("operator", operator);
     }
+    if (highlight) {
+      search.putPOJO("highlight", OffsetUnit.CODE_POINTS);
+    }
+    boolean isHybrid = query.hybrid != null;
     show(
-        "/search", search, answer -> table(answer.at("/results/0/neighbors"), fields.projection()));
+        isHybrid ? "/search/fused" : "/search",
+        search,
+        answer ->
+            table(
+                answer.at(isHybrid ? "/neighbors" : "/results/0/neighbors"), fields.projection()));
+  }
+
+  private ObjectNode queryKeys() {
+    if (query.hybrid != null) {
+      require(ef == null, "--ef with --hybrid; leave it out, or pass --exact");
+      return query.toJson().put("vectorField", field).put("textField", textField);
+    }
+    require(textField == null, "--text-field without --hybrid; name the field with --field");
+    require(!highlight || query.match != null, "--highlight without --match or --hybrid");
+    return query.toJson().put("field", field).put("ef", ef);
+  }
+
+  private static void require(boolean holds, String otherwise) {
+    if (!holds) {
+      throw new VicinalException(ErrorCode.INVALID_ARGUMENT, otherwise);
+    }
   }
 }

@@ -18,12 +18,17 @@ final class TextTable {
   private static final int WIDEST_CELL = 60;
   private static final int MOST_DECIMALS = 38;
   private static final String NULL = "NULL";
+  private static final String HIGHLIGHTS = "highlights";
 
   /** Its place in a record, whose attribute may be named as a key of the record is. */
   private record Column(String head, String group, String name) {
     String cell(JsonNode row) {
       JsonNode value = (group.isEmpty() ? row : row.path(group)).path(name);
-      String text = Printable.of(text(value));
+      String text =
+          Printable.of(
+              group.equals(HIGHLIGHTS)
+                  ? Excerpt.of(row.path("attributes").path(name), value)
+                  : text(value));
       // Ids stay whole, to be copied.
       return group.isEmpty() || width(text) <= WIDEST_CELL
           ? text
@@ -53,18 +58,25 @@ final class TextTable {
     return of(rows, List.of(new Column("value", "", "value"), new Column("count", "", "count")));
   }
 
-  /** Records or neighbors: the id, any distance, and the fields as named, or else as declared. */
+  /**
+   * Records or neighbors: the id, any distance or score, and the fields as named, or else as
+   * declared.
+   */
   static List<String> ofRecords(JsonNode rows, CollectionSchema schema, Projection fields) {
     List<Column> columns = new ArrayList<>(List.of(new Column(schema.idColumn(), "", "id")));
-    if (rows.path(0).has("distance")) {
-      columns.add(new Column(schema.systemColumn("distance"), "", "distance"));
+    for (String key : List.of("distance", "score")) {
+      if (rows.path(0).has(key)) {
+        columns.add(new Column(schema.systemColumn(key), "", key));
+      }
     }
     Set<String> shown = fields.allFields(schema);
     List<TableColumn> ordered = new ArrayList<>(schema.columns());
     // Stable; the columns of a composite key are shown unasked, and come first then.
     ordered.sort(Comparator.comparingInt(column -> fields.names().indexOf(column.name())));
     for (TableColumn column : ordered) {
-      if (shown.contains(column.name())) {
+      if (rows.path(0).path(HIGHLIGHTS).has(column.name())) {
+        columns.add(new Column(column.name(), HIGHLIGHTS, column.name()));
+      } else if (shown.contains(column.name())) {
         String group = column instanceof Attribute ? "attributes" : "vectors";
         columns.add(new Column(column.name(), group, column.name()));
       }

@@ -34,6 +34,7 @@ import io.vicinal.api.internal.QueryEmbedder;
 import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.cluster.metadata.ExternalCollections;
 import io.vicinal.core.catalog.FederationEntry;
+import io.vicinal.core.engine.search.Highlighting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -109,10 +110,11 @@ record FederatedCollection(
   public FusedResult searchFused(FusedRequest request) {
     request.check(schema());
     check(request.filter());
-    MemberAnswers answers =
-        MemberAnswers.gather(
-            entry, calls(), member -> request.searches().stream().map(member::search).toList());
-    return answers.fused(request);
+    FusedRequest resolved = request.resolve(this);
+    List<SearchRequest> asked = Highlighting.of(resolved, schema()).plain(resolved).searches();
+    return MemberAnswers.gather(
+            entry, calls(), member -> asked.stream().map(member::search).toList())
+        .fused(resolved);
   }
 
   private SearchRequest forMembers(SearchRequest request) {

@@ -18,6 +18,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.core.catalog.FederationEntry;
 import io.vicinal.core.engine.FutureValue;
 import io.vicinal.core.engine.search.FusedSearch;
+import io.vicinal.core.engine.search.Highlighting;
 import io.vicinal.core.engine.search.Hit;
 import io.vicinal.core.engine.search.Hits;
 import io.vicinal.core.engine.search.NearestSearch;
@@ -94,7 +95,8 @@ record MemberAnswers(
   }
 
   /** The request for all that a member could contribute. */
-  static SearchRequest forMembers(SearchRequest request, CollectionSchema schema) {
+  static SearchRequest forMembers(SearchRequest asked, CollectionSchema schema) {
+    SearchRequest request = Highlighting.of(asked, schema).plain(asked);
     Selection wanted = request.selection();
     return new SearchRequest(
         request.vectorField(),

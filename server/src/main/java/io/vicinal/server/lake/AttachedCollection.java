@@ -147,8 +147,9 @@ record AttachedCollection(
 
   @Override
   public FusedResult searchFused(FusedRequest request) {
+    FusedRequest resolved = request.resolve(this);
     FusedResult result =
-        read(version -> search(version, shard -> FusedSearch.run(request, schema(), shard)));
+        read(version -> search(version, shard -> FusedSearch.run(resolved, schema(), shard)));
     return options.isPresent() ? result.with(report()) : result;
   }
 

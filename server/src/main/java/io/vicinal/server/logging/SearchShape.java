@@ -79,6 +79,8 @@ final class SearchShape {
       field(prefix.field()).append(" LIKE ?%");
     } else if (filter instanceof Filter.Like like) {
       field(like.field()).append(" LIKE ?");
+    } else if (filter instanceof Filter.Match match) {
+      field(match.field()).append(" MATCH ").append(match.query().operator()).append(" ?");
     } else if (filter instanceof Filter.IsNull isNull) {
       field(isNull.field()).append(" IS NULL");
     } else if (filter instanceof Filter.ArrayContains contains) {

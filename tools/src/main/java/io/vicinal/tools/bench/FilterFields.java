@@ -35,6 +35,8 @@ final class FilterFields {
       names.add(startsWith.field().name());
     } else if (filter instanceof Filter.Like like) {
       names.add(like.field().name());
+    } else if (filter instanceof Filter.Match match) {
+      names.add(match.field().name());
     } else if (filter instanceof Filter.IsNull isNull) {
       names.add(isNull.field().name());
     } else if (filter instanceof Filter.ArrayContains contains) {

@@ -5,6 +5,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.filter.FieldReference;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterBinding;
+import io.vicinal.api.internal.TextProperties;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,7 @@ public final class FilterMapping {
 
   /**
    * The filter that is true of the same records. It is empty if one of its columns was dropped or
-   * has another type, since the same literal may then match other values.
+   * has another type or analyzer, since the same literal may then match other values.
    *
    * @param filter one that fits the earlier schema
    */
@@ -48,6 +49,8 @@ public final class FilterMapping {
       return new Filter.StartsWith(renamed(like.field()), like.prefix());
     } else if (filter instanceof Filter.Like like) {
       return new Filter.Like(renamed(like.field()), like.pattern());
+    } else if (filter instanceof Filter.Match match) {
+      return new Filter.Match(analyzed(match.field()), match.query());
     } else if (filter instanceof Filter.IsNull isNull) {
       return new Filter.IsNull(renamed(isNull.field()));
     } else if (filter instanceof Filter.CaseMapped mapped) {
@@ -68,6 +71,15 @@ public final class FilterMapping {
         isExact
             && FilterBinding.typeOf(field, earlier)
                 .equals(FilterBinding.typeOf(renamed, names.source().schema()));
+    return renamed;
+  }
+
+  private FieldReference analyzed(FieldReference field) {
+    FieldReference renamed = renamed(field);
+    isExact =
+        isExact
+            && TextProperties.analyzer(earlier, field.name())
+                .equals(TextProperties.analyzer(names.source().schema(), renamed.name()));
     return renamed;
   }
 

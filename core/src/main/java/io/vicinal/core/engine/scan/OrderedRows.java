@@ -113,7 +113,7 @@ public final class OrderedRows implements Iterator<StoredRow> {
   private Optional<RoaringBitmap> fewMatches(SegmentView view, double share) {
     long wanted = (long) (share * view.liveRows() / KEY_COST);
     return filter
-        .flatMap(planner -> planner.plan(view.rows(), view.segment().attributeIndexes(), wanted))
+        .flatMap(planner -> planner.plan(view.rows(), view.segment(), wanted))
         .map(plan -> plan.rows().get());
   }
 

@@ -68,7 +68,7 @@ public final class RowSelection implements AutoCloseable {
 
   private static Part part(SegmentView view, Optional<FilterPlanner> filter, long wanted) {
     return filter
-        .flatMap(planner -> planner.plan(view.rows(), view.segment().attributeIndexes(), wanted))
+        .flatMap(planner -> planner.plan(view.rows(), view.segment(), wanted))
         .map(plan -> RoaringBitmap.andNot(plan.rows().get(), view.deleted()))
         .map(matches -> new Part(view.rows(), matches, Optional.empty()))
         .orElseGet(() -> new Part(view.rows(), view.live(), filter.map(FilterPlanner::filter)));

@@ -47,7 +47,7 @@ public final class AcceptedRows {
     if (known.isPresent()) {
       return new SegmentMatches(view, planner.filter(), known.get(), remembered);
     }
-    Optional<Plan> plan = planner.plan(view.rows(), segment.attributeIndexes());
+    Optional<Plan> plan = planner.plan(view.rows(), segment);
     RowSet matches =
         plan.isPresent()
             ? RowSet.copyOf(plan.get().rows().get())

@@ -25,14 +25,19 @@ public final class FusedSearch {
    */
   public static FusedResult run(FusedRequest request, CollectionSchema schema, HitSource shards) {
     request.check(schema);
-    List<QueryBatch> branches = request.searches().stream().map(QueryBatch::of).toList();
+    Highlighting highlighting = Highlighting.of(request, schema);
+    List<QueryBatch> branches =
+        highlighting.plain(request).searches().stream().map(QueryBatch::of).toList();
     try (RequestMeter hits = RequestMeter.current().part()) {
-      return fuse(request, branches, hits.call(() -> shards.nearest(branches)));
+      return fuse(request, branches, hits.call(() -> shards.nearest(branches)), highlighting);
     }
   }
 
   private static FusedResult fuse(
-      FusedRequest request, List<QueryBatch> branches, List<Hits> found) {
+      FusedRequest request,
+      List<QueryBatch> branches,
+      List<Hits> found,
+      Highlighting highlighting) {
     BranchFusion fusion = new BranchFusion(request);
     List<String> plans = new ArrayList<>();
     long computations = 0;
@@ -46,7 +51,7 @@ public final class FusedSearch {
         fusion.best().stream()
             .skip(request.offset())
             .limit(request.k())
-            .map(FusedHit::read)
+            .map(hit -> highlighting.mark(hit.read()))
             .toList();
     return new FusedResult(neighbors, new SearchStatistics(computations, String.join("; ", plans)));
   }

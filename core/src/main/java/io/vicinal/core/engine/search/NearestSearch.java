@@ -92,7 +92,7 @@ public final class NearestSearch {
       for (int place : alike) {
         queries[place] = new Query(requests.get(place));
         asking.add(queries[place]);
-        vectors.add(requests.get(place).query());
+        vectors.add(queries[place].request.query());
       }
       batches.add(queries[alike.get(0)].nextRound().with(vectors));
     }
@@ -137,14 +137,6 @@ public final class NearestSearch {
     return hits.subList(0, end);
   }
 
-  private static List<Neighbor> neighbors(List<Hit> hits) {
-    List<Neighbor> neighbors = new ArrayList<>(hits.size());
-    for (Hit hit : hits) {
-      neighbors.add(new Neighbor(hit.read(), hit.distance()));
-    }
-    return neighbors;
-  }
-
   private String describe(List<ShardPlan> plans) {
     if (!plans.equals(lastPlans)) {
       lastPlans = plans;
@@ -158,13 +150,15 @@ public final class NearestSearch {
   private final class Query {
     private final SearchRequest request;
     private final Selection selection;
+    private final Highlighting highlighting;
     private final @Nullable GroupSearch groups;
     private int rounds;
     private long distances;
     private @Nullable SearchResult result;
 
     Query(SearchRequest request) {
-      this.request = request;
+      this.highlighting = Highlighting.of(request, schema);
+      this.request = highlighting.plain(request);
       this.selection = request.selection();
       this.groups =
           selection.grouping().isPresent()
@@ -208,6 +202,14 @@ public final class NearestSearch {
                     .toList(),
                 statistics(found));
       }
+    }
+
+    private List<Neighbor> neighbors(List<Hit> hits) {
+      List<Neighbor> neighbors = new ArrayList<>(hits.size());
+      for (Hit hit : hits) {
+        neighbors.add(highlighting.mark(new Neighbor(hit.read(), hit.distance())));
+      }
+      return neighbors;
     }
 
     private List<Hit> diverse(Mmr mmr, List<Hit> candidates) {

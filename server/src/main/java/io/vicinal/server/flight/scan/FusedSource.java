@@ -4,6 +4,7 @@ import io.vicinal.api.FusedNeighbor;
 import io.vicinal.api.FusedResult;
 import io.vicinal.arrow.ColumnWidth;
 import io.vicinal.protocol.search.FusedBatches;
+import io.vicinal.protocol.search.HighlightColumn;
 import java.util.List;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -53,7 +54,9 @@ public final class FusedSource implements BatchSource {
     long rowBytes = ColumnWidth.of(root.getSchema().getFields());
     long mostBytes = RecordSize.scanMessageBytes();
     for (long bytes = 0; rows < most && bytes < mostBytes; rows++) {
-      bytes += RecordSize.of(neighbors.get(sent + rows).record(), rowBytes);
+      FusedNeighbor neighbor = neighbors.get(sent + rows);
+      bytes +=
+          RecordSize.of(neighbor.record(), rowBytes) + HighlightColumn.bytes(neighbor.highlights());
     }
     return rows;
   }

@@ -19,6 +19,7 @@ import io.vicinal.protocol.NearestProgress;
 import io.vicinal.protocol.NearestQuery;
 import io.vicinal.protocol.NeighborBatch;
 import io.vicinal.protocol.SearchOptions;
+import io.vicinal.protocol.search.HighlightColumn;
 import io.vicinal.protocol.search.KeywordOptions;
 import io.vicinal.server.flight.call.BatchPacing;
 import io.vicinal.server.flight.call.CallMemory;
@@ -250,7 +251,9 @@ public final class NearestStream {
       long bytes = 0;
       for (; to < results.size() && bytes < messageBytes; to++) {
         for (Neighbor neighbor : results.get(to).neighbors()) {
-          bytes += RecordSize.of(neighbor.record(), rowBytes);
+          bytes +=
+              RecordSize.of(neighbor.record(), rowBytes)
+                  + HighlightColumn.bytes(neighbor.highlights());
         }
       }
       if (!window.awaitRoom(bytes)) {

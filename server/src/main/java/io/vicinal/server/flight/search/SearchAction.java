@@ -34,11 +34,12 @@ public final class SearchAction {
     NearestDocument command = Json.readRequest(message.document(), NearestDocument.class, "search");
     if (command.filterColumn() != null
         || command.keywords() != null
-        || command.search().groupBy() != null) {
+        || command.search().groupBy() != null
+        || command.search().highlight() != null) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          "the key 'groupBy', 'keywords' or 'filterColumn' in a single search; expected them in"
-              + " DoExchange");
+          "the key 'groupBy', 'highlight', 'keywords' or 'filterColumn' in a single search;"
+              + " expected them in DoExchange");
     }
     VectorCollection collection = database.records(command.collection());
     if (command.read() != null) {
