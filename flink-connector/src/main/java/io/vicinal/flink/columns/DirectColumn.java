@@ -8,6 +8,7 @@ import io.vicinal.api.IdType;
 import io.vicinal.api.Precision;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.SparseVector;
 import io.vicinal.api.VectorField;
 import io.vicinal.arrow.ColumnValues;
 import io.vicinal.client.MutationSize;
@@ -135,6 +136,27 @@ interface DirectColumn {
 
     private float component(ArrayData array, int i) {
       return type == ElementType.FLOAT64 ? (float) array.getDouble(i) : array.getFloat(i);
+    }
+  }
+
+  /** Sparse vectors, which become objects to be sorted and checked. */
+  final class Sparse implements DirectColumn {
+    private final Function<RowData, SparseVector> reader;
+    private SparseVector vector = SparseVector.of(new int[0], new float[0]);
+
+    Sparse(Function<RowData, SparseVector> reader) {
+      this.reader = reader;
+    }
+
+    @Override
+    public long measure(RowData row, int position) {
+      vector = reader.apply(row);
+      return (long) (Integer.BYTES + Float.BYTES) * vector.size();
+    }
+
+    @Override
+    public void write(RowData row, int position, FieldVector column, int index) {
+      ColumnValues.writeSparse(column, index, vector);
     }
   }
 

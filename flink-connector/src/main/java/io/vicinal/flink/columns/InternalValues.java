@@ -23,6 +23,7 @@ import org.apache.flink.table.data.DecimalData;
 import org.apache.flink.table.data.GenericArrayData;
 import org.apache.flink.table.data.GenericMapData;
 import org.apache.flink.table.data.GenericRowData;
+import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.data.StringData;
 import org.apache.flink.table.data.TimestampData;
 import org.apache.flink.table.types.logical.ArrayType;
@@ -39,7 +40,8 @@ final class InternalValues {
   private InternalValues() {}
 
   /**
-   * The value of an attribute for a column that fits it, or of a vector field.
+   * The value of an attribute for a column that fits it, or of a vector field. A sparse vector
+   * comes as its {@linkplain SparseRows#row row}.
    *
    * @throws VicinalException {@link ErrorCode#INVALID_RECORD} if the column cannot hold it
    */
@@ -65,10 +67,10 @@ final class InternalValues {
       case TIMESTAMP_WITH_LOCAL_TIME_ZONE -> timestamp((Instant) value, type);
       case ARRAY ->
           value instanceof DenseVector vector
-              ? vector(vector, type)
+              ? components(vector.toArray(), ColumnTypes.components(type).orElseThrow())
               : array((List<?>) value, ((ArrayType) type).getElementType());
       case MAP, MULTISET -> map((Map<?, ?>) value, ColumnTypes.asMap(type));
-      case ROW -> row((Map<?, ?>) value, (RowType) type);
+      case ROW -> value instanceof RowData sparse ? sparse : row((Map<?, ?>) value, (RowType) type);
       default -> value instanceof Variant variant ? VariantColumns.toInternal(variant) : value;
     };
   }
@@ -115,13 +117,14 @@ final class InternalValues {
         % (int) Math.pow(10, TimestampType.MAX_PRECISION - digits);
   }
 
-  private static GenericArrayData vector(DenseVector vector, LogicalType type) {
-    if (ColumnTypes.components(type).orElseThrow() != ElementType.FLOAT64) {
-      return new GenericArrayData(vector.toArray());
+  /** Components in an array of that type. */
+  static GenericArrayData components(float[] components, ElementType type) {
+    if (type != ElementType.FLOAT64) {
+      return new GenericArrayData(components);
     }
-    double[] components = new double[vector.dimension()];
-    Arrays.setAll(components, vector::component);
-    return new GenericArrayData(components);
+    double[] widened = new double[components.length];
+    Arrays.setAll(widened, i -> components[i]);
+    return new GenericArrayData(widened);
   }
 
   private static GenericArrayData array(List<?> values, LogicalType element) {

@@ -5,6 +5,8 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.SparseField;
+import io.vicinal.api.SparseVector;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
@@ -38,6 +40,13 @@ public final class RecordRows {
     String name = target.name();
     if (name.equals(binding.schema().idColumn())) {
       return record -> value(record.id());
+    }
+    if (target instanceof SparseField) {
+      SparseRows rows = SparseRows.of(column);
+      return record -> {
+        SparseVector vector = record.sparseVectors().get(name);
+        return vector == null ? null : rows.row(vector);
+      };
     }
     return target instanceof VectorField
         ? record -> record.vectors().get(name)
@@ -74,6 +83,8 @@ public final class RecordRows {
                         now.type().equals(before.type())
                             || ColumnTypes.fits(column.type(), now.type()))
                 .isPresent();
+      } else if (target instanceof SparseField) {
+        readable = later.findSparseField(target.name()).isPresent();
       } else {
         readable = later.findVectorField(target.name()).isPresent();
       }

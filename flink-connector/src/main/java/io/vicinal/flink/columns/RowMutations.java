@@ -8,6 +8,8 @@ import io.vicinal.api.DenseVector;
 import io.vicinal.api.ElementType;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.SparseField;
+import io.vicinal.api.SparseVector;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
@@ -25,7 +27,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.data.RowData;
@@ -55,12 +56,25 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
       CollectionSchema schema,
       RowKey key,
       List<VectorColumn> vectors,
+      List<SparseColumn> sparse,
       List<ValueColumn> attributes,
       RowUpserts upserts) {}
 
   private record VectorColumn(VectorField field, int position, ElementType components) {
     DenseVector read(RowData row, RecordId id) {
       return ApiValues.vector(row.getArray(position), components, i -> field.nullComponent(i, id));
+    }
+  }
+
+  private record SparseColumn(String name, int position, SparseRows rows) {
+    SparseVector read(RowData row, RowKey key) {
+      try {
+        return rows.read(row, position);
+      } catch (VicinalException e) {
+        throw new VicinalException(
+            e.code(),
+            "record %s, sparse vector field '%s': %s".formatted(key.id(row), name, e.getMessage()));
+      }
     }
   }
 
@@ -131,6 +145,7 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
     RowKey key = new RowKey(columns, table.columns());
     List<RowUpserts.Source> sources = new ArrayList<>(List.of(ids(columns, key)));
     List<VectorColumn> vectors = new ArrayList<>();
+    List<SparseColumn> sparse = new ArrayList<>();
     List<ValueColumn> attributes = new ArrayList<>();
     for (int i = 0; i < table.columns().size(); i++) {
       Column column = table.columns().get(i);
@@ -144,6 +159,10 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
         ElementType components = ColumnTypes.components(column.type()).orElseThrow();
         vectors.add(new VectorColumn(field, i, components));
         direct = new DirectColumn.Components(field, components);
+      } else if (target instanceof SparseField) {
+        SparseColumn vector = new SparseColumn(target.name(), i, SparseRows.of(column));
+        sparse.add(vector);
+        direct = new DirectColumn.Sparse(row -> vector.read(row, key));
       } else {
         AttributeType type = ((Attribute) target).type();
         ValueColumn value =
@@ -157,7 +176,7 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
       }
       sources.add(new RowUpserts.Source(i, target.name(), !target.nullable(), direct));
     }
-    binding = new Binding(schema, key, vectors, attributes, new RowUpserts(sources));
+    binding = new Binding(schema, key, vectors, sparse, attributes, new RowUpserts(sources));
   }
 
   private RowUpserts.Source ids(TableBinding columns, RowKey key) {
@@ -203,8 +222,10 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
     // A null vector is among them, so that it is removed or refused, and not passed over.
     Set<String> nulls = new HashSet<>();
     bound.vectors().forEach(column -> nulls.add(column.field().name()));
+    bound.sparse().forEach(column -> nulls.add(column.name()));
     bound.attributes().forEach(column -> nulls.add(column.name()));
     nulls.removeAll(record.vectors().keySet());
+    nulls.removeAll(record.sparseVectors().keySet());
     nulls.removeAll(record.attributes().keySet());
     return mode == WriteMode.MERGE
         ? new Mutation.Merge(record, nulls, Condition.NONE)
@@ -224,6 +245,7 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
         return delete(row, id, bound);
       }
     }
+    bound.sparse().forEach(column -> cleared.add(column.name()));
     Map<String, Object> version = new HashMap<>();
     for (ValueColumn column : bound.attributes()) {
       if (bound.schema().versionField().equals(Optional.of(column.name()))) {
@@ -236,14 +258,15 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
     return new Mutation.Patch(new VectorRecord(id, Map.of(), version), cleared, Condition.NONE);
   }
 
-  /** A statement of patches owns its attributes, and not the record. */
+  /** A statement of patches owns its attributes and sparse vectors, and not the record. */
   private Mutation retraction(RowData row, RecordId id, Binding bound) {
     if (mode == WriteMode.UPSERT) {
       return delete(row, id, bound);
     }
-    Set<String> attributes =
-        bound.attributes().stream().map(ValueColumn::name).collect(Collectors.toSet());
-    return new Mutation.Patch(new VectorRecord(id, Map.of(), Map.of()), attributes, Condition.NONE);
+    Set<String> cleared = new HashSet<>();
+    bound.sparse().forEach(column -> cleared.add(column.name()));
+    bound.attributes().forEach(column -> cleared.add(column.name()));
+    return new Mutation.Patch(new VectorRecord(id, Map.of(), Map.of()), cleared, Condition.NONE);
   }
 
   /** The first half of an update has no version: the second half may have the same. */
@@ -269,6 +292,12 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
         vectors.put(column.field().name(), column.read(row, id));
       }
     }
+    Map<String, SparseVector> sparse = new HashMap<>();
+    for (SparseColumn column : bound.sparse()) {
+      if (!row.isNullAt(column.position())) {
+        sparse.put(column.name(), column.read(row, bound.key()));
+      }
+    }
     Map<String, Object> attributes = new HashMap<>();
     for (ValueColumn column : bound.attributes()) {
       Object value = column.read(row, bound.key());
@@ -276,6 +305,6 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
         attributes.put(column.name(), value);
       }
     }
-    return new VectorRecord(id, vectors, attributes);
+    return new VectorRecord(id, vectors, sparse, attributes);
   }
 }

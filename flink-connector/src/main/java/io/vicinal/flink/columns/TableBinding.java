@@ -3,6 +3,7 @@ package io.vicinal.flink.columns;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Printable;
+import io.vicinal.api.SparseField;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.flink.columns.TableColumns.Column;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.slf4j.Logger;
@@ -154,6 +156,14 @@ public final class TableBinding {
       }
       return vector.get();
     }
+    Optional<SparseField> sparse = schema.findSparseField(column.name());
+    if (sparse.isPresent()) {
+      SparseRows unused = SparseRows.of(column);
+      if (options != null) {
+        options.check(sparse.get());
+      }
+      return sparse.get();
+    }
     Attribute attribute = schema.findAttribute(column.name()).orElseThrow(() -> unknown(column));
     if (options != null) {
       throw new ValidationException(
@@ -184,7 +194,9 @@ public final class TableBinding {
         "column %s has no field in the collection; its vector fields are %s, its attributes %s"
             .formatted(
                 column,
-                schema.vectorFields().stream().map(VectorField::name).toList(),
+                Stream.concat(schema.vectorFields().stream(), schema.sparseFields().stream())
+                    .map(TableColumn::name)
+                    .toList(),
                 schema.attributes().stream().map(Attribute::name).toList()));
   }
 

@@ -3,6 +3,7 @@ package io.vicinal.flink.columns;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.SparseField;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VicinalException;
 import java.io.Serializable;
@@ -36,6 +37,12 @@ public record TableColumns(
      * @throws ValidationException if nothing can hold it
      */
     public TableColumn toStored(@Nullable VectorOptions vector) {
+      if (vector != null && vector.sparse()) {
+        SparseRows unused = SparseRows.of(this);
+        SparseField field = new SparseField(name);
+        vector.check(field);
+        return field;
+      }
       if (vector != null) {
         return vector.field(name, ColumnTypes.components(type).orElseThrow(this::noVector));
       }
@@ -115,7 +122,7 @@ public record TableColumns(
     for (Column column : columns) {
       misfits.attempt(() -> stored.add(column.toStored(vectors.get(column.name()))));
     }
-    if (vectors.isEmpty()) {
+    if (vectors.values().stream().allMatch(VectorOptions::sparse)) {
       misfits.add(
           "a new collection needs 'vector.<column>.dimension' for an ARRAY<FLOAT> or ARRAY<DOUBLE>"
               + " column; the columns are "

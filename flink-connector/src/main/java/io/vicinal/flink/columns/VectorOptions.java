@@ -2,6 +2,7 @@ package io.vicinal.flink.columns;
 
 import io.vicinal.api.ElementType;
 import io.vicinal.api.Metric;
+import io.vicinal.api.SparseField;
 import io.vicinal.api.VectorField;
 import java.io.Serializable;
 import java.util.Arrays;
@@ -15,10 +16,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a table's options say about one vector field: {@code vector.<column>.dimension}, {@code
- * .metric} and {@code .nullable}.
+ * .metric} and {@code .nullable}, or {@code .sparse}.
  */
 public record VectorOptions(
-    @Nullable Integer dimension, @Nullable Metric metric, @Nullable Boolean nullable)
+    @Nullable Integer dimension,
+    @Nullable Metric metric,
+    @Nullable Boolean nullable,
+    boolean sparse)
     implements Serializable {
   /** What these options start with, as in {@code vector.embedding.dimension}. */
   public static final String PREFIX = "vector.";
@@ -26,6 +30,7 @@ public record VectorOptions(
   private static final String DIMENSION = "dimension";
   private static final String METRIC = "metric";
   private static final String NULLABLE = "nullable";
+  private static final String SPARSE = "sparse";
 
   /** The metric of a field whose options name none. */
   private static final Metric DEFAULT_METRIC = Metric.COSINE;
@@ -46,7 +51,8 @@ public record VectorOptions(
               throw unknown(key);
             }
             VectorOptions known =
-                parsed.getOrDefault(key.substring(start, dot), new VectorOptions(null, null, null));
+                parsed.getOrDefault(
+                    key.substring(start, dot), new VectorOptions(null, null, null, false));
             parsed.put(key.substring(start, dot), known.with(key, key.substring(dot + 1), value));
           }
         });
@@ -65,9 +71,16 @@ public record VectorOptions(
     return options;
   }
 
+  /** The option that makes a column a sparse field. */
+  public static Map<String, String> describe(SparseField field) {
+    return Map.of(PREFIX + field.name() + "." + SPARSE, "true");
+  }
+
   /** The keys of all options of a column. */
   public static List<String> keys(String column) {
-    return Stream.of(DIMENSION, METRIC, NULLABLE).map(key -> PREFIX + column + "." + key).toList();
+    return Stream.of(DIMENSION, METRIC, NULLABLE, SPARSE)
+        .map(key -> PREFIX + column + "." + key)
+        .toList();
   }
 
   /**
@@ -89,7 +102,8 @@ public record VectorOptions(
   /** Refuses a field of which these options say something else. */
   void check(VectorField field) {
     boolean same =
-        (dimension == null || dimension == field.dimension())
+        !sparse
+            && (dimension == null || dimension == field.dimension())
             && (metric == null || metric == field.metric())
             && (nullable == null || nullable == field.nullable());
     if (!same) {
@@ -105,11 +119,21 @@ public record VectorOptions(
     }
   }
 
+  /** Refuses options that only a dense field has. */
+  void check(SparseField field) {
+    if (!sparse || dimension != null || metric != null || Boolean.FALSE.equals(nullable)) {
+      throw new ValidationException(
+          "sparse vector field '%s' has the options %s; expected only %s"
+              .formatted(field.name(), this, describe(field)));
+    }
+  }
+
   private VectorOptions with(String key, String property, String value) {
     return switch (property) {
-      case DIMENSION -> new VectorOptions(dimension(key, value), metric, nullable);
-      case METRIC -> new VectorOptions(dimension, metric(key, value), nullable);
-      case NULLABLE -> new VectorOptions(dimension, metric, truth(key, value));
+      case DIMENSION -> new VectorOptions(dimension(key, value), metric, nullable, sparse);
+      case METRIC -> new VectorOptions(dimension, metric(key, value), nullable, sparse);
+      case NULLABLE -> new VectorOptions(dimension, metric, truth(key, value), sparse);
+      case SPARSE -> new VectorOptions(dimension, metric, nullable, truth(key, value));
       default -> throw unknown(key);
     };
   }
@@ -142,7 +166,7 @@ public record VectorOptions(
 
   private static ValidationException unknown(String key) {
     return new ValidationException(
-        "unknown option '%s'; expected vector.<column>.%s, .%s or .%s"
-            .formatted(key, DIMENSION, METRIC, NULLABLE));
+        "unknown option '%s'; expected vector.<column>.%s, .%s, .%s or .%s"
+            .formatted(key, DIMENSION, METRIC, NULLABLE, SPARSE));
   }
 }

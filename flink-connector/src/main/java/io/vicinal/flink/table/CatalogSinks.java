@@ -15,7 +15,8 @@ import org.apache.flink.table.factories.FactoryUtil;
  *
  * @param address the options by which a job finds the node
  */
-record CatalogSinks(Map<String, String> address) implements DynamicTableSinkFactory {
+record CatalogSinks(Map<String, String> address, SparseColumns sparse)
+    implements DynamicTableSinkFactory {
   @Override
   public DynamicTableSink createDynamicTableSink(Context context) {
     ResolvedCatalogTable table = context.getCatalogTable();
@@ -33,7 +34,8 @@ record CatalogSinks(Map<String, String> address) implements DynamicTableSinkFact
           context.getClassLoader(),
           context.isTemporary());
     }
-    CollectionSpec spec = NewCollection.of(context.getObjectIdentifier().getObjectName(), table);
+    CollectionSpec spec =
+        NewCollection.of(context.getObjectIdentifier().getObjectName(), table, sparse);
     return new CreatingSink(address, table, spec, context.getConfiguration());
   }
 

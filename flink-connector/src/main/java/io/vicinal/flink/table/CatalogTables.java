@@ -7,10 +7,10 @@ import io.vicinal.api.ListType;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.flink.columns.ColumnTypes;
+import io.vicinal.flink.columns.SparseRows;
 import io.vicinal.flink.columns.VectorOptions;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.flink.table.api.Schema;
 import org.apache.flink.table.catalog.CatalogTable;
 import org.apache.flink.table.types.DataType;
@@ -20,25 +20,28 @@ final class CatalogTables {
   private CatalogTables() {}
 
   /**
-   * The table of all columns but the sparse vectors.
+   * The table of a collection.
    *
    * @param address the options by which a job finds the collection
    */
-  static CatalogTable describe(CollectionSchema schema, Map<String, String> address) {
+  static CatalogTable describe(
+      CollectionSchema schema, Map<String, String> address, SparseColumns sparse) {
     Schema.Builder table = Schema.newBuilder();
     for (TableColumn column : schema.columns()) {
-      type(column, schema)
-          .ifPresent(
-              type ->
-                  table
-                      .column(column.name(), type)
-                      .withComment(schema.layout().comments().get(column.name())));
+      if (sparse.shows(column)) {
+        table
+            .column(column.name(), type(column, schema))
+            .withComment(schema.layout().comments().get(column.name()));
+      }
     }
     Map<String, String> properties = new HashMap<>(schema.layout().properties());
     String comment = properties.remove(TableProperties.COMMENT);
     Map<String, String> options = new HashMap<>(address);
     properties.forEach((name, value) -> options.put(TableProperties.option(name), value));
     schema.vectorFields().forEach(field -> options.putAll(VectorOptions.describe(field)));
+    schema.sparseFields().stream()
+        .filter(sparse::shows)
+        .forEach(field -> options.putAll(VectorOptions.describe(field)));
     schema
         .versionField()
         .ifPresent(column -> options.put(VicinalTableOptions.VERSION_FIELD.key(), column));
@@ -51,14 +54,14 @@ final class CatalogTables {
   }
 
   /** Vectors are nullable to Flink, so that a patch can leave them out. */
-  private static Optional<DataType> type(TableColumn column, CollectionSchema schema) {
+  private static DataType type(TableColumn column, CollectionSchema schema) {
     if (column instanceof Attribute attribute) {
       DataType type = ColumnTypes.sql(shown(attribute.type(), schema));
-      return Optional.of(attribute.nullable() ? type : type.notNull());
+      return attribute.nullable() ? type : type.notNull();
     }
     return column instanceof VectorField field
-        ? Optional.of(ColumnTypes.sql(field.elementType()))
-        : Optional.empty();
+        ? ColumnTypes.sql(field.elementType())
+        : SparseRows.TYPE;
   }
 
   /** Savepoints have the lists of plain collections with nullable elements in their row types. */

@@ -66,7 +66,7 @@ final class NewCollection {
   }
 
   /** Of a {@code CREATE TABLE} in the catalog; refuses what a collection would not keep. */
-  static CollectionSpec of(String name, ResolvedCatalogTable table) {
+  static CollectionSpec of(String name, ResolvedCatalogTable table, SparseColumns sparse) {
     table.getOptions().keySet().forEach(NewCollection::checkOption);
     ResolvedSchema declared = table.getResolvedSchema();
     if (!declared.getColumns().stream().allMatch(Column::isPhysical)
@@ -76,7 +76,9 @@ final class NewCollection {
               + " a temporary table LIKE it");
     }
     int shards = Configuration.fromMap(table.getOptions()).get(SHARDS);
-    return new CollectionSpec(name, schema(table, VicinalTableFactory.columns(table)), shards);
+    CollectionSchema schema = schema(table, VicinalTableFactory.columns(table));
+    sparse.requireShown(schema.columns());
+    return new CollectionSpec(name, schema, shards);
   }
 
   private static void checkOption(String key) {

@@ -3,10 +3,12 @@ package io.vicinal.flink.table;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.SchemaChange;
+import io.vicinal.api.SparseField;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.flink.columns.ColumnTypes;
 import io.vicinal.flink.columns.Misfits;
+import io.vicinal.flink.columns.SparseRows;
 import io.vicinal.flink.columns.TableColumns;
 import io.vicinal.flink.columns.TypeChanges;
 import io.vicinal.flink.columns.VectorOptions;
@@ -32,12 +34,14 @@ final class TableChanges {
   private final List<String> addedArrays = new ArrayList<>();
 
   private final List<SchemaChange> made = new ArrayList<>();
+  private final SparseColumns sparse;
 
   /** The schema after the changes until now. */
   private CollectionSchema schema;
 
-  private TableChanges(CollectionSchema schema) {
+  private TableChanges(CollectionSchema schema, SparseColumns sparse) {
     this.schema = schema;
+    this.sparse = sparse;
   }
 
   /**
@@ -47,8 +51,11 @@ final class TableChanges {
    * @throws ValidationException naming all that a collection cannot follow
    */
   static List<SchemaChange> plan(
-      CollectionSchema schema, List<TableChange> changes, String tableComment) {
-    TableChanges altered = new TableChanges(schema);
+      CollectionSchema schema,
+      List<TableChange> changes,
+      String tableComment,
+      SparseColumns sparse) {
+    TableChanges altered = new TableChanges(schema, sparse);
     Misfits misfits = new Misfits();
     changes.forEach(change -> misfits.attempt(() -> altered.apply(change, tableComment)));
     misfits.attempt(altered::checkAddedArrays);
@@ -65,6 +72,14 @@ final class TableChanges {
                     || change instanceof TableChange.ModifyColumnName
                     || change instanceof TableChange.ModifyPhysicalColumnType
                     || (change instanceof TableChange.SetOption set && isNullability(set)));
+  }
+
+  /** Whether a statement adds a sparse field, which no whole schema may. */
+  static boolean addsSparseField(List<SchemaChange> planned) {
+    return planned.stream()
+        .anyMatch(
+            change ->
+                change instanceof SchemaChange.Add add && add.column() instanceof SparseField);
   }
 
   private static boolean isNullability(TableChange.SetOption set) {
@@ -154,6 +169,11 @@ final class TableChanges {
               .formatted(name));
     }
     TableColumns.Column declared = new TableColumns.Column(name, type);
+    if (present instanceof SparseField) {
+      throw new ValidationException(
+          "Cannot change column %s: a sparse vector field has the type %s"
+              .formatted(declared, SparseRows.TYPE));
+    }
     if (!(present instanceof Attribute attribute)) {
       make(
           new SchemaChange.WidenVector(
@@ -171,14 +191,14 @@ final class TableChanges {
     String name = column.getName();
     Map<String, String> waiting = new HashMap<>(schema.layout().properties());
     waiting.keySet().retainAll(VectorOptions.keys(name));
-    TableColumn added =
-        new TableColumns.Column(name, column.getDataType().getLogicalType())
-            .toStored(VectorOptions.parse(waiting).get(name));
-    if (added instanceof VectorField field && column.getDataType().getLogicalType().isNullable()) {
+    TableColumns.Column declared =
+        new TableColumns.Column(name, column.getDataType().getLogicalType());
+    TableColumn added = declared.toStored(VectorOptions.parse(waiting).get(name));
+    sparse.requireShown(List.of(added));
+    if (added instanceof VectorField field && declared.type().isNullable()) {
       added = field.asNullable();
     }
-    if (!(added instanceof VectorField)
-        && ColumnTypes.components(column.getDataType().getLogicalType()).isPresent()) {
+    if (added instanceof Attribute && ColumnTypes.components(declared.type()).isPresent()) {
       addedArrays.add(name);
     }
     make(new SchemaChange.Add(added));

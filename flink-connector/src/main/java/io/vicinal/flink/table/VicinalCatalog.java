@@ -53,6 +53,7 @@ public final class VicinalCatalog implements Catalog {
   private final String name;
   private final ConnectionOptions connection;
   private final EmbedFunctions functions;
+  private final SparseColumns sparse;
   private final Map<String, String> tableOptions = new HashMap<>();
 
   /**
@@ -64,8 +65,13 @@ public final class VicinalCatalog implements Catalog {
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} of another address
    */
   public VicinalCatalog(String name, String uri, @Nullable String apiKey) {
+    this(name, uri, apiKey, SparseColumns.HIDDEN);
+  }
+
+  VicinalCatalog(String name, String uri, @Nullable String apiKey, SparseColumns sparse) {
     ConnectionOptions anonymous = ConnectionOptions.of(uri);
     this.name = name;
+    this.sparse = sparse;
     this.functions = new EmbedFunctions(uri, apiKey);
     this.connection = apiKey == null ? anonymous : anonymous.withApiKey(apiKey);
     tableOptions.put(FactoryUtil.CONNECTOR.key(), VicinalTableFactory.IDENTIFIER);
@@ -83,7 +89,7 @@ public final class VicinalCatalog implements Catalog {
 
   @Override
   public Optional<Factory> getFactory() {
-    return Optional.of(new CatalogSinks(Map.copyOf(tableOptions)));
+    return Optional.of(new CatalogSinks(Map.copyOf(tableOptions), sparse));
   }
 
   @Override
@@ -145,7 +151,7 @@ public final class VicinalCatalog implements Catalog {
   private CatalogTable table(RemoteCollection collection) {
     Map<String, String> options = new HashMap<>(tableOptions);
     options.put(VicinalTableOptions.COLLECTION.key(), collection.name());
-    return CatalogTables.describe(collection.schema(), options);
+    return CatalogTables.describe(collection.schema(), options, sparse);
   }
 
   @Override
@@ -163,7 +169,9 @@ public final class VicinalCatalog implements Catalog {
       throw unsupported("keep what is no table");
     }
     if (!tableExists(path)) {
-      ask(database -> database.createCollection(NewCollection.of(path.getObjectName(), resolved)));
+      ask(
+          database ->
+              database.createCollection(NewCollection.of(path.getObjectName(), resolved, sparse)));
     } else if (!ignoreIfExists) {
       throw new TableAlreadyExistException(name, path);
     }
@@ -182,10 +190,12 @@ public final class VicinalCatalog implements Catalog {
     }
     String collection = path.getObjectName();
     Function<CollectionSchema, List<SchemaChange>> plan =
-        present -> TableChanges.plan(present, changes, table.getComment());
+        present -> TableChanges.plan(present, changes, table.getComment(), sparse);
     ask(
         database ->
             TableChanges.keepsColumns(changes)
+                    && !TableChanges.addsSparseField(
+                        plan.apply(database.collection(collection).schema()))
                 ? database.alterCollection(
                     collection, present -> SchemaChange.applyAll(present, plan.apply(present)))
                 : database.updateSchema(collection, plan));

@@ -23,7 +23,7 @@ public final class VicinalCatalogFactory implements CatalogFactory {
 
   @Override
   public Set<ConfigOption<?>> optionalOptions() {
-    return Set.of(VicinalTableOptions.API_KEY);
+    return Set.of(VicinalTableOptions.API_KEY, SparseColumns.OPTION);
   }
 
   @Override
@@ -37,6 +37,7 @@ public final class VicinalCatalogFactory implements CatalogFactory {
     return new VicinalCatalog(
         context.getName(),
         helper.getOptions().get(VicinalTableOptions.URI),
-        helper.getOptions().get(VicinalTableOptions.API_KEY));
+        helper.getOptions().get(VicinalTableOptions.API_KEY),
+        helper.getOptions().get(SparseColumns.OPTION));
   }
 }

@@ -49,7 +49,7 @@ final class RowUpsertsTest {
               new Column("text", new VarCharType(VarCharType.MAX_LENGTH)),
               new Column("tags", new ArrayType(new IntType()))),
           List.of("name"),
-          Map.of("v", new VectorOptions(DIMENSION, Metric.COSINE, null)));
+          Map.of("v", new VectorOptions(DIMENSION, Metric.COSINE, null, false)));
 
   private final WriteBatches layout = WriteBatches.of(TABLE.newSchema());
   private final RootAllocator allocator = new RootAllocator();
