@@ -1,10 +1,12 @@
 """Keyword searches, against BM25 as its paper defines it."""
 
+import asyncio
 import math
 
 import pandas as pd
 import pytest
 import vicinal
+import vicinal.aio
 
 BODIES = ["red fox", "red red hen", None, "", "the quick red fox jumps", "fox red"]
 FRAME = pd.DataFrame({"id": range(6), "body": BODIES, "vector": [[1.0, n] for n in range(6)]})
@@ -36,6 +38,57 @@ def test_a_new_collection_is_searched_by_terms_phrases_and_in_a_hybrid_search(db
     assert list(scores(notes.search(vicinal.Match("red fox", "phrase"), filter="id > 0"))) == [4]
     hybrid = notes.hybrid_search({"body": vicinal.Match("fox"), "vector": [1, 5]}, k=1)
     assert hybrid.to_pandas()["id"].tolist() == [5]
+
+
+def marked(result, column="body"):
+    return {
+        hit["id"]: [hit[column][each["start"] : each["end"]] for each in hit["_highlights"][column]]
+        for hit in result
+    }
+
+
+def test_highlights_slice_python_strings_and_match_filters_every_read(db, name):
+    frame = FRAME.assign(body=["😀𠮷 <b>Red</b> fox", *BODIES[1:]], n=[0, 0, 0, 1, 1, 1])
+    notes = db.create_collection(name, frame, shards=2, text={"body": "standard"})
+    red = vicinal.Match("red", highlight=True)
+
+    assert marked(notes.search(red)) == {0: ["Red"], 1: ["red", "red"], 4: ["red"], 5: ["red"]}
+    assert marked(notes.search(red, 1, group_by="n")) == {1: ["red", "red"]}
+    assert marked(notes.search(vicinal.Match("absent", highlight=True))) == {}
+    phrase = vicinal.Match("red fox", "phrase", highlight=True)
+    hybrid = notes.hybrid_search({"body": phrase, "vector": [1, 2]}, candidates=1)
+    assert marked(hybrid) == {2: [], 4: ["red fox"]}
+    assert notes.search(phrase, columns=[]).to_arrow().column_names[1:] == ["id", "_highlights"]
+
+    assert notes.count("body NOT MATCH 'fox'") == 2
+    assert notes.search([1, 0], 1, filter="body MATCH 'hen jumps'")[0]["id"] == 1
+    notes.update({"n": 7}, filter="body MATCH ALL 'fox red'")
+    assert sorted(notes.scan("n = 7")["id"].to_pylist()) == [0, 4, 5]
+    notes.delete(filter="body MATCH PHRASE 'fox red'")
+    assert notes.count() == 5
+
+
+def test_one_text_is_matched_and_embedded_by_the_node(node, db, name):
+    notes = db.create_collection(
+        name,
+        vectors={"v": 384},
+        types={"id": "int64", "body": "string"},
+        text={"body": "english"},
+        properties={"embedding.v.model": "all-MiniLM-L6-v2"},
+    )
+    bodies = ["a puppy", "the dogs bark", "stocks fell"]
+    notes.upsert({"id": [0, 1, 2], "body": bodies, "v": notes.embed(bodies)})
+    expected = notes.hybrid_search({"body": vicinal.Match("dog"), "v": "dog"}).to_list()
+
+    async def awaited():
+        async with await vicinal.aio.connect(node.uri) as database:
+            return await (await database.collection(name)).hybrid_search("dog")
+
+    assert [hit["id"] for hit in expected] == [1, 0, 2]
+    assert notes.hybrid_search("dog").to_list() == expected == asyncio.run(awaited()).to_list()
+    assert marked(notes.hybrid_search(vicinal.Match("dog", highlight=True), 1)) == {1: ["dogs"]}
+    with pytest.raises(vicinal.InvalidInputError, match="a query for each column"):
+        notes.hybrid_search("dog", weights={"v": 2})
 
 
 def test_an_index_is_added_changed_and_dropped(db, name):

@@ -19,7 +19,7 @@ from vicinal._frames import Data
 from vicinal._inference import Vector, names
 from vicinal._result import Result
 from vicinal._schema_changes import Change, Column
-from vicinal._search import Query, Search, SearchOptions, projection
+from vicinal._search import Match, Query, Search, SearchOptions, projection
 from vicinal._sql import checked_filter
 from vicinal._transaction import Transaction
 from vicinal._upload import Upload, WriteResult, fenced
@@ -224,29 +224,43 @@ class Collection:
 
     def hybrid_search(
         self,
-        queries: Mapping[str, Query],
+        queries: str | Match | Mapping[str, Query],
         k: int = 10,
         *,
         filter: str | None = None,
         columns: Sequence[str] | None = None,
         fusion: Literal["rrf", "weighted"] = "rrf",
         weights: Mapping[str, float] | None = None,
+        candidates: int | None = None,
+        exact: bool = False,
     ) -> Result:
-        """Fuses one search for each of several vector or text columns, best ``_score`` first."""
+        """Fuses one search for each of several vector or text columns, best ``_score`` first.
+
+        Args:
+            queries: A query for each column. Or one text or `Match`, which the node matches in the
+                only column with a text index, and embeds for the only one with a model.
+            weights: How much the query of each column counts; by default, 1.
+            candidates: How many records each search finds; by default, 100 or k.
+            exact: Compares with every vector, without the index.
+        """
         weights = weights or {}
-        if not weights.keys() <= queries.keys():
-            raise InvalidInputError(f"weights of {list(weights)}; expected of {list(queries)}")
+        named = queries if isinstance(queries, Mapping) else {}
+        if not weights.keys() <= named.keys():
+            expected = f"of {list(named)}" if named else "them with a query for each column"
+            raise InvalidInputError(f"weights of {list(weights)}; expected {expected}")
         branches, models = [], []
-        for field, query in queries.items():
+        for field, query in named.items():
             if isinstance(query, str):
                 models.append(FieldModel(self._connection, self.name, field))
                 [query] = models[-1].embed([query])
             keys = _search.query_keys(query)
             branches.append({"field": field, **keys, "weight": weights.get(field, 1)})
         search = {
-            "branches": branches,
+            **({"branches": branches} if named else _search.hybrid_keys(queries)),
             "k": k,
             "fusion": fusion,
+            "candidates": candidates,
+            "mode": "exact" if exact else None,
             "filter": checked_filter(filter),
             "fields": projection(columns, "attributes"),
         }

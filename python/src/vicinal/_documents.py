@@ -20,6 +20,8 @@ from vicinal._conditions import ALWAYS, Condition, Operand, all_of, any_of, choi
 from vicinal._database import Database, connect
 from vicinal._definition import SPARSE, VECTOR, Definition
 from vicinal._inference import Metric, type_at
+from vicinal._result import Result
+from vicinal._search import Match, Operator
 from vicinal._sql import quoted
 from vicinal._warnings import warn
 from vicinal.errors import InvalidInputError, NotFoundError
@@ -29,6 +31,9 @@ Filter: TypeAlias = str | Mapping[str, Any] | None
 
 METADATA = "metadata"
 _RANGES = ("$gt", "$gte", "$lt", "$lte", "$between")
+_HYBRID_CANDIDATES = 100
+# A branch cannot weigh nothing. With this, it only breaks ties.
+_LEAST_WEIGHT = 1e-30
 
 
 class Matching(Enum):
@@ -54,12 +59,13 @@ class Entry:
 
 @dataclass(frozen=True)
 class Layout:
-    """Which columns are not metadata, and the metric of a new collection."""
+    """Which columns are not metadata, and the metric and analyzer of a new collection."""
 
     text: str = "text"
     vector: str | None = None
     metric: Metric | None = None
     own: Mapping[str, str] = field(default_factory=dict)
+    analyzer: str | None = None
 
 
 class DocumentStore:
@@ -89,6 +95,7 @@ class DocumentStore:
             vectors={layout.vector or "embedding": dimension},
             metric=layout.metric,
             types={"id": "string", layout.text: "string", METADATA: "json", **layout.own},
+            text={layout.text: layout.analyzer} if layout.analyzer else None,
             if_exists="open",
         )
         return self._documents()
@@ -124,6 +131,13 @@ class Documents:
                 f"metric={layout.metric!r}, but {collection.name!r} has {self._metric!r};"
                 " leave it out, or use a new collection"
             )
+        self._analyzer = definition.properties.get(f"text.{self._text}.analyzer")
+        if layout.analyzer not in (None, self._analyzer):
+            raise InvalidInputError(
+                f"analyzer={layout.analyzer!r}, but {collection.name!r} has {self._analyzer!r};"
+                f" leave it out, or call set_text_index({self._text!r}, {layout.analyzer!r})"
+                " on the collection"
+            )
         self._own = [name for name in layout.own if name in self._types]
         self._has_metadata = self._types.get(METADATA, "").startswith(("json", "map", "struct"))
         taken = {self._text, *self._own, *([METADATA] if self._has_metadata else [])}
@@ -140,30 +154,84 @@ class Documents:
         rows = self.collection.scan(self.sql(filter), columns=self._fields())
         return [self._entry(row) for row in rows]
 
+    def match(self, text: str, operator: Operator = "any") -> Match:
+        """The keyword query of a text."""
+        if self._analyzer is None:
+            raise InvalidInputError(
+                f"Cannot search {self.collection.name!r} by keywords: {self._text!r} has no text"
+                f" index. Call set_text_index({self._text!r}, 'english') on the collection, or"
+                " create it with analyzer='english'"
+            )
+        return Match(text, operator)
+
     def search(
-        self, vector: Sequence[float], k: int, filter: Filter, **options: Any
+        self, query: Sequence[float] | Match, k: int, filter: Filter, **options: Any
     ) -> list[tuple[Entry, float]]:
         """The nearest documents, with their distances."""
-        found = self.collection.search(
-            vector, k, filter=self.sql(filter), field=self._vector, **options
+        column = self._text if isinstance(query, Match) else self._vector
+        found = self.collection.search(query, k, filter=self.sql(filter), field=column, **options)
+        return self._ranked(found)
+
+    def search_hybrid(
+        self,
+        words: Match,
+        vector: Sequence[float],
+        k: int,
+        filters: Sequence[str | None],
+        *,
+        alpha: float | None = None,
+        candidates: int | None = None,
+        exact: bool = False,
+        **unknown: Any,
+    ) -> list[tuple[Entry, float]]:
+        """The best documents that match one of several disjoint filters, with their scores.
+
+        Without alpha, ranks are fused. With it, scores are, and it is the weight of the vector.
+        """
+        if unknown or not (alpha is None or 0 <= alpha <= 1):
+            raise InvalidInputError(
+                f"hybrid search with {unknown or {'alpha': alpha}}; expected alpha from 0 to 1,"
+                " operator, candidates or exact"
+            )
+        queries: dict[str, Any] = {self._text: words, self._vector: vector}
+        weights = None if alpha is None else {self._text: 1 - alpha, self._vector: alpha}
+        where = filters[0]
+        if len(filters) > 1:
+            candidates = candidates or max(_HYBRID_CANDIDATES, k)
+            found = [
+                self.search_any(each, candidates, filters, exact=exact) for each in queries.values()
+            ]
+            where = self.has_id(entry.id for hits in found for entry, _ in hits).sql
+        fused = self.collection.hybrid_search(
+            queries,
+            k,
+            filter=where,
+            fusion="rrf" if weights is None else "weighted",
+            weights={name: max(weight, _LEAST_WEIGHT) for name, weight in (weights or {}).items()},
+            candidates=candidates,
+            exact=exact,
         )
-        distances = found.to_arrow().column(0).to_pylist()
-        return list(zip(map(self._entry, found), distances, strict=True))
+        return self._ranked(fused)
+
+    def _ranked(self, found: Result) -> list[tuple[Entry, float]]:
+        """The first column has the distances or scores."""
+        values = found.to_arrow().column(0).to_pylist()
+        return list(zip(map(self._entry, found), values, strict=True))
 
     def search_any(
-        self, vector: Sequence[float], k: int, filters: Sequence[str | None], **options: Any
+        self, query: Sequence[float] | Match, k: int, filters: Sequence[str | None], **options: Any
     ) -> list[tuple[Entry, float]]:
         """As `search`, among the documents that match one of several disjoint filters."""
         if len(filters) == 1:
-            return self.search(vector, k, filters[0], **options)
+            return self.search(query, k, filters[0], **options)
         count = _search.candidates(k, options)
         nearest = {**options, "mmr": None, "mmr_candidates": None, "offset": 0}
-        found = [hit for each in filters for hit in self.search(vector, count, each, **nearest)]
+        found = [hit for each in filters for hit in self.search(query, count, each, **nearest)]
         if not options.get("group_by"):
             found = sorted(found, key=lambda hit: hit[1])[:count]
             if count == k and options.get("mmr") is None:
                 return found
-        return self.search(vector, k, self.has_id(entry.id for entry, _ in found).sql, **options)
+        return self.search(query, k, self.has_id(entry.id for entry, _ in found).sql, **options)
 
     def similarity(self, distance: float) -> float:
         """The cosine or the inner product; of other metrics, a score from 1 down to 0."""

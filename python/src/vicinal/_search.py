@@ -22,6 +22,8 @@ from vicinal.errors import InvalidInputError, VicinalError
 Query: TypeAlias = Any
 """A vector, a text, a `Match` or a sparse vector; or many vectors or texts, as a batch."""
 
+Operator: TypeAlias = Literal["any", "all", "phrase"]
+
 MAX_BATCH_QUERIES = 1024
 _MAX_BATCH_BYTES = 1 << 20
 # A node reads four batches ahead, so with fewer a send never waits for this thread to read.
@@ -35,17 +37,37 @@ class Match:
     Attributes:
         text: The words, which are never syntax.
         operator: Whether a record needs any of them, all, or all as a phrase.
+        highlight: Adds the column ``_highlights``. Under the name of the text column, it lists
+            the ``start`` and ``end`` of each match, as indices of a Python string.
     """
 
     text: str
-    operator: Literal["any", "all", "phrase"] = "any"
+    operator: Operator = "any"
+    highlight: bool = False
 
 
 def query_keys(query: Query) -> dict[str, object]:
     """The keys of a search or a branch that hold one query."""
     if isinstance(query, Match):
-        return {"match": query.text, "operator": query.operator}
+        return {"match": query.text, **_match_options(query)}
     return {"sparse" if isinstance(query, Mapping) else "vector": query}
+
+
+def hybrid_keys(query: object) -> dict[str, object]:
+    """The keys of a hybrid search that hold one text to match and to embed."""
+    if isinstance(query, str):
+        return {"text": query}
+    if not isinstance(query, Match):
+        raise InvalidInputError(
+            f"the query {query!r:.40}; expected a text, a Match, or a dict with a query for each"
+            " of several columns"
+        )
+    return {"text": query.text, **_match_options(query)}
+
+
+def _match_options(query: Match) -> dict[str, object]:
+    unit = {"highlight": "code_points"} if query.highlight else {}
+    return {"operator": query.operator, **unit}
 
 
 class SearchOptions(TypedDict, total=False):

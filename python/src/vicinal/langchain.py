@@ -2,7 +2,7 @@
 
 import uuid
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import Any
+from typing import Any, Literal, TypeAlias, get_args
 
 from langchain_core.documents import Document
 from langchain_core.embeddings import Embeddings
@@ -18,18 +18,22 @@ from vicinal.errors import InvalidInputError
 
 __all__ = ["VicinalVectorStore"]
 
+_Mode: TypeAlias = Literal["vector", "keyword", "hybrid"]
+
 
 class VicinalVectorStore(VectorStore):
     """Documents in a collection, which the first write creates if there is none.
 
     A ``filter`` is SQL, or a dict over the metadata, such as ``{"year": {"$gte": 2020}}``.
     Searches also take `vicinal.SearchOptions`, such as ``exact`` and ``ef``.
+    With a text index, `similarity_search` takes ``mode="keyword"`` or ``mode="hybrid"``.
 
     Args:
         database: An address, or what `vicinal.connect` returned.
         metric: Of a new collection; by default, cosine.
         text_column: Has the page content. The other attributes are metadata.
         vector_column: Needed if the collection has several.
+        analyzer: Gives a new collection a text index, as with ``"english"``.
     """
 
     def __init__(
@@ -41,9 +45,10 @@ class VicinalVectorStore(VectorStore):
         metric: Metric | None = None,
         text_column: str = "text",
         vector_column: str | None = None,
+        analyzer: str | None = None,
     ) -> None:
         self._embedding = embedding
-        layout = Layout(text_column, vector_column, metric)
+        layout = Layout(text_column, vector_column, metric, analyzer=analyzer)
         self._store = DocumentStore(database, collection_name, layout)
 
     @classmethod
@@ -107,7 +112,7 @@ class VicinalVectorStore(VectorStore):
         return [_document(entry) for entry in documents.get(ids)] if documents else []
 
     def similarity_search(self, query: str, k: int = 4, **kwargs: Any) -> list[Document]:
-        return self.similarity_search_by_vector(self._embedding.embed_query(query), k, **kwargs)
+        return [document for document, _ in self.similarity_search_with_score(query, k, **kwargs)]
 
     def similarity_search_by_vector(
         self, embedding: list[float], k: int = 4, **kwargs: Any
@@ -116,11 +121,26 @@ class VicinalVectorStore(VectorStore):
         return [document for document, _ in found]
 
     def similarity_search_with_score(
-        self, query: str, k: int = 4, **kwargs: Any
+        self, query: str, k: int = 4, *, mode: _Mode = "vector", **kwargs: Any
     ) -> list[tuple[Document, float]]:
-        """The score is the distance: smaller is nearer."""
-        vector = self._embedding.embed_query(query)
-        return self.similarity_search_with_score_by_vector(vector, k, **kwargs)
+        """The score is a distance: smaller is nearer. Keyword and hybrid scores are negated."""
+        if mode == "vector":
+            vector = self._embedding.embed_query(query)
+            return self.similarity_search_with_score_by_vector(vector, k, **kwargs)
+        if mode not in get_args(_Mode):
+            raise InvalidInputError(f"mode {mode!r}; expected one of {get_args(_Mode)}")
+        documents = self._store.open()
+        if documents is None:
+            return []
+        words = documents.match(query, kwargs.pop("operator", "any"))
+        where = documents.sql(kwargs.pop("filter", None))
+        if mode == "keyword":
+            found = documents.search(words, k, where, **kwargs)
+            return [(_document(entry), distance) for entry, distance in found]
+        fused = documents.search_hybrid(
+            words, self._embedding.embed_query(query), k, [where], **kwargs
+        )
+        return [(_document(entry), -score) for entry, score in fused]
 
     def similarity_search_with_score_by_vector(
         self, embedding: list[float], k: int = 4, filter: Filter = None, **kwargs: Any
@@ -149,9 +169,25 @@ class VicinalVectorStore(VectorStore):
             embedding, k, mmr=lambda_mult, mmr_candidates=max(k, fetch_k), **kwargs
         )
 
+    def _similarity_search_with_relevance_scores(self, *args: Any, **kwargs: Any) -> Any:
+        _require_vector_mode(kwargs)
+        return super()._similarity_search_with_relevance_scores(*args, **kwargs)
+
+    async def _asimilarity_search_with_relevance_scores(self, *args: Any, **kwargs: Any) -> Any:
+        _require_vector_mode(kwargs)
+        return await super()._asimilarity_search_with_relevance_scores(*args, **kwargs)
+
     def _select_relevance_score_fn(self) -> Callable[[float], float]:
         documents = self._store.open()
         return lambda distance: min(1, max(0, documents.similarity(distance))) if documents else 0
+
+
+def _require_vector_mode(options: Mapping[str, Any]) -> None:
+    if (mode := options.get("mode", "vector")) != "vector":
+        raise InvalidInputError(
+            f"Cannot give relevance scores in mode {mode!r}: its scores have no fixed scale."
+            " Call similarity_search_with_score"
+        )
 
 
 def _document(entry: Entry) -> Document:

@@ -42,6 +42,7 @@ _REMEMBERED_KINDS = [IndexNode.class_name(), ImageNode.class_name()]
 # Two such lists and the metadata filter fit into the million characters of a filter.
 _MAX_ID_CHARACTERS = 300_000
 _ID_OVERHEAD = 24
+_KEYWORD_MODES = (VectorStoreQueryMode.TEXT_SEARCH, VectorStoreQueryMode.HYBRID)
 
 
 class VicinalVectorStore(BasePydanticVectorStore):
@@ -49,12 +50,14 @@ class VicinalVectorStore(BasePydanticVectorStore):
 
     A retriever's ``vector_store_kwargs`` are `vicinal.SearchOptions`, such as ``exact`` and ``ef``.
     With ``ignore_node_ids=True``, it searches all nodes, whichever the index remembers.
+    The query modes ``text_search`` and ``hybrid`` need a text index.
 
     Args:
         database: An address, or what `vicinal.connect` returned.
         metric: Of a new collection; by default, cosine.
         text_column: Has a node's text. The other attributes are metadata.
         vector_column: Needed if the collection has several.
+        analyzer: Gives a new collection a text index, as with ``"english"``.
     """
 
     stores_text: bool = True
@@ -68,9 +71,10 @@ class VicinalVectorStore(BasePydanticVectorStore):
         metric: Metric | None = None,
         text_column: str = "text",
         vector_column: str | None = None,
+        analyzer: str | None = None,
     ) -> None:
         super().__init__(stores_text=True)
-        layout = Layout(text_column, vector_column, metric, _OWN_COLUMNS)
+        layout = Layout(text_column, vector_column, metric, _OWN_COLUMNS, analyzer)
         self._store = DocumentStore(database, collection_name, layout)
 
     @classmethod
@@ -90,9 +94,13 @@ class VicinalVectorStore(BasePydanticVectorStore):
         if query.mode == VectorStoreQueryMode.MMR:
             weight = kwargs.pop("mmr_threshold", query.mmr_threshold)
             kwargs["mmr"] = 0.5 if weight is None else weight
-        elif query.mode != VectorStoreQueryMode.DEFAULT:
-            raise InvalidInputError(f"query mode {query.mode}; expected default or mmr")
-        if query.query_embedding is None:
+        elif query.mode not in (VectorStoreQueryMode.DEFAULT, *_KEYWORD_MODES):
+            raise InvalidInputError(
+                f"query mode {query.mode}; expected default, mmr, text_search or hybrid"
+            )
+        if query.query_str is None and query.mode in _KEYWORD_MODES:
+            raise InvalidInputError(f"query mode {query.mode} without query_str; pass the text")
+        if query.query_embedding is None and query.mode != VectorStoreQueryMode.TEXT_SEARCH:
             raise InvalidInputError("a query without query_embedding; embed its text first")
         documents = self._store.open()
         if documents is None:
@@ -100,12 +108,12 @@ class VicinalVectorStore(BasePydanticVectorStore):
         # Retrievers pass an empty list of nodes for no restriction.
         node_ids = None if ignore_node_ids else query.node_ids or None
         where = _where(documents, node_ids, query.filters, query.doc_ids)
-        found = documents.search_any(query.query_embedding, query.similarity_top_k, where, **kwargs)
+        found = _search(documents, query, where, kwargs)
         if node_ids and ignore_node_ids is None and _are_remembered(hit for hit, _ in found):
             _warn_of_hidden_nodes(documents, node_ids)
         return VectorStoreQueryResult(
             nodes=[_node(documents, entry) for entry, _ in found],
-            similarities=[documents.similarity(distance) for _, distance in found],
+            similarities=[score for _, score in found],
             ids=[entry.id for entry, _ in found],
         )
 
@@ -166,6 +174,25 @@ class VicinalVectorStore(BasePydanticVectorStore):
 
     async def aclear(self) -> None:
         await asyncio.to_thread(self.clear)
+
+
+def _search(
+    documents: Documents, query: VectorStoreQuery, where: list[str | None], options: dict[str, Any]
+) -> list[tuple[Entry, float]]:
+    """The hits with their scores, of which the larger is the better."""
+    vector: Any = query.query_embedding
+    k = query.similarity_top_k
+    if query.mode not in _KEYWORD_MODES:
+        found = documents.search_any(vector, k, where, **options)
+        return [(entry, documents.similarity(distance)) for entry, distance in found]
+    words = documents.match(query.query_str or "", options.pop("operator", "any"))
+    if query.mode == VectorStoreQueryMode.TEXT_SEARCH:
+        found = documents.search_any(words, query.sparse_top_k or k, where, **options)
+        return [(entry, -distance) for entry, distance in found]
+    options.setdefault("alpha", query.alpha)
+    if query.sparse_top_k:
+        options.setdefault("candidates", max(k, query.sparse_top_k))
+    return documents.search_hybrid(words, vector, query.hybrid_top_k or k, where, **options)
 
 
 def _entry(node: BaseNode) -> Entry:
