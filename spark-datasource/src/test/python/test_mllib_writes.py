@@ -23,3 +23,12 @@ def test_appends_mllib_vectors_to_arrays(spark):
 
     found = [row.v for row in spark.table("vec.arrays").orderBy("id").collect()]
     assert found == [[1, 1, 1], [1, 0.5, 0], [0, 0, 4]]
+
+
+def test_a_sparse_field_takes_the_components_that_are_not_zero(spark):
+    frame = spark.createDataFrame([(key, [1.0], words) for key, words in ROWS], ["id", "v", "words"])
+    frame.where("id = 1").write.option("vector.words.sparse", True).saveAsTable("vec.counted")
+    frame.where("id = 2").writeTo("vec.counted").append()
+
+    found = [tuple(row.words) for row in spark.table("vec.counted").orderBy("id").collect()]
+    assert found == [([0, 1], [1, 0.5]), ([2], [4])]

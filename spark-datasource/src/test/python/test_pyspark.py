@@ -159,6 +159,24 @@ def test_joins_dense_and_sparse_vectors_of_mllib(spark, vicinal_spark):
     assert first.first().id == 3
 
 
+def test_joins_by_keywords_alone_and_with_vectors(spark, vicinal_spark, tmp_path):
+    rows = spark.sql("SELECT * FROM VALUES (1, 'whales', array(1F, 0F)), (2, 'storms', array(0F, 1F)) AS t(id, name, v)")
+    rows.write.format("vicinal").option("text.name.analyzer", "english").save(str(tmp_path))
+    targets = spark.read.format("vicinal").load(str(tmp_path))
+    queries = spark.sql("SELECT 7 AS id, 'a whale' AS title, array(0F, 1F) AS v")
+
+    def best(*vector, **keywords):
+        return vicinal_spark.match_entities(queries, targets, *vector, left_text="title", right_text="name", k=1,
+                                            **keywords).first().right_id
+
+    assert best(operator="all") == 1
+    assert best("v", fusion="weighted", vector_weight=2, candidates=5) == 2
+    joined = vicinal_spark.knn_join(queries, targets, "v", query_text="title", target_text="name", rrf_constant=1)
+    assert tuple(joined.select("t.id", "_distance").first()) == (1, pytest.approx(-1 / 2 - 1 / 3))
+    with pytest.raises(ValueError, match="fusion without a text of the queries"):
+        vicinal_spark.knn_join(queries, targets, "v", fusion="weighted")
+
+
 def test_names_the_record_that_cannot_be_written(spark, points):
     frame = spark.createDataFrame([(900, [1.0, 2.0], "odd")], "id bigint, v array<float>, kind string")
     with pytest.raises(Exception, match="record 900, vector field 'v': dimension 2; expected 16"):

@@ -63,6 +63,7 @@ final class UserGuideTest {
     properties.add("vector.COLUMN.nullable");
     properties.add("vector.COLUMN.precision");
     properties.add("vector.COLUMN.recall-target");
+    properties.add("vector.COLUMN.sparse");
     Map<String, String> documented = table(GUIDE, "property");
     assertThat(documented.keySet()).containsExactlyInAnyOrderElementsOf(properties);
     TableProperties.of(CollectionSpec.of("c", schema))

@@ -49,7 +49,11 @@ final class Deferral extends Rule<LogicalPlan> {
       return withTarget(plan, TABLE, update.table());
     }
     if (plan instanceof MergeIntoTable merge) {
-      return withTarget(plan, "targetTable", merge.targetTable());
+      boolean awaitsSource =
+          merge.targetTable().collectLeaves().head() instanceof DataSourceV2Relation target
+              && target.table() instanceof Deferred deferred
+              && OmittedSparseColumns.mayBeIn(merge, deferred.table());
+      return awaitsSource ? plan : withTarget(plan, "targetTable", merge.targetTable());
     }
     return plan instanceof V2WriteCommand write
             && write.table() instanceof DataSourceV2Relation relation

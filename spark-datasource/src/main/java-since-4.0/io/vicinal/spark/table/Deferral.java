@@ -56,8 +56,10 @@ final class Deferral extends Rule<LogicalPlan> {
           ? found
           : plan;
     }
-    if (plan instanceof MergeIntoTable merge && merge.withSchemaEvolution()) {
-      return MergeAnalysis.deferred(merge);
+    if (plan instanceof MergeIntoTable merge) {
+      return merge.withSchemaEvolution()
+          ? MergeAnalysis.deferred(merge)
+          : MergeAnalysis.deferredPlain(merge);
     }
     if (!(plan instanceof V2WriteCommand || plan instanceof InsertIntoStatement)) {
       return plan;

@@ -1,8 +1,10 @@
 package io.vicinal.spark.columns;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.SparseVector;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.SpecializedGetters;
 import org.apache.spark.sql.catalyst.util.ArrayData;
@@ -82,5 +84,18 @@ public final class MllibVectors {
       components[indices == null ? i : indices.getInt(i)] = (float) values.getDouble(i);
     }
     return components;
+  }
+
+  /** The components that a sparse vector keeps, or those of a dense one that are not zero. */
+  static SparseVector sparse(SpecializedGetters source, int ordinal) {
+    InternalRow vector = source.getStruct(ordinal, FIELDS);
+    double[] given = vector.getArray(VALUES).toDoubleArray();
+    boolean isDense = vector.getByte(KIND) == DENSE;
+    int[] kept = IntStream.range(0, given.length).filter(i -> !isDense || given[i] != 0).toArray();
+    float[] values = new float[kept.length];
+    for (int i = 0; i < kept.length; i++) {
+      values[i] = (float) given[kept[i]];
+    }
+    return SparseVector.of(isDense ? kept : vector.getArray(INDICES).toIntArray(), values);
   }
 }

@@ -38,16 +38,10 @@ public final class SparkTypes {
 
   private SparkTypes() {}
 
-  /**
-   * The columns of a collection in their declared order, with comments. Sparse vector fields are
-   * not among them.
-   */
+  /** The columns of a collection in their declared order, with comments. */
   public static StructType table(CollectionSchema schema) {
     return DataTypes.createStructType(
-        schema.columns().stream()
-            .filter(column -> !(column instanceof SparseField))
-            .map(column -> column(schema, column))
-            .toList());
+        schema.columns().stream().map(column -> column(schema, column)).toList());
   }
 
   /**
@@ -121,6 +115,9 @@ public final class SparkTypes {
   }
 
   private static DataType type(CollectionSchema schema, TableColumn column) {
+    if (column instanceof SparseField) {
+      return SparseVectors.TYPE;
+    }
     Optional<UserDefinedType<?>> mllib = MllibVectors.declared(schema, column.name());
     if (column instanceof Attribute attribute) {
       DataType plain = attribute(attribute.type());

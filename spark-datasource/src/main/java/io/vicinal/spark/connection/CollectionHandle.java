@@ -8,10 +8,12 @@ import io.vicinal.api.SparseField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.ScanEndpoint;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,13 +63,20 @@ public record CollectionHandle(PinnedCollection pinned, CollectionSpec spec) {
     }
   }
 
-  /** Warns before a write if it will erase sparse vectors. */
-  public void warnOfSparseFields() {
-    List<String> sparse = schema().sparseFields().stream().map(SparseField::name).toList();
+  /** The sparse fields that are not among some columns. */
+  public List<String> sparseFieldsBeyond(StructType columns) {
+    return schema().sparseFields().stream()
+        .map(SparseField::name)
+        .filter(name -> Arrays.stream(columns.fieldNames()).noneMatch(name::equalsIgnoreCase))
+        .toList();
+  }
+
+  /** Warns of a write without some sparse columns: earlier releases did not show these. */
+  public void warnOfOmitted(List<String> sparse) {
     if (!sparse.isEmpty()) {
       logger.warn(
-          "Spark cannot write the sparse fields {} of collection '{}': each record that this write"
-              + " replaces loses those vectors. To keep them, patch the records with a client",
+          "the rows lack the sparse fields {} of collection '{}': each record that this write"
+              + " replaces loses those vectors. To keep them, write these columns too, or UPDATE",
           Printable.of(sparse.toString()),
           name());
     }

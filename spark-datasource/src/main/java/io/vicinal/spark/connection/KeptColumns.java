@@ -25,6 +25,7 @@ public final class KeptColumns {
   public static Optional<String> firstChanged(CollectionSchema earlier, CollectionSchema later) {
     return firstChanged(earlier.key().columns(), later.key().columns())
         .or(() -> firstChanged(earlier.vectorFields(), later.vectorFields()))
+        .or(() -> firstChanged(earlier.sparseFields(), later.sparseFields()))
         .or(() -> firstChanged(earlier.attributes(), later.attributes()));
   }
 

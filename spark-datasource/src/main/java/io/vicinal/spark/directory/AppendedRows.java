@@ -43,6 +43,7 @@ final class AppendedRows {
               .orElseThrow(() -> misfit(directory, "it has no column '" + given.name() + "'"));
       Column value = functions.col(ColumnNames.quoted(given.name()));
       if (spec.schema().findVectorField(own.name()).isEmpty()
+          && spec.schema().findSparseField(own.name()).isEmpty()
           && !given.dataType().sameType(own.dataType())) {
         if (!widens(given.dataType(), own.dataType())) {
           throw misfit(directory, "it has " + own.toDDL() + ", and the rows " + given.toDDL());

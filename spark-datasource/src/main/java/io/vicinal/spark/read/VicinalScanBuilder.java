@@ -3,7 +3,6 @@ package io.vicinal.spark.read;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.protocol.AggregateDocument;
 import io.vicinal.spark.columns.DistanceColumn;
-import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.connection.CollectionHandle;
 import java.util.List;
 import java.util.Optional;
@@ -39,10 +38,11 @@ public final class VicinalScanBuilder
   private List<SortOrder> order = List.of();
   private Optional<List<AggregateDocument>> aggregates = Optional.empty();
 
-  public VicinalScanBuilder(CollectionHandle collection, CaseInsensitiveStringMap options) {
+  public VicinalScanBuilder(
+      CollectionHandle collection, StructType columns, CaseInsensitiveStringMap options) {
     this.collection = collection;
     this.options = options;
-    this.columns = SparkTypes.table(collection.schema());
+    this.columns = columns;
   }
 
   @Override

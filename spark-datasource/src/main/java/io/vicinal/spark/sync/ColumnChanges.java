@@ -7,12 +7,14 @@ import io.vicinal.api.ElementType;
 import io.vicinal.api.LogicalType;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.SchemaChange;
+import io.vicinal.api.SparseField;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.Widening;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.SparkTypes;
+import io.vicinal.spark.columns.SparseVectors;
 import io.vicinal.spark.columns.StoredTypes;
 import io.vicinal.spark.table.SchemaPlan;
 import io.vicinal.spark.table.SyncedFields;
@@ -176,7 +178,9 @@ final class ColumnChanges {
         path.size() == 1
             && ColumnNames.find(siblings, name).isPresent()
             && !synced.sourceNames(source.table()).containsValue(name);
-    if (isAddedAgain && plan.result().findVectorField(name).isPresent()) {
+    if (isAddedAgain
+        && (plan.result().findVectorField(name).isPresent()
+            || plan.result().findSparseField(name).isPresent())) {
       // As a new column it would have no index.
       obstacles.add("the vector column '" + name + "' was dropped and added again");
     } else if (!(isAddedAgain && reloads && keepsType(name, siblings))) {
@@ -211,6 +215,9 @@ final class ColumnChanges {
     List<String> path = List.of(wanted.name());
     if (column instanceof Attribute attribute) {
       retype(List.of(column.name()), path, attribute.type(), wanted.dataType(), leaf -> leaf);
+      return;
+    }
+    if (column instanceof SparseField && SparseVectors.fits(wanted.dataType())) {
       return;
     }
     Optional<ElementType> elements = StoredTypes.vectorElements(wanted.dataType());

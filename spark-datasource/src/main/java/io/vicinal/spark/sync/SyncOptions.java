@@ -3,6 +3,7 @@ package io.vicinal.spark.sync;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TextProperties;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.table.ForeignOptions;
 import io.vicinal.spark.table.TableProperties;
@@ -65,7 +66,8 @@ public record SyncOptions(CaseInsensitiveStringMap given, WriteSettings write) {
       if (OWN.stream().noneMatch(name::equalsIgnoreCase)
           && !isOther.test(name)
           && known.stream().noneMatch(option -> option.isNamed(name))
-          && !TableProperties.isDefining(name)) {
+          && !TableProperties.isDefining(name)
+          && !TextProperties.isSetting(name)) {
         throw new VicinalException(
             ErrorCode.INVALID_CONFIGURATION,
             ("option '%s' of sync is unknown; expected one of %s or %s, or a table property such"

@@ -9,9 +9,11 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.Printable;
 import io.vicinal.api.SchemaChange;
+import io.vicinal.api.SparseField;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TextProperties;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.columns.StoredTypes;
@@ -263,13 +265,21 @@ public final class Alteration {
         added.add(declared.nullable() ? field.asNullable() : field);
       } else {
         added.add(column);
-        if (StoredTypes.vectorElements(declared.dataType()).isPresent()) {
+        if (column instanceof Attribute
+            && StoredTypes.vectorElements(declared.dataType()).isPresent()) {
           addedArrays.add(column.name());
         }
       }
     }
     settings.check();
-    continueAs(schema().withColumns(added));
+    for (TableColumn column : added) {
+      if (column instanceof SparseField) {
+        // A whole schema cannot add one.
+        edit(new SchemaChange.Add(column));
+      } else {
+        continueAs(schema().withColumns(List.of(column)));
+      }
+    }
     continueAs(
         schema().withLayout(definition.describe(schema().layout().withProperties(properties))));
   }
@@ -278,7 +288,8 @@ public final class Alteration {
   private void checkAddedArrays() {
     List<String> pending =
         schema().layout().properties().keySet().stream()
-            .filter(key -> VectorProperties.columnOf(key).isPresent())
+            .filter(
+                key -> VectorProperties.columnOf(key).isPresent() || TableProperties.isSparse(key))
             .sorted()
             .toList();
     if (!addedArrays.isEmpty() && !pending.isEmpty()) {
@@ -346,7 +357,9 @@ public final class Alteration {
   boolean contradicts(String key, String value) {
     Settings settings = new Settings(Map.of(key, value));
     takeUnchanged(settings);
-    return settings.hasFaults();
+    return settings.hasFaults()
+        || (TextProperties.isSetting(key)
+            && !value.equals(schema().layout().properties().get(key)));
   }
 
   /** Takes the properties of what the table has already, which may only repeat what they are. */
@@ -364,6 +377,7 @@ public final class Alteration {
       present.put(own.key(VectorProperties.NULLABLE), "false");
       present.put(own.key(VectorProperties.PRECISION), "float32");
     }
+    names.forEach(column -> present.put(TableProperties.sparse(column), "false"));
     present.putAll(TableProperties.defining(result()));
     for (String key : List.copyOf(settings.unread().keySet())) {
       Optional<String> column =

@@ -11,6 +11,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.MllibVectors;
 import io.vicinal.spark.columns.SparkTypes;
+import io.vicinal.spark.columns.SparseVectors;
 import io.vicinal.spark.columns.StoredTypes;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,6 +22,7 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.apache.spark.sql.catalyst.types.DataTypeUtils;
 import org.apache.spark.sql.catalyst.util.CharVarcharUtils;
+import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 
@@ -116,16 +118,18 @@ record Inheritance(CollectionSpec earlier, Declaration declared) {
   }
 
   private boolean fitsAColumn(String key, String value) {
-    return columnOf(key)
-        .map(StructField::dataType)
-        .filter(
-            type ->
-                VectorProperties.columnOf(key).isPresent()
-                    ? StoredTypes.vectorElements(type).isPresent()
-                    : StoredTypes.attribute(type)
-                        .flatMap(plain -> TableDefinition.named(plain, value))
-                        .isPresent())
-        .isPresent();
+    return columnOf(key).filter(column -> fits(key, value, column.dataType())).isPresent();
+  }
+
+  private static boolean fits(String key, String value, DataType type) {
+    if (TableProperties.isSparse(key)) {
+      return SparseVectors.fits(type);
+    }
+    return VectorProperties.columnOf(key).isPresent()
+        ? StoredTypes.vectorElements(type).isPresent()
+        : StoredTypes.attribute(type)
+            .flatMap(plain -> TableDefinition.named(plain, value))
+            .isPresent();
   }
 
   private Optional<StructField> columnOf(String key) {
@@ -142,13 +146,19 @@ record Inheritance(CollectionSpec earlier, Declaration declared) {
     return schema.withLayout(schema.layout().withProperties(all));
   }
 
+  /** Also those that the rows lack; see {@link OmittedSparseColumns}. */
   private CollectionSchema withSparseFields(CollectionSchema schema) {
-    List<SparseField> fields = earlier.schema().sparseFields();
+    List<SparseField> fields = new ArrayList<>(schema.sparseFields());
     List<String> order = new ArrayList<>(schema.layout().order());
-    for (SparseField field : fields) {
-      if (order.contains(field.name())) {
-        throw loss("sparse vector field", field.name(), "no column of that name");
+    for (SparseField field : earlier.schema().sparseFields()) {
+      Optional<StructField> given = ColumnNames.find(declared.columns(), field.name());
+      if (given.isPresent()) {
+        if (schema.findSparseField(given.get().name()).isEmpty()) {
+          throw loss("sparse vector field", field.name(), "that column as " + SparseVectors.NAMES);
+        }
+        continue;
       }
+      fields.add(field);
       int place = earlier.schema().layout().order().indexOf(field.name());
       order.add(Math.min(place, order.size()), field.name());
     }

@@ -29,7 +29,7 @@ import scala.Option;
  *
  * <p>Spark would take a new column named like a metadata column, such as {@code _id}, for that one,
  * and drop its values. So the target is {@link Deferred} until the source is resolved, and then
- * gets such columns first.
+ * gets such columns first. A plain MERGE waits likewise for {@link OmittedSparseColumns}.
  */
 final class MergeAnalysis {
   private MergeAnalysis() {}
@@ -57,15 +57,34 @@ final class MergeAnalysis {
         });
   }
 
+  /** Before the resolution of a MERGE without schema evolution. */
+  static LogicalPlan deferredPlain(MergeIntoTable merge) {
+    return withTarget(
+        merge,
+        target ->
+            target.table() instanceof WriteTarget table
+                    && OmittedSparseColumns.mayBeIn(merge, table)
+                ? CaseClasses.with(target, "table", new Deferred(table))
+                : target);
+  }
+
   /** During resolution. */
   static LogicalPlan resumed(MergeIntoTable merge) {
-    boolean isDeferred =
-        merge.targetTable().collectLeaves().head() instanceof DataSourceV2Relation target
-            && target.table() instanceof Deferred
-            && DraftCatalog.of(target).isPresent();
-    return (isDeferred && merge.sourceTable().resolved())
-        ? withTarget(merge, target -> resumed(merge, target))
-        : merge;
+    if (!(merge.targetTable().collectLeaves().head() instanceof DataSourceV2Relation relation
+        && relation.table() instanceof Deferred deferred
+        && merge.sourceTable().resolved())) {
+      return merge;
+    }
+    if (DraftCatalog.of(relation).isPresent()) {
+      return withTarget(merge, target -> resumed(merge, target));
+    }
+    if (!OmittedSparseColumns.mayBeIn(merge, deferred.table())) {
+      return merge;
+    }
+    WriteTarget table = new WriteTarget(deferred.table(), PlannedWrite.NONE);
+    return withTarget(
+        OmittedSparseColumns.leftOut(merge, table),
+        target -> CaseClasses.with(target, "table", table));
   }
 
   private static LogicalPlan resumed(MergeIntoTable merge, DataSourceV2Relation target) {

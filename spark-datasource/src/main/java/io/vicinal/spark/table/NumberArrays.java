@@ -33,17 +33,21 @@ public final class NumberArrays {
             .flatMap(key -> VectorProperties.columnOf(key).stream())
             .flatMap(name -> ColumnNames.find(columns, name).stream())
             .toList();
-    List<StructField> vectors = named.isEmpty() ? onlyDecimals(columns) : named;
+    List<StructField> vectors = named.isEmpty() ? onlyDecimals(columns, properties) : named;
     return DataTypes.createStructType(
         Arrays.stream(columns.fields())
             .map(column -> vectors.contains(column) ? asVector(column) : column)
             .toList());
   }
 
-  private static List<StructField> onlyDecimals(StructType columns) {
+  private static List<StructField> onlyDecimals(StructType columns, Collection<String> properties) {
     List<StructField> possible =
         Arrays.stream(columns.fields())
             .filter(column -> isVector(column) || element(column) instanceof DecimalType)
+            .filter(
+                column ->
+                    properties.stream()
+                        .noneMatch(TableProperties.sparse(column.name())::equalsIgnoreCase))
             .toList();
     return possible.size() == 1 ? possible : List.of();
   }

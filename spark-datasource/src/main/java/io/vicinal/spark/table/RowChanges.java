@@ -1,7 +1,6 @@
 package io.vicinal.spark.table;
 
 import io.vicinal.api.ErrorCode;
-import io.vicinal.api.SparseField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.columns.KeyColumn;
 import io.vicinal.spark.write.AtomicWrite;
@@ -31,8 +30,7 @@ record RowChanges(
     VicinalTable table, Command command, Function<WriteDestination, Evolution> preparation)
     implements SupportsDelta {
   RowChanges {
-    List<String> sparse =
-        table.collection().schema().sparseFields().stream().map(SparseField::name).toList();
+    List<String> sparse = table.collection().sparseFieldsBeyond(table.shown());
     if (command != Command.DELETE && !sparse.isEmpty()) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
@@ -41,7 +39,8 @@ record RowChanges(
               + table.collection().name()
               + "' would lose the vectors of "
               + sparse
-              + ", which its table has no columns for; expected one without sparse fields");
+              + ", which this session does not show; start it with"
+              + " --conf spark.sql.extensions=io.vicinal.spark.VicinalSparkExtensions");
     }
   }
 

@@ -41,12 +41,16 @@ public record SchemaPlan(
     return with(List.of(change), ColumnProperties.following(change, next));
   }
 
-  /** This plan with a result that {@linkplain CollectionSchema#continues continues} its own. */
+  /**
+   * This plan with a result that {@linkplain CollectionSchema#continues continues} its own, or adds
+   * sparse fields.
+   */
   public SchemaPlan continuedAs(CollectionSchema next) {
     List<SchemaChange> more = new ArrayList<>();
     List<String> order = new ArrayList<>(result.layout().order());
     for (TableColumn column :
-        Stream.<TableColumn>concat(next.vectorFields().stream(), next.attributes().stream())
+        Stream.of(next.vectorFields(), next.sparseFields(), next.attributes())
+            .<TableColumn>flatMap(List::stream)
             .toList()) {
       if (!order.contains(column.name())) {
         more.add(new SchemaChange.Add(column));

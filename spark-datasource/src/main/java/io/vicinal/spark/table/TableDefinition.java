@@ -10,16 +10,19 @@ import io.vicinal.api.ListType;
 import io.vicinal.api.LogicalType;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.SparseField;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.TableLayout;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.MllibVectors;
+import io.vicinal.spark.columns.SparseVectors;
 import io.vicinal.spark.columns.StoredTypes;
 import io.vicinal.spark.interop.Conversions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +39,9 @@ public final class TableDefinition {
   private final Settings settings;
   private final Dimensions dimensions;
 
+  /** The columns that are declared as sparse fields. */
+  private final Set<String> sparse = new HashSet<>();
+
   /** Of the columns that were read. */
   private final Map<String, String> comments = new HashMap<>();
 
@@ -46,6 +52,11 @@ public final class TableDefinition {
     this.columns = CharVarcharUtils.getRawSchema(columns);
     this.settings = settings;
     this.dimensions = dimensions;
+    for (String column : columns.fieldNames()) {
+      if (settings.isTrue(TableProperties.sparse(column))) {
+        sparse.add(column);
+      }
+    }
   }
 
   /**
@@ -94,6 +105,7 @@ public final class TableDefinition {
         Arrays.stream(columns.fields())
             .filter(column -> StoredTypes.vectorElements(column.dataType()).isPresent())
             .map(StructField::name)
+            .filter(column -> !sparse.contains(column))
             .toList();
     if (possible.size() == 1) {
       return Set.copyOf(possible);
@@ -115,8 +127,12 @@ public final class TableDefinition {
   List<TableColumn> readColumns(Set<String> vectors) {
     List<TableColumn> read = new ArrayList<>();
     for (StructField column : columns.fields()) {
-      (vectors.contains(column.name()) ? vector(column) : attribute(column)).ifPresent(read::add);
       Conversions.toJava(column.getComment()).ifPresent(text -> comments.put(column.name(), text));
+      if (sparse.contains(column.name())) {
+        sparse(column, vectors).ifPresent(read::add);
+        continue;
+      }
+      (vectors.contains(column.name()) ? vector(column) : attribute(column)).ifPresent(read::add);
       if (MllibVectors.isVector(column.dataType())) {
         properties.put(
             MllibVectors.PROPERTY + column.name(), column.dataType().getClass().getName());
@@ -145,6 +161,19 @@ public final class TableDefinition {
       return Optional.empty();
     }
     return own.read(settings, elements.get(), () -> dimensions.of(column.name()));
+  }
+
+  private Optional<SparseField> sparse(StructField column, Set<String> vectors) {
+    if (vectors.contains(column.name())) {
+      settings.fault(
+          "sparse column '%s' has properties of a dense vector; expected only '%s'"
+              .formatted(column.name(), TableProperties.sparse(column.name())));
+    } else if (!SparseVectors.fits(column.dataType())) {
+      settings.fault(
+          "sparse column '%s' has type %s; expected %s"
+              .formatted(column.name(), column.dataType().sql(), SparseVectors.NAMES));
+    }
+    return settings.attempt(() -> new SparseField(column.name()));
   }
 
   private Optional<? extends TableColumn> attribute(StructField column) {

@@ -34,6 +34,7 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * primary-key            the key's columns; id if absent
  * partition-key          see {@link Partitioning}
  * vector.COLUMN.SETTING  see {@link VectorProperties}
+ * vector.COLUMN.sparse   true, for a sparse field
  * attribute.COLUMN.type  json or uuid, for a STRING column that holds such values
  * </pre>
  */
@@ -47,6 +48,7 @@ public final class TableProperties {
 
   private static final Pattern TYPE = Pattern.compile("(?is)attribute\\.(.+)\\.type");
 
+  private static final Pattern SPARSE = Pattern.compile("(?is)vector\\.(.+)\\.sparse");
   private static final Pattern CREDENTIAL =
       Pattern.compile(
           "(?is).*(secret|passw(or)?d|passphrase|credential|authorization|"
@@ -72,6 +74,7 @@ public final class TableProperties {
     }
     schema.partitionKey().ifPresent(column -> properties.put(Partitioning.PROPERTY, column));
     schema.vectorFields().forEach(field -> properties.putAll(VectorProperties.of(field)));
+    schema.sparseFields().forEach(field -> properties.put(sparse(field.name()), "true"));
     for (Attribute attribute : schema.attributes()) {
       if (attribute.type() == ScalarType.JSON
           || (attribute.type() instanceof ListType list && list.element() == ScalarType.JSON)) {
@@ -114,8 +117,19 @@ public final class TableProperties {
 
   /** The column that a property is of, as it spells it. */
   static Optional<String> columnOf(String key) {
-    Matcher type = TYPE.matcher(key);
-    return type.matches() ? Optional.of(type.group(1)) : VectorProperties.columnOf(key);
+    return Stream.of(TYPE.matcher(key), SPARSE.matcher(key))
+        .filter(Matcher::matches)
+        .map(found -> found.group(1))
+        .findFirst()
+        .or(() -> VectorProperties.columnOf(key));
+  }
+
+  static String sparse(String column) {
+    return VectorProperties.PREFIX + column + ".sparse";
+  }
+
+  static boolean isSparse(String key) {
+    return SPARSE.matcher(key).matches();
   }
 
   static String type(String column) {
@@ -137,7 +151,8 @@ public final class TableProperties {
       if (isDefining(key) || isMisspelt(key)) {
         settings.fault(
             ("property '%s' fits no column of %s and no setting; expected 'shards', 'primary-key',"
-                    + " 'attribute.COLUMN.type', or 'vector.COLUMN.SETTING' with one of %s")
+                    + " 'attribute.COLUMN.type', 'vector.COLUMN.sparse', or"
+                    + " 'vector.COLUMN.SETTING' with one of %s")
                 .formatted(key, List.of(columns.fieldNames()), VectorProperties.SETTINGS));
       } else if (TableOption.isOption(key) || CREDENTIAL.matcher(key).matches()) {
         settings.fault(

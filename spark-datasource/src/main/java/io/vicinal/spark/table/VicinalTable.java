@@ -1,5 +1,6 @@
 package io.vicinal.spark.table;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CommitMode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Snapshot;
@@ -18,6 +19,7 @@ import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.connection.Connections;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.interop.ColumnTable;
+import io.vicinal.spark.interop.Conversions;
 import io.vicinal.spark.interop.Spark41;
 import io.vicinal.spark.read.PredicateTranslation;
 import io.vicinal.spark.read.VicinalScanBuilder;
@@ -35,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.connector.catalog.Column;
 import org.apache.spark.sql.connector.catalog.MetadataColumn;
 import org.apache.spark.sql.connector.catalog.SupportsDeleteV2;
@@ -50,6 +53,8 @@ import org.apache.spark.sql.connector.write.LogicalWriteInfo;
 import org.apache.spark.sql.connector.write.RowLevelOperationBuilder;
 import org.apache.spark.sql.connector.write.RowLevelOperationInfo;
 import org.apache.spark.sql.connector.write.WriteBuilder;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,6 +77,9 @@ public sealed class VicinalTable
   private final CaseInsensitiveStringMap defaults;
   private final ForeignOptions foreign;
 
+  /** Without {@link WriteRules}, a write that has no sparse columns would not fit the table. */
+  private final boolean showsSparseFields;
+
   /** A stream builds a write for each epoch, and is warned only at the first. */
   private final AtomicBoolean isFirstWrite = new AtomicBoolean(true);
 
@@ -80,6 +88,24 @@ public sealed class VicinalTable
 
   /** The table of a collection, under the name that plans show. */
   public VicinalTable(String name, CollectionHandle collection, CaseInsensitiveStringMap defaults) {
+    this(
+        name,
+        collection,
+        defaults,
+        Conversions.toJava(SparkSession.getActiveSession()).map(WriteRules::areIn).orElse(true));
+  }
+
+  /** The same table, for a subclass. */
+  VicinalTable(VicinalTable table) {
+    this(table.name, table.collection, table.defaults, table.showsSparseFields);
+  }
+
+  private VicinalTable(
+      String name,
+      CollectionHandle collection,
+      CaseInsensitiveStringMap defaults,
+      boolean showsSparseFields) {
+    this.showsSparseFields = showsSparseFields;
     this.name = name;
     this.collection = collection;
     this.defaults = defaults;
@@ -108,7 +134,16 @@ public sealed class VicinalTable
 
   @Override
   public Column[] columns() {
-    return SparkTypes.columns(SparkTypes.table(collection.schema()));
+    return SparkTypes.columns(shown());
+  }
+
+  /** The columns that this session sees. */
+  StructType shown() {
+    CollectionSchema schema = collection.schema();
+    return DataTypes.createStructType(
+        Arrays.stream(SparkTypes.table(schema).fields())
+            .filter(column -> showsSparseFields || schema.findSparseField(column.name()).isEmpty())
+            .toList());
   }
 
   @Override
@@ -151,7 +186,7 @@ public sealed class VicinalTable
 
   @Override
   public ScanBuilder newScanBuilder(CaseInsensitiveStringMap options) {
-    return new VicinalScanBuilder(collection, merged(options));
+    return new VicinalScanBuilder(collection, shown(), merged(options));
   }
 
   @Override
@@ -162,7 +197,7 @@ public sealed class VicinalTable
   WriteBuilder newWriteBuilder(LogicalWriteInfo info, PlannedWrite planned) {
     WriteSettings settings = writeSettings(info);
     if (isFirstWrite.getAndSet(false)) {
-      collection.warnOfSparseFields();
+      collection.warnOfOmitted(collection.sparseFieldsBeyond(info.schema()));
     }
     WriteDestination destination =
         destinations.computeIfAbsent(info.queryId(), query -> new WriteDestination(collection));

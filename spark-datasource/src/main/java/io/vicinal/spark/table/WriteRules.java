@@ -3,6 +3,7 @@ package io.vicinal.spark.table;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.MllibVectors;
 import io.vicinal.spark.columns.SparkTypes;
+import io.vicinal.spark.columns.SparseVectors;
 import io.vicinal.spark.columns.StoredTypes;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.interop.Aliases;
@@ -111,15 +112,17 @@ public final class WriteRules {
       VicinalTable table = deferred.table();
       boolean evolves = CaseClasses.field(plan, "withSchemaEvolution").equals(Optional.of(true));
       CaseInsensitiveStringMap options = options(write, relation, table);
-      if (TableOption.OVERWRITE_SCHEMA.isTrue(options) && !hasColumns(write, relation.schema())) {
+      boolean merges = evolves || TableOption.MERGE_SCHEMA.isTrue(options);
+      LogicalPlan query = OmittedSparseColumns.filled(write, table, merges);
+      StructField[] given = query.schema().fields();
+      if (TableOption.OVERWRITE_SCHEMA.isTrue(options)
+          && !hasColumns(write, given, relation.schema())) {
         throw ForeignOptions.refusal(
             "overwriteSchema",
             "true",
             "the rows have other columns than the table, use saveAsTable in mode overwrite");
       }
-      boolean merges = evolves || TableOption.MERGE_SCHEMA.isTrue(options);
       List<Attribute> columns = new ArrayList<>(Seqs.toList(relation.output()));
-      StructField[] given = write.query().schema().fields();
       for (int i = 0; i < given.length; i++) {
         int place = write.isByName() ? placeOf(given[i], relation.schema()) : i;
         if (place < relation.output().size()) {
@@ -134,8 +137,9 @@ public final class WriteRules {
       LogicalPlan adapted =
           CaseClasses.with(plan, TABLE, CaseClasses.with(target, "output", Seqs.of(columns)));
       if (write.isByName() && !SparkRelease.running().isAtLeast("4.1")) {
-        adapted = CaseClasses.with(adapted, "query", withNulls(write.query(), columns));
+        query = withNulls(query, columns);
       }
+      adapted = CaseClasses.with(adapted, "query", query);
       // Spark's own evolution would add the columns at once, also for a job that then fails.
       return evolves ? CaseClasses.with(adapted, "withSchemaEvolution", false) : adapted;
     }
@@ -154,8 +158,7 @@ public final class WriteRules {
       return fills ? new Project(Seqs.concat(Seqs.toList(query.output()), missing), query) : query;
     }
 
-    private static boolean hasColumns(V2WriteCommand write, StructType table) {
-      StructField[] given = write.query().schema().fields();
+    private static boolean hasColumns(V2WriteCommand write, StructField[] given, StructType table) {
       for (int i = 0; i < given.length; i++) {
         int place = write.isByName() ? placeOf(given[i], table) : i;
         if (place >= table.length()
@@ -172,8 +175,15 @@ public final class WriteRules {
           .orElse(table.length());
     }
 
-    /** Spark casts MLlib's vectors to nothing else, and nothing to them; tasks read either. */
+    /**
+     * Spark casts MLlib's vectors to nothing else, and nothing to them; tasks read either. It would
+     * cast the two arrays of a sparse vector by their position.
+     */
     private static Attribute taking(DataType given, Attribute column, VicinalTable table) {
+      if (table.collection().schema().findSparseField(column.name()).isPresent()
+          && SparseVectors.fits(given)) {
+        return column.withDataType(given);
+      }
       if (table.collection().schema().findVectorField(column.name()).isEmpty()) {
         return column;
       }

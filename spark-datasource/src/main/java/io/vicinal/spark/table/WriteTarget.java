@@ -15,7 +15,7 @@ sealed class WriteTarget extends VicinalTable permits LoadedTarget {
   private final PlannedWrite planned;
 
   WriteTarget(VicinalTable table, PlannedWrite planned) {
-    super(table.name(), table.collection(), table.defaults());
+    super(table);
     this.table = table;
     this.planned = planned;
   }
@@ -31,7 +31,7 @@ sealed class WriteTarget extends VicinalTable permits LoadedTarget {
 
   @Override
   public Column[] columns() {
-    return SparkTypes.columns(SparkTypes.table(collection().schema()).asNullable());
+    return SparkTypes.columns(shown().asNullable());
   }
 
   @Override

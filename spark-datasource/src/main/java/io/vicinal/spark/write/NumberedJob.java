@@ -135,7 +135,7 @@ public record NumberedJob(
       Map<String, String> properties,
       CommitMode mode,
       LongConsumer beforeCommit) {
-    collection.warnOfSparseFields();
+    collection.warnOfOmitted(collection.sparseFieldsBeyond(columns));
     JobParts parts = parts(claim.epoch());
     AtomicReference<WriteResult> result = new AtomicReference<>();
     BatchWrite staging =

@@ -4,6 +4,7 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.SparseVector;
 import io.vicinal.api.VectorField;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.ColumnValues;
@@ -35,6 +36,7 @@ final class RowBatch implements AutoCloseable {
   private final RowCheck check;
   private final FieldVector ids;
   private final List<FixedSizeListVector> vectors = new ArrayList<>();
+  private final List<FieldVector> sparse = new ArrayList<>();
   private final List<Column> attributes = new ArrayList<>();
   private final int maxRows;
   private int rows;
@@ -53,6 +55,7 @@ final class RowBatch implements AutoCloseable {
     for (VectorField field : schema.vectorFields()) {
       vectors.add((FixedSizeListVector) root.getVector(field.name()));
     }
+    schema.sparseFields().forEach(field -> sparse.add(root.getVector(field.name())));
     for (Attribute attribute : check.attributes()) {
       FieldVector vector = root.getVector(attribute.name());
       attributes.add(
@@ -99,6 +102,13 @@ final class RowBatch implements AutoCloseable {
       }
       // A null takes the room of a vector, too.
       bytes += (long) column.getListSize() * Float.BYTES;
+    }
+    for (int i = 0; i < admitted.sparse.length; i++) {
+      SparseVector vector = admitted.sparse[i];
+      if (vector != null) {
+        ColumnValues.writeSparse(sparse.get(i), rows, vector);
+        bytes += (long) vector.size() * (Integer.BYTES + Float.BYTES);
+      }
     }
     for (int i = 0; i < admitted.values.length; i++) {
       bytes += write(attributes.get(i), row, admitted.values[i]);

@@ -6,10 +6,13 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.SparseField;
+import io.vicinal.api.SparseVector;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.columns.MllibVectors;
 import io.vicinal.spark.columns.SparkValues;
+import io.vicinal.spark.columns.SparseVectors;
 import java.io.CharConversionException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,6 +22,7 @@ import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.util.ArrayData;
 import org.apache.spark.sql.types.ArrayType;
 import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 import org.jspecify.annotations.Nullable;
 
@@ -32,10 +36,12 @@ import org.jspecify.annotations.Nullable;
 final class RowCheck {
   private final PrimaryKey key;
   private final List<VectorField> fields;
+  private final List<SparseField> sparseFields;
   private final List<Attribute> attributes;
   private final RowColumns columns;
   private final int[] keyOrdinals;
   private final int[] vectorOrdinals;
+  private final int[] sparseOrdinals;
   private final int[] attributeOrdinals;
 
   /** A row that fits, with what had to be read of it to find that out. */
@@ -45,12 +51,16 @@ final class RowCheck {
     /** In the order of the vector fields; null where the row has none. */
     final float[][] vectors;
 
+    /** In the order of the sparse fields; null where the row has none. */
+    final @Nullable SparseVector[] sparse;
+
     /** In the order of {@link #attributes}; null where the value is null or was left in the row. */
     final @Nullable Object[] values;
 
-    private Admitted(RecordId id, int vectors, int values) {
+    private Admitted(RecordId id, int vectors, int sparse, int values) {
       this.id = id;
       this.vectors = new float[vectors][];
+      this.sparse = new SparseVector[sparse];
       this.values = new Object[values];
     }
   }
@@ -61,12 +71,14 @@ final class RowCheck {
     this.columns = found;
     this.key = schema.key();
     this.fields = schema.vectorFields();
+    this.sparseFields = schema.sparseFields();
     this.attributes =
         schema.attributes().stream()
             .filter(each -> found.ordinal(each) != RowColumns.ABSENT)
             .toList();
     this.keyOrdinals = key.columns().stream().mapToInt(found::ordinal).toArray();
     this.vectorOrdinals = fields.stream().mapToInt(found::ordinal).toArray();
+    this.sparseOrdinals = sparseFields.stream().mapToInt(found::ordinal).toArray();
     this.attributeOrdinals = attributes.stream().mapToInt(found::ordinal).toArray();
   }
 
@@ -86,7 +98,8 @@ final class RowCheck {
    * @throws RefusedRowException naming the record and the column
    */
   Admitted admit(InternalRow row) {
-    Admitted admitted = new Admitted(id(row), fields.size(), attributes.size());
+    Admitted admitted =
+        new Admitted(id(row), fields.size(), sparseFields.size(), attributes.size());
     int ordinal = 0;
     try {
       for (int i = 0; i < vectorOrdinals.length; i++) {
@@ -95,6 +108,12 @@ final class RowCheck {
           fields.get(i).checkAbsent(admitted.id);
         } else {
           admitted.vectors[i] = vector(admitted.id, fields.get(i), row, ordinal);
+        }
+      }
+      for (int i = 0; i < sparseOrdinals.length; i++) {
+        ordinal = sparseOrdinals[i];
+        if (ordinal != RowColumns.ABSENT && !row.isNullAt(ordinal)) {
+          admitted.sparse[i] = sparse(admitted.id, row, ordinal);
         }
       }
       for (int i = 0; i < attributeOrdinals.length; i++) {
@@ -167,6 +186,16 @@ final class RowCheck {
     }
     field.check(components, id);
     return components;
+  }
+
+  private SparseVector sparse(RecordId id, InternalRow row, int ordinal) {
+    StructField column = columns.at(ordinal);
+    try {
+      return SparseVectors.read(column.dataType(), row, ordinal);
+    } catch (VicinalException e) {
+      throw new VicinalException(
+          e.code(), "record %s, column '%s': %s".formatted(id, column.name(), e.getMessage()), e);
+    }
   }
 
   private static float[] rounded(ArrayData doubles) {

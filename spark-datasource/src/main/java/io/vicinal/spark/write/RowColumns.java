@@ -7,6 +7,7 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.SparkTypes;
+import io.vicinal.spark.columns.SparseVectors;
 import io.vicinal.spark.columns.StoredTypes;
 import io.vicinal.spark.interop.Spark41;
 import java.util.ArrayList;
@@ -75,6 +76,9 @@ final class RowColumns {
   private static boolean fits(DataType given, StructField own, CollectionSchema schema) {
     if (schema.findVectorField(own.name()).isPresent()) {
       return StoredTypes.vectorElements(given).isPresent();
+    }
+    if (schema.findSparseField(own.name()).isPresent()) {
+      return SparseVectors.fits(given);
     }
     return layout(given).sameType(layout(own.dataType()));
   }
