@@ -19,10 +19,12 @@ import io.vicinal.flink.columns.ColumnTypes;
 import io.vicinal.flink.columns.RecordRows;
 import io.vicinal.flink.search.SearchConfig.InvalidQueries;
 import io.vicinal.protocol.NearestQuery;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.flink.metrics.Counter;
 import org.apache.flink.metrics.MetricGroup;
 import org.apache.flink.table.data.ArrayData;
@@ -33,7 +35,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks up the neighbors of a vector: rows of the table and their distances, nearest first. */
+/**
+ * Looks up the neighbors of a vector, of a text or of both: rows of the table and their distances,
+ * nearest first.
+ */
 final class NeighborLookup implements Lookup<SearchArguments, NeighborLookup.Search> {
   private static final long serialVersionUID = 1L;
   private static final Logger LOG = LoggerFactory.getLogger(NeighborLookup.class);
@@ -42,7 +47,11 @@ final class NeighborLookup implements Lookup<SearchArguments, NeighborLookup.Sea
   private static final int MOST_LOGGED = 10;
 
   private final JoinedTable table;
+
+  /** The vector field; in a keyword search, the text field. */
   private final String field;
+
+  private final @Nullable TextSearch texts;
   private final SearchConfig config;
   private transient @Nullable Opened opened;
 
@@ -55,7 +64,9 @@ final class NeighborLookup implements Lookup<SearchArguments, NeighborLookup.Sea
       SearchRequest request,
       Counter skipped) {}
 
-  private NeighborLookup(JoinedTable table, String field, SearchConfig config) {
+  private NeighborLookup(
+      JoinedTable table, String field, @Nullable TextSearch texts, SearchConfig config) {
+    this.texts = texts;
     this.table = table;
     this.field = field;
     this.config = config;
@@ -64,9 +75,15 @@ final class NeighborLookup implements Lookup<SearchArguments, NeighborLookup.Sea
   /** Searches a vector field of a table. */
   static LookupExecutor<SearchArguments, ?> of(
       JoinedTable table, String field, SearchConfig config) {
+    return of(table, field, null, config);
+  }
+
+  /** Searches for texts too, or for them alone, unless {@code texts} is null. */
+  static LookupExecutor<SearchArguments, ?> of(
+      JoinedTable table, String field, @Nullable TextSearch texts, SearchConfig config) {
     JoinedTable pinned = config.snapshot().map(table::at).orElse(table);
     return new LookupExecutor<>(
-        pinned.target(), config.patience(), new NeighborLookup(pinned, field, config));
+        pinned.target(), config.patience(), new NeighborLookup(pinned, field, texts, config));
   }
 
   @Override
@@ -79,21 +96,35 @@ final class NeighborLookup implements Lookup<SearchArguments, NeighborLookup.Sea
             .findFirst()
             .orElse(ElementType.FLOAT32);
     SearchRequest request =
-        config
-            .request(schema.vectorField(field).name(), table.parsedFilter())
-            .returning(rows.projection());
+        config.request(field, table.parsedFilter()).returning(rows.projection());
+    if (searchesVectors()) {
+      VectorField unused = schema.vectorField(field);
+    }
+    if (texts != null) {
+      texts.check(schema, request);
+    }
     request.filter().ifPresent(filter -> FilterBinding.bind(filter, schema));
     opened = new Opened(schema, rows, declared, request, metrics.counter("numInvalidQueries"));
   }
 
+  private boolean searchesVectors() {
+    return texts == null || texts.isHybrid();
+  }
+
+  /** A row that lacks its text or its vector is ranked by the other alone. */
   @Override
   public Optional<Search> question(SearchArguments row) {
-    ArrayData vector = row.vector();
-    if (vector == null || row.values().stream().anyMatch(Objects::isNull)) {
+    if (row.values().stream().anyMatch(Objects::isNull)) {
       return Optional.empty();
     }
     try {
-      return Optional.of(new Search(row.k(), new NearestQuery(vector(vector), filter(row))));
+      String text = TextSearch.checked(row.text());
+      ArrayData components = row.vector();
+      if (text == null && components == null) {
+        return Optional.empty();
+      }
+      DenseVector vector = components == null ? DenseVector.of() : vector(components);
+      return Optional.of(new Search(row.k(), new NearestQuery(vector, filter(row), text)));
     } catch (VicinalException e) {
       skip(e);
       return Optional.empty();
@@ -116,7 +147,8 @@ final class NeighborLookup implements Lookup<SearchArguments, NeighborLookup.Sea
     return text;
   }
 
-  private void skip(VicinalException invalid) {
+  /** On the task's thread, and on that of the batches. */
+  private synchronized void skip(VicinalException invalid) {
     if (config.invalidQueries() == InvalidQueries.FAIL) {
       throw invalid;
     }
@@ -132,9 +164,43 @@ final class NeighborLookup implements Lookup<SearchArguments, NeighborLookup.Sea
     opened().rows().requireReadable(collection.schema());
     SearchRequest request = opened().request().withK(searches.get(0).k());
     List<NearestQuery> queries = searches.stream().map(Search::query).toList();
-    List<SearchResult> results = collection.searchEachFiltered(request, queries);
-    requireSameModel(collection);
-    return results.stream().map(this::rows).toList();
+    List<List<Neighbor>> found =
+        texts == null
+            ? collection.searchEachFiltered(request, queries).stream()
+                .map(SearchResult::neighbors)
+                .toList()
+            : match(some -> texts.run(collection, request, some), queries);
+    if (searchesVectors()) {
+      requireSameModel(collection);
+    }
+    return found.stream().map(this::rows).toList();
+  }
+
+  /**
+   * Only the node can tell that a text has too many tokens, and it then refuses the whole batch. So
+   * a refused batch is halved until the text is alone.
+   */
+  private List<List<Neighbor>> match(
+      Function<List<NearestQuery>, List<List<Neighbor>>> search, List<NearestQuery> queries) {
+    try {
+      return search.apply(queries);
+    } catch (VicinalException e) {
+      if (e.code() != ErrorCode.INVALID_ARGUMENT
+          || config.invalidQueries() == InvalidQueries.FAIL) {
+        throw e;
+      }
+      if (queries.size() > 1) {
+        int half = queries.size() / 2;
+        List<List<Neighbor>> found = new ArrayList<>(match(search, queries.subList(0, half)));
+        found.addAll(match(search, queries.subList(half, queries.size())));
+        return found;
+      }
+      // Throws if the fault is not the text's, so that no row would find anything.
+      List<List<Neighbor>> unused =
+          search.apply(List.of(new NearestQuery(DenseVector.of(), null, "a")));
+      skip(e);
+      return List.of(List.of());
+    }
   }
 
   /**
@@ -159,8 +225,8 @@ final class NeighborLookup implements Lookup<SearchArguments, NeighborLookup.Sea
     }
   }
 
-  private Collection<RowData> rows(SearchResult result) {
-    return result.neighbors().stream().map(this::row).toList();
+  private Collection<RowData> rows(List<Neighbor> neighbors) {
+    return neighbors.stream().map(this::row).toList();
   }
 
   private RowData row(Neighbor neighbor) {

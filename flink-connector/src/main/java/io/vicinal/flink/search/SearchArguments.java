@@ -12,4 +12,14 @@ import org.jspecify.annotations.Nullable;
  * @param values for the question marks of that
  */
 record SearchArguments(
-    int k, @Nullable ArrayData vector, @Nullable String filter, List<@Nullable Object> values) {}
+    int k,
+    @Nullable String text,
+    @Nullable ArrayData vector,
+    @Nullable String filter,
+    List<@Nullable Object> values) {
+  /** Those of a search without a text. */
+  SearchArguments(
+      int k, @Nullable ArrayData vector, @Nullable String filter, List<@Nullable Object> values) {
+    this(k, null, vector, filter, values);
+  }
+}

@@ -26,12 +26,14 @@ final class SearchCallSite implements Serializable {
       ConfigOptions.key("vicinal.api-key").stringType().noDefaultValue();
 
   private final DataType result;
+  private final QueryShape shape;
   private final @Nullable String apiKey;
   private transient @Nullable FunctionContext context;
   private transient @Nullable LookupExecutor<SearchArguments, ?> executor;
 
   SearchCallSite(SpecializedContext call) {
     this.result = call.getCallContext().getOutputDataType().orElseThrow().bridgedTo(RowData.class);
+    this.shape = QueryShape.of(call.getCallContext());
     this.apiKey = call.getConfiguration().get(API_KEY);
   }
 
@@ -49,7 +51,8 @@ final class SearchCallSite implements Serializable {
       return executor;
     }
     LookupExecutor<SearchArguments, ?> first =
-        SearchSignature.executor(SearchSignature.map(row), SearchSignature.rows(result), apiKey);
+        SearchSignature.executor(
+            SearchSignature.map(row), shape, SearchSignature.rows(result), apiKey);
     try {
       first.open(Objects.requireNonNull(context, "asked before open"));
     } catch (InterruptedException | RuntimeException e) {
@@ -58,6 +61,10 @@ final class SearchCallSite implements Serializable {
     }
     executor = first;
     return first;
+  }
+
+  SearchArguments arguments(@Nullable Object[] row) {
+    return SearchSignature.arguments(row, shape);
   }
 
   void close() throws InterruptedException {

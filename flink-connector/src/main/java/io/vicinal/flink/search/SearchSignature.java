@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.flink.table.api.DataTypes;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.data.ArrayData;
@@ -43,10 +44,7 @@ final class SearchSignature {
   static final List<String> KEYS = List.of(URI, COLLECTION, FIELD, COLUMNS);
 
   private static final int MAP = 0;
-  private static final int VECTOR = 1;
-  private static final int TOP_K = 2;
-  private static final int FILTER = 3;
-  private static final int FIRST_VALUE = 4;
+  private static final int QUERY = 1;
 
   /** Types whose values Flink hands over in a class that the filter language has literals of. */
   private static final Set<LogicalTypeRoot> VALUE_TYPES =
@@ -85,13 +83,17 @@ final class SearchSignature {
     ArgumentTypeStrategy k =
         InputTypeStrategies.and(
             InputTypeStrategies.explicit(DataTypes.INT().notNull()), InputTypeStrategies.LITERAL);
-    ArgumentTypeStrategy filter = InputTypeStrategies.explicit(text);
+    ArgumentTypeStrategy string = InputTypeStrategies.explicit(text);
+    ArgumentTypeStrategy values = InputTypeStrategies.ANY;
     return TypeInference.newBuilder()
         .inputTypeStrategy(
             InputTypeStrategies.or(
                 InputTypeStrategies.sequence(map, vector, k),
-                InputTypeStrategies.varyingSequence(
-                    map, vector, k, filter, InputTypeStrategies.ANY)))
+                InputTypeStrategies.varyingSequence(map, vector, k, string, values),
+                InputTypeStrategies.sequence(map, string, k),
+                InputTypeStrategies.varyingSequence(map, string, k, string, values),
+                InputTypeStrategies.sequence(map, string, vector, k),
+                InputTypeStrategies.varyingSequence(map, string, vector, k, string, values)))
         .outputTypeStrategy(result)
         .build();
   }
@@ -106,7 +108,7 @@ final class SearchSignature {
     fields.add(DataTypes.FIELD("score", DataTypes.DOUBLE()));
     DataType result = DataTypes.ROW(fields).bridgedTo(RowData.class);
     checkValues(call);
-    executor(map, rows(result), null);
+    executor(map, QueryShape.of(call), rows(result), null);
     return Optional.of(result);
   }
 
@@ -158,11 +160,14 @@ final class SearchSignature {
    * @throws ValidationException if it is wrong
    */
   static LookupExecutor<SearchArguments, ?> executor(
-      Map<String, String> map, RowReader rows, @Nullable String apiKey) {
-    SearchConfig config = SearchConfig.of(map, KEYS);
+      Map<String, String> map, QueryShape shape, RowReader rows, @Nullable String apiKey) {
+    SearchConfig config =
+        SearchConfig.of(map, Stream.concat(KEYS.stream(), TextKeys.ALL.stream()).toList());
+    TextSearch texts = TextKeys.read(map, shape, map.containsKey(FIELD)).orElse(null);
+    String field = required(map, texts == null || texts.isHybrid() ? FIELD : TextKeys.FIELD.key());
     try {
       Target target = Target.of(required(map, URI), apiKey, required(map, COLLECTION), null);
-      return NeighborLookup.of(new JoinedTable(target, rows, null), required(map, FIELD), config);
+      return NeighborLookup.of(new JoinedTable(target, rows, null), field, texts, config);
     } catch (VicinalException e) {
       throw new ValidationException(e.getMessage(), e);
     }
@@ -182,23 +187,29 @@ final class SearchSignature {
   }
 
   /** The others. */
-  static SearchArguments arguments(@Nullable Object[] row) {
-    // A filter that is null lets nothing pass, as in SQL: the row asks as one without a vector.
-    boolean nullFilter = row.length > FILTER && row[FILTER] == null;
+  static SearchArguments arguments(@Nullable Object[] row, QueryShape shape) {
+    int k = (Integer) Objects.requireNonNull(row[shape.topK()]);
+    int filter = shape.topK() + 1;
+    if (row.length > filter && row[filter] == null) {
+      // A filter that is null lets nothing pass, as in SQL: the row asks as one without a query.
+      return new SearchArguments(k, null, null, List.of());
+    }
     return new SearchArguments(
-        (Integer) Objects.requireNonNull(row[TOP_K]),
-        nullFilter ? null : (ArrayData) row[VECTOR],
-        row.length > FILTER ? (String) row[FILTER] : null,
-        Arrays.asList(row).subList(Math.min(FIRST_VALUE, row.length), row.length));
+        k,
+        shape == QueryShape.VECTOR ? null : (String) row[QUERY],
+        shape == QueryShape.TEXT ? null : (ArrayData) row[shape.topK() - 1],
+        row.length > filter ? (String) row[filter] : null,
+        Arrays.asList(row).subList(Math.min(filter + 1, row.length), row.length));
   }
 
   private static void checkValues(CallContext call) {
     List<DataType> types = call.getArgumentDataTypes();
-    for (int i = FIRST_VALUE; i < types.size(); i++) {
+    int first = QueryShape.of(call).topK() + 2;
+    for (int i = first; i < types.size(); i++) {
       if (!VALUE_TYPES.contains(types.get(i).getLogicalType().getTypeRoot())) {
         throw new ValidationException(
             "value %d of a filter is of type %s; expected one of %s"
-                .formatted(i - FIRST_VALUE + 1, types.get(i), VALUE_TYPES));
+                .formatted(i - first + 1, types.get(i), VALUE_TYPES));
       }
     }
   }

@@ -65,7 +65,7 @@ public final class VicinalAsyncSearch extends AsyncTableFunction<RowData>
   public void eval(CompletableFuture<Collection<RowData>> result, @Nullable Object... arguments)
       throws InterruptedException {
     FutureUtils.forward(
-        site().executor(arguments).askForLater(SearchSignature.arguments(arguments)), result);
+        site().executor(arguments).askForLater(site().arguments(arguments)), result);
   }
 
   @Override

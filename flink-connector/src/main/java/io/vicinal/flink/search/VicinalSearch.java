@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The arguments are a map of literals (or a JSON object in a string, which Flink 1.20 needs),
- * the vector, k, and, if wanted, a filter and the values of its question marks. A result has the
- * columns, of which the first is the id, and the distance as {@code score}. docs/flink/search.md
- * has the keys of the map, and what becomes of bad input.
+ * the query, k, and, if wanted, a filter and the values of its question marks. The query is a
+ * vector, a text for a keyword or hybrid search, or a text and a vector. A result has the columns,
+ * of which the first is the id, and the distance as {@code score}. docs/flink/search.md has the
+ * keys of the map, and what becomes of bad input.
  */
 public final class VicinalSearch extends TableFunction<RowData> implements SpecializedFunction {
   private static final long serialVersionUID = 1L;
@@ -65,7 +66,7 @@ public final class VicinalSearch extends TableFunction<RowData> implements Speci
 
   /** Called by Flink for each row. */
   public void eval(@Nullable Object... arguments) throws IOException, InterruptedException {
-    site().executor(arguments).ask(SearchSignature.arguments(arguments)).forEach(this::collect);
+    site().executor(arguments).ask(site().arguments(arguments)).forEach(this::collect);
   }
 
   @Override

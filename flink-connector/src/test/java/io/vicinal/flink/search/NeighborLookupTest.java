@@ -202,6 +202,7 @@ final class NeighborLookupTest {
         .optionalOptions().stream()
             .filter(option -> option.key().startsWith("lookup."))
             .forEach(option -> assertThat(page).contains("| `" + option.key() + "`"));
+    TextKeys.ALL.forEach(key -> assertThat(page).contains("| `" + key + "`"));
     SearchSignature.KEYS.forEach(key -> assertThat(page).contains("'" + key + "', '"));
   }
 }

@@ -19,6 +19,7 @@ final class OfferedOptionsTest {
     keys.addAll(keys("table", new VicinalTableFactory()));
     keys.addAll(keys("catalog", new VicinalCatalogFactory()));
     SearchConfig.OPTIONS.forEach(option -> keys.add("search " + option.key()));
+    TextKeys.ALL.forEach(key -> keys.add("search " + key));
     VicinalDataSinkFactory pipelines = new VicinalDataSinkFactory();
     Stream.concat(pipelines.requiredOptions().stream(), pipelines.optionalOptions().stream())
         .forEach(option -> keys.add("pipeline " + option.key()));
