@@ -1,9 +1,11 @@
 package io.vicinal.api;
 
 import io.vicinal.api.internal.MergeRules;
+import io.vicinal.api.internal.ReplaceRules;
 import io.vicinal.api.internal.TombstoneRules;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 
@@ -171,6 +173,48 @@ public sealed interface Mutation {
     public void check(CollectionSchema schema) {
       Mutation.super.check(schema);
       version.ifPresent(number -> TombstoneRules.check(schema, id, number));
+    }
+  }
+
+  /**
+   * Replaces all chunks of a document in one step; no reader sees chunks of two versions. The
+   * collection needs a {@link DocumentKey}. Where records have a {@linkplain
+   * CollectionSchema#versionField version}, it has no effect if a present chunk has a higher one.
+   *
+   * @param id of any chunk of the document, which need not exist; it becomes that of chunk 0
+   * @param chunks with any numbers, each once, and all of one version. None removes the document
+   * @param version of a removal, as that of a {@link Delete}; chunks bring their own
+   */
+  record Replace(RecordId id, List<VectorRecord> chunks, OptionalLong version) implements Mutation {
+    /** Copies the list. */
+    public Replace {
+      id = DocumentKey.first(id);
+      chunks = List.copyOf(chunks);
+    }
+
+    /** The replacement of a document by one or more chunks. */
+    public static Replace by(List<VectorRecord> chunks) {
+      if (chunks.isEmpty()) {
+        throw new VicinalException(
+            ErrorCode.INVALID_RECORD,
+            "Cannot tell the document of no chunks; expected one or more, or Replace.remove");
+      }
+      return new Replace(chunks.get(0).id(), chunks, OptionalLong.empty());
+    }
+
+    /** The removal of the document that has, or would have, a chunk of that id. */
+    public static Replace remove(RecordId chunk) {
+      return new Replace(chunk, List.of(), OptionalLong.empty());
+    }
+
+    @Override
+    public Condition condition() {
+      return Condition.NONE;
+    }
+
+    @Override
+    public void check(CollectionSchema schema) {
+      ReplaceRules.check(schema, this);
     }
   }
 }

@@ -9,6 +9,7 @@ import io.vicinal.api.SchemaChange.SetComment;
 import io.vicinal.api.SchemaChange.SetProperty;
 import io.vicinal.api.SchemaChange.Widen;
 import io.vicinal.api.SchemaChange.WidenVector;
+import io.vicinal.api.internal.ChunkingProperties;
 import io.vicinal.api.internal.ColumnProperties;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -156,6 +157,7 @@ final class SchemaEditor {
     versionField = versionField.map(renaming);
     partitionKey = partitionKey.map(renaming);
     set(comments, name, Optional.ofNullable(comments.remove(former)));
+    ChunkingProperties.OF_COLUMNS.forEach(property -> properties.replace(property, former, name));
     Iterator<String> renamed = ColumnProperties.names(name).iterator();
     for (String property : ColumnProperties.names(former)) {
       set(properties, renamed.next(), Optional.ofNullable(properties.remove(property)));

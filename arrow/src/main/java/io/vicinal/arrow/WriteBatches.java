@@ -3,6 +3,7 @@ package io.vicinal.arrow;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Condition;
 import io.vicinal.api.Condition.Kind;
+import io.vicinal.api.DocumentKey;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.ListType;
 import io.vicinal.api.Mutation;
@@ -11,6 +12,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.ReplaceRules;
 import io.vicinal.api.internal.RequestMeter;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -65,6 +67,12 @@ public final class WriteBatches {
 
   /** Removes a record unless it is newer than the row's version, and leaves a tombstone. */
   public static final byte VERSIONED_DELETE = 5;
+
+  /**
+   * Replaces the document of the row's id by the {@linkplain #endOfChunks chunks} that follow the
+   * row; see {@link Mutation.Replace}.
+   */
+  public static final byte REPLACE = 6;
 
   /** The column (list of utf8) that says which fields a patch or a merge changes. */
   public static final String FIELDS = "_fields";
@@ -141,7 +149,7 @@ public final class WriteBatches {
 
   /** Whether a change fits the columns of {@link #schema()}. */
   public static boolean isPlain(Mutation mutation) {
-    return !(mutation instanceof Mutation.Partial)
+    return !(mutation instanceof Mutation.Partial || mutation instanceof Mutation.Replace)
         && !(mutation instanceof Mutation.Delete delete && delete.version().isPresent())
         && mutation.condition().kind() == Kind.NONE;
   }
@@ -191,15 +199,18 @@ public final class WriteBatches {
       List<Mutation> mutations, Predicate<Field> isAbsent, BufferAllocator allocator) {
     Schema columns = schema(mutations);
     List<Field> present = columns.getFields().stream().filter(isAbsent.negate()).toList();
-    RequestMeter.current().take(mutations.size() * ColumnWidth.of(present));
+    int rows = mutations.stream().mapToInt(WriteBatches::rows).sum();
+    RequestMeter.current().take(rows * ColumnWidth.of(present));
     VectorSchemaRoot batch = AbsentVectors.batch(columns, isAbsent, allocator);
     try {
-      batch.getFieldVectors().forEach(column -> column.setInitialCapacity(mutations.size()));
+      batch.getFieldVectors().forEach(column -> column.setInitialCapacity(rows));
       batch.allocateNew();
-      for (int row = 0; row < mutations.size(); row++) {
-        write(batch, row, mutations.get(row));
+      int row = 0;
+      for (Mutation mutation : mutations) {
+        write(batch, row, mutation);
+        row += rows(mutation);
       }
-      batch.setRowCount(mutations.size());
+      batch.setRowCount(rows);
       PostingsCost.charge(collection, batch);
       return batch;
     } catch (RuntimeException | Error e) {
@@ -208,10 +219,15 @@ public final class WriteBatches {
     }
   }
 
+  /** The number of rows that a change takes in a batch. */
+  public static int rows(Mutation mutation) {
+    return mutation instanceof Mutation.Replace replace ? 1 + replace.chunks().size() : 1;
+  }
+
   /**
-   * Writes a change that fits the collection's schema to a row of a batch of {@link #schema(List)}.
-   * The rows of a batch are written in ascending order, and the caller sets the row count after the
-   * last.
+   * Writes a change that fits the collection's schema to its {@link #rows} in a batch of {@link
+   * #schema(List)}. The rows of a batch are written in ascending order, and the caller sets the row
+   * count after the last.
    */
   public void write(VectorSchemaRoot batch, int row, Mutation mutation) {
     TinyIntVector operations = operations(batch);
@@ -224,6 +240,13 @@ public final class WriteBatches {
       // In one order, whatever the set's: equal writes are equal bytes.
       List<Object> fields = List.copyOf(new TreeSet<>(patch.fields()));
       ColumnValues.write(NAMES, control(batch, FIELDS), row, fields);
+    } else if (mutation instanceof Mutation.Replace replace) {
+      operations.setSafe(row, REPLACE);
+      ColumnValues.writeId(ids(batch), row, replace.id());
+      ReplaceRules.version(collection, replace).ifPresent(at -> writeVersion(batch, row, at));
+      for (int i = 0; i < replace.chunks().size(); i++) {
+        write(batch, row + 1 + i, new Mutation.Upsert(replace.chunks().get(i)));
+      }
     } else {
       OptionalLong version = ((Mutation.Delete) mutation).version();
       operations.setSafe(row, version.isPresent() ? VERSIONED_DELETE : DELETE);
@@ -258,16 +281,44 @@ public final class WriteBatches {
             : ((TimeStampVector) versions).get(row));
   }
 
+  private static OptionalLong version(
+      CollectionSchema collection, VectorSchemaRoot batch, int row) {
+    return collection
+        .versionField()
+        .map(name -> version(batch.getVector(name), row))
+        .orElseGet(OptionalLong::empty);
+  }
+
+  /**
+   * The row after the chunks of a {@link #REPLACE}. These are the upserts right after it that have
+   * its document and its version, and no condition.
+   */
+  public static int endOfChunks(CollectionSchema collection, VectorSchemaRoot batch, int row) {
+    RecordId document = document(batch, row);
+    OptionalLong version = version(collection, batch, row);
+    int end = row + 1;
+    while (end < batch.getRowCount()
+        && checkedOperation(batch, end) == UPSERT
+        && !ids(batch).isNull(end)
+        && document(batch, end).equals(document)
+        && version(collection, batch, end).equals(version)
+        && condition(batch, end).kind() == Kind.NONE) {
+      end++;
+    }
+    return end;
+  }
+
+  private static RecordId document(VectorSchemaRoot batch, int row) {
+    return DocumentKey.first(RecordId.of(ids(batch).getObject(row).toString()));
+  }
+
   /**
    * The version of a {@link #VERSIONED_DELETE}.
    *
    * @throws VicinalException {@link ErrorCode#INVALID_RECORD} if the row has none
    */
   public static long deleteVersion(CollectionSchema collection, VectorSchemaRoot batch, int row) {
-    return collection
-        .versionField()
-        .map(name -> version(batch.getVector(name), row))
-        .orElseGet(OptionalLong::empty)
+    return version(collection, batch, row)
         .orElseThrow(
             () ->
                 invalid(
@@ -364,7 +415,7 @@ public final class WriteBatches {
    */
   public List<Mutation> decode(VectorSchemaRoot batch) {
     List<Mutation> mutations = new ArrayList<>(batch.getRowCount());
-    for (int row = 0; row < batch.getRowCount(); row++) {
+    for (int row = 0; row < batch.getRowCount(); row += rows(mutations.get(mutations.size() - 1))) {
       if (ids(batch).isNull(row)) {
         throw invalid("row " + row + " of a batch has no id; every row needs one");
       }
@@ -377,6 +428,7 @@ public final class WriteBatches {
                     records.readId(batch, row),
                     condition(batch, row),
                     OptionalLong.of(deleteVersion(collection, batch, row)));
+            case REPLACE -> replace(batch, row);
             default -> partial(batch, row);
           });
     }
@@ -393,12 +445,12 @@ public final class WriteBatches {
     byte code = operations.isNull(row) ? -1 : operations.get(row);
     if (code == UPSERT
         || code == DELETE
-        || ((code == PATCH || code == MERGE || code == VERSIONED_DELETE) && isConditional(batch))) {
+        || ((code == PATCH || (code >= MERGE && code <= REPLACE)) && isConditional(batch))) {
       return code;
     }
     throw invalid(
         ("row %s of a batch has operation %s; expected %s (upsert), %s (delete) or, with a column"
-                + " %s, %s (patch), %s (merge) or %s (delete with a version)")
+                + " %s, %s (patch), %s (merge), %s (delete with a version) or %s (replace)")
             .formatted(
                 row,
                 operations.getObject(row),
@@ -407,7 +459,8 @@ public final class WriteBatches {
                 FIELDS,
                 PATCH,
                 MERGE,
-                VERSIONED_DELETE));
+                VERSIONED_DELETE,
+                REPLACE));
   }
 
   /** Whether any row of a batch is a merge. */
@@ -418,6 +471,11 @@ public final class WriteBatches {
   /** Whether any row of a batch is a {@link #VERSIONED_DELETE}. */
   public static boolean hasVersionedDelete(VectorSchemaRoot batch) {
     return has(VERSIONED_DELETE, batch);
+  }
+
+  /** Whether any row of a batch is a {@link #REPLACE}. */
+  public static boolean hasReplace(VectorSchemaRoot batch) {
+    return has(REPLACE, batch);
   }
 
   private static boolean has(byte operation, VectorSchemaRoot batch) {
@@ -432,6 +490,27 @@ public final class WriteBatches {
   /** Whether a batch has the columns of patches and conditions. */
   public static boolean isConditional(VectorSchemaRoot batch) {
     return control(batch, FIELDS) != null;
+  }
+
+  private Mutation replace(VectorSchemaRoot batch, int row) {
+    checkReplace(collection, batch, row);
+    List<VectorRecord> chunks =
+        IntStream.range(row + 1, endOfChunks(collection, batch, row))
+            .mapToObj(each -> records.read(batch, each))
+            .toList();
+    return new Mutation.Replace(
+        records.readId(batch, row),
+        chunks,
+        chunks.isEmpty() ? version(collection, batch, row) : OptionalLong.empty());
+  }
+
+  /** Refuses a {@link #REPLACE} with a condition, or in a collection that has no documents. */
+  public static void checkReplace(CollectionSchema collection, VectorSchemaRoot batch, int row) {
+    DocumentKey.of(collection);
+    if (condition(batch, row).kind() != Kind.NONE) {
+      throw invalid(
+          "row " + row + " of a batch replaces a document under a condition; expected none");
+    }
   }
 
   private Mutation partial(VectorSchemaRoot batch, int row) {

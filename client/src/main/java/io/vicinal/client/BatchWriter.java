@@ -85,7 +85,7 @@ public final class BatchWriter implements AutoCloseable {
 
   /**
    * As {@link #append(VectorSchemaRoot)}, for changes that fit the collection's schema and are not
-   * patches, merges, conditional or deletes with a version: those go through {@link
+   * patches, merges, replacements, conditional or deletes with a version: those go through {@link
    * RemoteCollection#write}.
    */
   public CompletableFuture<WriteResult> append(List<Mutation> mutations) {

@@ -26,6 +26,10 @@ public final class MutationSize {
     if (mutation instanceof Mutation.Upsert upsert) {
       return bytes + fields(upsert.record());
     }
+    if (mutation instanceof Mutation.Replace replace) {
+      return bytes
+          + replace.chunks().stream().mapToLong(each -> of(new Mutation.Upsert(each))).sum();
+    }
     return mutation instanceof Mutation.Partial patch ? bytes + fields(patch.changes()) : bytes;
   }
 

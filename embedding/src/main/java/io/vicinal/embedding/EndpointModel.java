@@ -4,9 +4,11 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.document.TokenCounter;
 import io.vicinal.embedding.endpoint.Endpoint;
 import io.vicinal.embedding.endpoint.EndpointClient;
 import io.vicinal.embedding.endpoint.EndpointFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -30,7 +32,27 @@ final class EndpointModel implements Model {
         new FieldEmbedder(
             new EmbeddingModel(name(folder, endpoint), endpoint.dimension()),
             encoder(endpoint.prompts().document(), limits.timeout()),
-            encoder(endpoint.prompts().query(), limits.queryTimeout()));
+            encoder(endpoint.prompts().query(), limits.queryTimeout()),
+            new ByteCounter(limits.textBytes() - bytes(endpoint.prompts().document())));
+  }
+
+  /** Only the endpoint has the tokenizer. English has about four bytes to a token. */
+  private record ByteCounter(int mostBytes) implements TokenCounter {
+    private static final int BYTES_PER_TOKEN = 4;
+
+    @Override
+    public int limit() {
+      return mostBytes / BYTES_PER_TOKEN;
+    }
+
+    @Override
+    public int count(String text) {
+      return (bytes(text) + BYTES_PER_TOKEN - 1) / BYTES_PER_TOKEN;
+    }
+  }
+
+  private static int bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8).length;
   }
 
   /** Sends no request, so that a node or a reader starts while the endpoint is down. */

@@ -1,6 +1,11 @@
 package io.vicinal.embedding;
 
+import io.vicinal.api.Chunking;
 import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.api.internal.document.DocumentBatch;
+import io.vicinal.api.internal.document.TokenCounter;
 import java.util.List;
 import java.util.function.IntConsumer;
 
@@ -18,8 +23,10 @@ public final class FieldEmbedder {
   private final EmbeddingModel model;
   private final Encoder documents;
   private final Encoder queries;
+  private final TokenCounter counter;
 
-  FieldEmbedder(EmbeddingModel model, Encoder documents, Encoder queries) {
+  FieldEmbedder(EmbeddingModel model, Encoder documents, Encoder queries, TokenCounter counter) {
+    this.counter = counter;
     this.model = model;
     this.documents = documents;
     this.queries = queries;
@@ -43,5 +50,27 @@ public final class FieldEmbedder {
   /** Returns the vectors to search with, in the order of the texts. */
   public List<float[]> embedQueries(List<String> texts) {
     return queries.embed(texts, index -> {});
+  }
+
+  /** Measures the texts of {@link #embedDocuments}; for the connectors' chunker. */
+  public TokenCounter tokenCounter() {
+    return counter;
+  }
+
+  /**
+   * Splits documents into chunks, and embeds those that the collection does not have yet. Pass the
+   * result to {@link VectorCollection#write} or {@link VectorCollection#commit}.
+   *
+   * @param collection with a {@link Chunking} whose vector field is this embedder's
+   * @param changes of whole documents, in the schema of {@link Chunking#documents}
+   * @throws io.vicinal.api.VicinalException if a change does not fit that schema, or is too large
+   */
+  public List<Mutation> chunk(VectorCollection collection, List<Mutation> changes) {
+    DocumentBatch batch = new DocumentBatch(collection, counter);
+    model.check(collection.schema(), Chunking.in(collection.schema()).orElseThrow().vector());
+    changes.forEach(batch::add);
+    List<String> texts = batch.missingTexts();
+    batch.supply(texts, embedDocuments(texts));
+    return List.copyOf(batch.replacements());
   }
 }

@@ -33,12 +33,14 @@ final class ModelVariants {
         new FieldEmbedder(
             new EmbeddingModel(parts.names().base(), dimension),
             runner.encoder(encoding.base(), dimension),
-            runner.encoder(encoding.base().withPrompt(encoding.query().prompt()), dimension));
+            runner.encoder(encoding.base().withPrompt(encoding.query().prompt()), dimension),
+            runner.counter(encoding.base()));
     this.full =
         new FieldEmbedder(
             new EmbeddingModel(parts.names().full(), shortened),
             runner.encoder(encoding.document(), shortened),
-            runner.encoder(encoding.query(), shortened));
+            runner.encoder(encoding.query(), shortened),
+            runner.counter(encoding.document()));
   }
 
   List<EmbeddingModel> models() {

@@ -4,6 +4,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.document.TokenCounter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -98,6 +99,33 @@ final class OnnxModel implements Model {
         embed(texts, rules, truncated).stream().map(all -> Arrays.copyOf(all, dimension)).toList();
   }
 
+  /** Counts the tokens that a text adds to the prompt and the markers. */
+  TokenCounter counter(TextRules rules) {
+    int overhead = tokenize("", rules).ids().length;
+    return new TokenCounter() {
+      @Override
+      public int limit() {
+        return rules.maxTokens() - overhead;
+      }
+
+      @Override
+      public int count(String text) {
+        Tokenizer.Tokens tokens = tokenize(text, rules);
+        return tokens.truncated() ? limit() + 1 : Math.max(0, tokens.ids().length - overhead);
+      }
+    };
+  }
+
+  private Tokenizer.Tokens tokenize(String text, TextRules rules) {
+    lifecycle.readLock().lock();
+    try {
+      checkOpen();
+      return Objects.requireNonNull(tokenizers.get(rules.maxTokens())).tokens(rules.prepare(text));
+    } finally {
+      lifecycle.readLock().unlock();
+    }
+  }
+
   private List<float[]> embed(List<String> texts, TextRules rules, IntConsumer truncated) {
     lifecycle.readLock().lock();
     try {
@@ -144,9 +172,8 @@ final class OnnxModel implements Model {
   }
 
   private int[] tokens(List<String> texts, int index, TextRules rules, IntConsumer truncated) {
-    Tokenizer tokenizer = Objects.requireNonNull(tokenizers.get(rules.maxTokens()));
     String text = texts.get(index);
-    Tokenizer.Tokens tokens = text == null ? null : tokenizer.tokens(rules.prepare(text));
+    Tokenizer.Tokens tokens = text == null ? null : tokenize(text, rules);
     if (tokens == null || tokens.ids().length == 0) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,

@@ -44,6 +44,10 @@ record ExactChange(SchemaChange change, CollectionSchema after) {
       return new Mutation.Patch(
           apply(patch.changes()), columns(patch.removed()), patch.condition());
     }
+    if (mutation instanceof Mutation.Replace replace) {
+      return new Mutation.Replace(
+          replace.id(), replace.chunks().stream().map(this::apply).toList(), replace.version());
+    }
     return mutation instanceof Mutation.Merge merge
         ? new Mutation.Merge(apply(merge.changes()), columns(merge.removed()), merge.condition())
         : mutation;

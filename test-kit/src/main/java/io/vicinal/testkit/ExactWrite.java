@@ -62,9 +62,45 @@ final class ExactWrite {
       } else if (patch instanceof Mutation.Merge) {
         put(patch.changes(), null);
       }
+    } else if (mutation instanceof Mutation.Replace replace) {
+      replace(replace);
     } else {
       delete((Mutation.Delete) mutation, present);
     }
+  }
+
+  private void replace(Mutation.Replace replace) {
+    List<VectorRecord> former =
+        records.values().stream()
+            .filter(each -> documentValues(each.id()).equals(documentValues(replace.id())))
+            .toList();
+    long version =
+        replace.chunks().isEmpty()
+            ? replace.version().orElse(Long.MAX_VALUE)
+            : version(replace.chunks().get(0));
+    if (former.stream().anyMatch(each -> version(each) > version)) {
+      return;
+    }
+    if (replace.version().isPresent()) {
+      schema.tombstoneRetention().ifPresent(time -> remember(replace.id(), version));
+    } else if (former.isEmpty()
+        && deletedAt(replace.id()).filter(at -> at >= version).isPresent()) {
+      return;
+    }
+    former.forEach(each -> records.remove(each.id()));
+    replace.chunks().forEach(each -> records.put(each.id(), ExactValues.asRead(schema, each)));
+    upserted += replace.chunks().size();
+    deleted += former.stream().filter(each -> !records.containsKey(each.id())).count();
+  }
+
+  private List<Object> documentValues(RecordId chunk) {
+    List<Object> values = schema.key().values(chunk);
+    return values.subList(0, values.size() - 1);
+  }
+
+  private void remember(RecordId id, long version) {
+    Instant end = Instant.now().plus(schema.tombstoneRetention().orElseThrow());
+    tombstones.put(id, new Tombstone(Math.max(version, deletedAt(id).orElse(version)), end));
   }
 
   private void delete(Mutation.Delete delete, @Nullable VectorRecord present) {
@@ -73,10 +109,7 @@ final class ExactWrite {
       if (present != null && version(present) > version) {
         return;
       }
-      Instant end = Instant.now().plus(schema.tombstoneRetention().orElseThrow());
-      tombstones.put(
-          delete.id(),
-          new Tombstone(Math.max(version, deletedAt(delete.id()).orElse(version)), end));
+      remember(delete.id(), version);
     }
     deleted += records.remove(delete.id()) == null ? 0 : 1;
   }

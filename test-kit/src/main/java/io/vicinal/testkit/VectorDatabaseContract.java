@@ -26,6 +26,7 @@ public abstract class VectorDatabaseContract extends DatabaseReadContract
         PatchContract,
         MergeContract,
         TombstoneContract,
+        DocumentContract,
         CommitContract,
         ConditionContract,
         ExamplesContract,

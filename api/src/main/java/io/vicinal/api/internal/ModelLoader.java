@@ -1,6 +1,7 @@
 package io.vicinal.api.internal;
 
 import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.internal.document.TokenCounter;
 import java.util.List;
 
 /**
@@ -18,6 +19,9 @@ public interface ModelLoader {
 
     /** The vectors to store, in the order of the texts. */
     List<float[]> embedDocuments(List<String> texts);
+
+    /** Measures the texts of {@link #embedDocuments}. */
+    TokenCounter tokenCounter();
 
     /** The most documents of a call that is to be retried as a whole. */
     int batchSize();

@@ -74,6 +74,10 @@ public final class TombstoneRules {
                   + " property '%s', such as P7D, or delete without a version")
               .formatted(PROPERTY));
     }
+    checkRange(schema, id, version);
+  }
+
+  static void checkRange(CollectionSchema schema, RecordId id, long version) {
     String field = schema.versionField().orElseThrow();
     if (schema.attribute(field).type() == ScalarType.INT32 && version != (int) version) {
       throw refusal(id, version, "expected an int32, as '" + field + "' is");

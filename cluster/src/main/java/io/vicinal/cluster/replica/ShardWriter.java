@@ -116,6 +116,9 @@ public record ShardWriter(
     if (WriteBatches.hasVersionedDelete(batch)) {
       leader.requireKnown(EntryHeader.WITH_EXTENDED_BATCHES, "a delete with a version");
     }
+    if (WriteBatches.hasReplace(batch)) {
+      leader.requireKnown(EntryHeader.WITH_EXTENDED_BATCHES, "a replacement of a document");
+    }
     return leader.knows(WITH_ABSENT_VECTORS)
         ? call.apply(batch)
         : AbsentVectors.filledUp(batch, call);

@@ -67,7 +67,7 @@ final class AttributeChoice {
             each -> !schema.partitionKey().equals(Optional.of(each.field().reference().name())));
     List<Weight> candidates =
         weigh(possible(schema), rows).stream()
-            .filter(each -> each.values() > 0 && each.bytes() <= MOST_MEAN_BYTES * each.values())
+            .filter(each -> each.values() > 0 && !isProse(each, schema))
             .sorted(order.thenComparingLong(Weight::sortingBytes))
             .toList();
     List<IndexedField> chosen = new ArrayList<>();
@@ -79,6 +79,12 @@ final class AttributeChoice {
       }
     }
     return chosen;
+  }
+
+  /** A key column never is: the chunks of a document are found by it, even if it is a long URL. */
+  private static boolean isProse(Weight column, CollectionSchema schema) {
+    return column.bytes() > MOST_MEAN_BYTES * column.values()
+        && !schema.key().names().contains(column.field().reference().name());
   }
 
   private static List<Weight> weigh(List<IndexedField> fields, Rows rows) {

@@ -2,6 +2,7 @@ package io.vicinal.embedding.service;
 
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.internal.ModelLoader;
+import io.vicinal.api.internal.document.TokenCounter;
 import io.vicinal.embedding.SentenceEmbedder;
 import java.util.List;
 
@@ -21,6 +22,11 @@ public final class FolderLoader implements ModelLoader {
     @Override
     public List<float[]> embedDocuments(List<String> texts) {
       return embedder.forNewField().embedDocuments(texts);
+    }
+
+    @Override
+    public TokenCounter tokenCounter() {
+      return embedder.forNewField().tokenCounter();
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.TableLayout;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.ChunkingProperties;
 import io.vicinal.api.internal.ColumnProperties;
 import io.vicinal.api.internal.TextProperties;
 import io.vicinal.api.internal.TombstoneRules;
@@ -90,6 +91,7 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
         schema.layout().properties().get(TombstoneRules.PROPERTY))) {
       TombstoneRules.checkProperty(next);
     }
+    ChunkingProperties.checkModel(schema, next);
     boolean hasSameColumns =
         nextIds.equals(ids)
             && next.tombstoneRetention().equals(schema.tombstoneRetention())

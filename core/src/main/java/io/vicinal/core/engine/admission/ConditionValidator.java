@@ -46,6 +46,9 @@ final class ConditionValidator {
             Keys.id(WriteBatches.ids(batch), row),
             WriteBatches.deleteVersion(schema, batch, row));
       }
+      if (changes.isReplace(row)) {
+        WriteBatches.checkReplace(schema, batch, row);
+      }
       if (changes.isMerge(row)) {
         MergeRules.check(
             schema, Keys.id(WriteBatches.ids(batch), row), WriteBatches.fields(batch, row));

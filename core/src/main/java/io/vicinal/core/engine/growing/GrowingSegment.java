@@ -19,6 +19,7 @@ import io.vicinal.core.segment.ProjectedSegment;
 import io.vicinal.core.segment.RowChunk;
 import io.vicinal.core.segment.Rows;
 import io.vicinal.core.segment.Segment;
+import io.vicinal.core.segment.SegmentSchema;
 import io.vicinal.core.segment.SparseColumn;
 import io.vicinal.core.segment.VectorColumn;
 import io.vicinal.core.segment.VectorOrdinals;
@@ -34,6 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.FieldVector;
+import org.apache.arrow.vector.types.pojo.Schema;
 
 /**
  * Takes the writes of a collection, in memory.
@@ -52,6 +54,7 @@ public final class GrowingSegment implements Segment {
 
   private final long id;
   private final SchemaVersion version;
+  private final Schema columns;
   private final CollectionSchema schema;
   private final ChunkLimits limits;
   private final BufferAllocator allocator;
@@ -70,6 +73,7 @@ public final class GrowingSegment implements Segment {
       long id, SchemaVersion version, ChunkLimits limits, BufferAllocator allocator) {
     this.id = id;
     this.version = version;
+    this.columns = SegmentSchema.of(version.schema());
     this.schema = version.schema();
     this.limits = limits;
     this.allocator = allocator;
@@ -102,6 +106,11 @@ public final class GrowingSegment implements Segment {
   @Override
   public SchemaVersion schema() {
     return version;
+  }
+
+  /** The columns of its chunks. */
+  public Schema columns() {
+    return columns;
   }
 
   @Override

@@ -22,7 +22,13 @@ public final class ChangeColumn {
     byte operation = operations.get(row);
     return operation == WriteBatches.DELETE
         || operation == WriteBatches.EVICT
-        || operation == WriteBatches.VERSIONED_DELETE;
+        || operation == WriteBatches.VERSIONED_DELETE
+        || operation == WriteBatches.REPLACE;
+  }
+
+  /** Whether a row begins the replacement of a document. It is a delete too: it has no record. */
+  public boolean isReplace(int row) {
+    return operations.get(row) == WriteBatches.REPLACE;
   }
 
   public boolean isVersionedDelete(int row) {

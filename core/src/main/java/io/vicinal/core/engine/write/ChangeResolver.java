@@ -2,6 +2,7 @@ package io.vicinal.core.engine.write;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Condition;
+import io.vicinal.api.DocumentKey;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.internal.RequestMeter;
@@ -9,10 +10,12 @@ import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.view.StoredRow;
+import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.segment.ChunkBuilder;
 import io.vicinal.core.segment.Keys;
 import io.vicinal.core.segment.OpenChunks;
 import io.vicinal.core.segment.RowVerifier;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -28,9 +31,9 @@ import org.apache.arrow.vector.types.pojo.Schema;
 
 /**
  * Turns what depends on the present records into plain changes: a patch or a merge becomes the
- * whole record, a record that is older than the present one or than its tombstone is left out, as
- * is a change whose record fails the guard, and a batch with a condition that is not met has no
- * changes at all.
+ * whole record, a replacement deletes the chunks that it does not write, a record that is older
+ * than the present one or than its tombstone is left out, as is a change whose record fails the
+ * guard, and a batch with a condition that is not met has no changes at all.
  *
  * <p>It is done when an entry is applied, and not before it is logged, so that writers need not
  * wait for each other. What comes out depends on nothing but the log up to the entry: a replay
@@ -42,6 +45,7 @@ final class ChangeResolver {
   private final List<SegmentView> before;
   private final TombstoneDraft tombstones;
   private final BufferAllocator allocator;
+  private final MemoryBudget budget;
   private final OpenChunks chunks;
   private final RowVerifier verifier = new RowVerifier();
 
@@ -56,7 +60,9 @@ final class ChangeResolver {
       List<SegmentView> before,
       OpenChunks chunks,
       TombstoneDraft tombstones,
-      BufferAllocator allocator) {
+      BufferAllocator allocator,
+      MemoryBudget budget) {
+    this.budget = budget;
     this.tombstones = tombstones;
     this.schema = schema;
     this.columns = ArrowSchemas.writes(schema);
@@ -85,12 +91,21 @@ final class ChangeResolver {
     Map<RecordId, Optional<StoredRow>> changedHere = new HashMap<>();
     // A batch that is refused leaves no tombstone.
     Map<RecordId, Long> deletedHere = new HashMap<>();
+    Set<RecordId> removed = new HashSet<>();
+    DocumentChunks documents = DocumentChunks.of(batch, schema, before, changed.keySet(), budget);
     ChangeColumn changes = ChangeColumn.of(batch);
     FieldVector ids = WriteBatches.ids(batch);
     try (ChunkBuilder plain =
             ChunkBuilder.forRowsOf(batch, columns, batch.getRowCount(), allocator);
         NullRow nulls = new NullRow(columns, allocator)) {
-      for (int row = 0; row < batch.getRowCount(); row++) {
+      for (int row = 0, next; row < batch.getRowCount(); row = next) {
+        StoredRow change = new StoredRow(batch, row);
+        if (changes.isReplace(row)) {
+          next = WriteBatches.endOfChunks(schema, batch, row);
+          removed.addAll(replace(change, next, documents, changedHere, deletedHere, plain));
+          continue;
+        }
+        next = row + 1;
         RecordId id = Keys.id(ids, row);
         Optional<StoredRow> present = present(id, changedHere);
         if (guard.isPresent()
@@ -101,7 +116,6 @@ final class ChangeResolver {
         if (conflict.isPresent()) {
           return ResolvedBatch.refused(ErrorCode.CONDITION_FAILED, conflict.get());
         }
-        StoredRow change = new StoredRow(batch, row);
         if (changes.isVersionedDelete(row)) {
           if (present.isPresent() && isOlder(change, present.get())) {
             continue;
@@ -120,8 +134,49 @@ final class ChangeResolver {
       schema
           .tombstoneRetention()
           .ifPresent(time -> deletedHere.forEach((id, at) -> tombstones.add(id, at, time)));
-      return ResolvedBatch.of(plain.finish());
+      removed.removeIf(id -> changedHere.getOrDefault(id, Optional.empty()).isPresent());
+      return ResolvedBatch.of(plain.finish(), removed);
     }
+  }
+
+  /**
+   * Appends the chunks of a replacement, unless it is outdated, and returns the ids that its
+   * document had. The tombstone of a document is that of its chunk 0.
+   *
+   * @param end the row after its chunks
+   */
+  private List<RecordId> replace(
+      StoredRow head,
+      int end,
+      DocumentChunks documents,
+      Map<RecordId, Optional<StoredRow>> changedHere,
+      Map<RecordId, Long> deletedHere,
+      ChunkBuilder plain) {
+    RecordId first = DocumentKey.first(head.id());
+    boolean isRemoval = end == head.row() + 1;
+    OptionalLong version = schema.versionField().isEmpty() ? OptionalLong.empty() : version(head);
+    List<RecordId> former = new ArrayList<>();
+    for (RecordId id : documents.candidates(first)) {
+      Optional<StoredRow> present = present(id, changedHere);
+      if (present.isPresent()) {
+        if ((!isRemoval || version.isPresent()) && isOlder(head, present.get())) {
+          return List.of();
+        }
+        former.add(id);
+      }
+    }
+    if (isRemoval) {
+      version.ifPresent(at -> deletedHere.merge(first, at, Math::max));
+    } else if (former.isEmpty() && isDeleted(first, version, deletedHere)) {
+      return List.of();
+    }
+    former.forEach(id -> changedHere.put(id, Optional.empty()));
+    for (int row = head.row() + 1; row < end; row++) {
+      plain.append(head.columns(), row, 1);
+      StoredRow chunk = new StoredRow(plain.columns(), plain.rows() - 1);
+      changedHere.put(new StoredRow(head.columns(), row).id(), Optional.of(chunk));
+    }
+    return former;
   }
 
   /** The record of an id after the batches so far. */

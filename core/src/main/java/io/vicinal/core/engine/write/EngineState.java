@@ -24,7 +24,6 @@ import io.vicinal.core.segment.ReferenceCount;
 import io.vicinal.core.segment.SealedSegment;
 import io.vicinal.core.segment.Segment;
 import io.vicinal.core.segment.SegmentMemory;
-import io.vicinal.core.segment.SegmentSchema;
 import io.vicinal.core.transaction.CommitDecision;
 import io.vicinal.core.transaction.LogTime;
 import io.vicinal.core.transaction.TransactionState;
@@ -37,7 +36,6 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
-import org.apache.arrow.vector.types.pojo.Schema;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -72,7 +70,6 @@ public final class EngineState {
   private volatile long growingBytes;
   private volatile @Nullable CloseReason ending;
   private GrowingSegment growing;
-  private Schema columns;
   private Tombstones tombstones;
   private long nextSegmentId;
   private @Nullable Throwable failure;
@@ -88,7 +85,6 @@ public final class EngineState {
     this.allocator = allocator;
     this.growing = grow(saved.nextSegmentId(), schemas.version(saved.schemaId()), saved.segments());
     this.schemas = schemas;
-    this.columns = SegmentSchema.of(growing.schema().schema());
     this.indexer = indexer;
     this.history = new CommitHistory(growing.schema().schema());
     this.memory =
@@ -297,7 +293,6 @@ public final class EngineState {
     List<SegmentView> segments = new ArrayList<>(view.segments());
     segments.removeIf(each -> isEmpty && each.segment() == former);
     growing = grow(isEmpty ? former.id() : nextSegmentId++, later, segments);
-    columns = SegmentSchema.of(later.schema());
     segments.add(empty(growing));
     publish(view.position(), view.transactions(), segments);
     if (isEmpty) {
@@ -313,7 +308,13 @@ public final class EngineState {
     TombstoneDraft remembered = new TombstoneDraft(tombstones, time.micros());
     try (ViewDraft draft =
         new ViewDraft(
-            position.sequenceNumber(), view, growing, schemas, columns, remembered, allocator)) {
+            position.sequenceNumber(),
+            view,
+            growing,
+            schemas,
+            remembered,
+            allocator,
+            account.budget())) {
       T result = work.apply(draft);
       tombstones = remembered.finish();
       return result;

@@ -11,6 +11,7 @@ import io.vicinal.core.segment.Keys;
 import io.vicinal.core.segment.RowChunk;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -67,12 +68,12 @@ final class EntryApplier {
   BatchOutcome applyChanges(ResolvedBatch batch) {
     return batch
         .changes()
-        .map(changes -> BatchOutcome.of(applyChanges(changes)))
+        .map(changes -> BatchOutcome.of(applyChanges(changes, batch.removed())))
         .or(() -> batch.conflict().map(why -> BatchOutcome.refused(sequenceNumber, why)))
         .orElseGet(() -> BatchOutcome.of(WriteResult.ofReplay(sequenceNumber)));
   }
 
-  private WriteResult applyChanges(VectorSchemaRoot batch) {
+  private WriteResult applyChanges(VectorSchemaRoot batch, Set<RecordId> removed) {
     ChangeColumn changes = ChangeColumn.of(batch);
     FieldVector ids = WriteBatches.ids(batch);
     long upserted = 0;
@@ -86,6 +87,9 @@ final class EntryApplier {
       } else if (existed && !changes.isEviction(i)) {
         deleted++;
       }
+    }
+    for (RecordId id : removed) {
+      deleted += deletions.delete(id) ? 1 : 0;
     }
     return new WriteResult(sequenceNumber, upserted, deleted);
   }

@@ -48,9 +48,13 @@ record ExtensionHeader(
   /** That of a batch with deletes that have a version. */
   static final int VERSIONED_DELETES = 16;
 
+  /** That of a batch that replaces documents. */
+  static final int REPLACEMENTS = 32;
+
   /** Features are bits, and a new one is the next higher. */
   private static final FormatVersions FEATURES =
-      new FormatVersions(1, MERGES | SCHEMA_ID | TIME | PROPERTIES | VERSIONED_DELETES);
+      new FormatVersions(
+          1, MERGES | SCHEMA_ID | TIME | PROPERTIES | VERSIONED_DELETES | REPLACEMENTS);
 
   private static final int MARKER = 'V' | 'E' << 8 | 'X' << 16 | 'T' << 24;
   private static final ExtensionHeader NONE =
@@ -60,6 +64,7 @@ record ExtensionHeader(
     int features =
         (WriteBatches.hasMerge(batch.changes()) ? MERGES : 0)
             | (WriteBatches.hasVersionedDelete(batch.changes()) ? VERSIONED_DELETES : 0)
+            | (WriteBatches.hasReplace(batch.changes()) ? REPLACEMENTS : 0)
             | (batch.schemaId() > 0 ? SCHEMA_ID : 0)
             | (batch.time().isPresent() ? TIME : 0)
             | (batch.properties().isEmpty() ? 0 : PROPERTIES);

@@ -1,9 +1,11 @@
 package io.vicinal.core.engine.write;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.RecordId;
 import io.vicinal.core.segment.RowChunk;
 import io.vicinal.core.transaction.Conflict;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
 /**
@@ -11,28 +13,32 @@ import org.apache.arrow.vector.VectorSchemaRoot;
  *
  * @param changes the columns of {@link io.vicinal.arrow.ArrowSchemas#writes}; a row that was a
  *     patch or a merge is a whole record, whatever its operation says
+ * @param removed the chunks that their documents no longer have; deleted after the changes
  * @param memory of the changes, to be released after their use
  * @param conflict why it is refused
  */
 record ResolvedBatch(
-    Optional<VectorSchemaRoot> changes, Optional<RowChunk> memory, Optional<Conflict> conflict) {
+    Optional<VectorSchemaRoot> changes,
+    Set<RecordId> removed,
+    Optional<RowChunk> memory,
+    Optional<Conflict> conflict) {
   /** A transaction that was committed before: neither changes nor a conflict. */
   static final ResolvedBatch REPLAY =
-      new ResolvedBatch(Optional.empty(), Optional.empty(), Optional.empty());
+      new ResolvedBatch(Optional.empty(), Set.of(), Optional.empty(), Optional.empty());
 
-  static ResolvedBatch of(RowChunk changes) {
+  static ResolvedBatch of(RowChunk changes, Set<RecordId> removed) {
     return new ResolvedBatch(
-        Optional.of(changes.columns()), Optional.of(changes), Optional.empty());
+        Optional.of(changes.columns()), removed, Optional.of(changes), Optional.empty());
   }
 
   /** A batch that was plain, whose memory is its owner's. */
   static ResolvedBatch plain(VectorSchemaRoot batch) {
-    return new ResolvedBatch(Optional.of(batch), Optional.empty(), Optional.empty());
+    return new ResolvedBatch(Optional.of(batch), Set.of(), Optional.empty(), Optional.empty());
   }
 
   static ResolvedBatch refused(ErrorCode code, String message) {
     return new ResolvedBatch(
-        Optional.empty(), Optional.empty(), Optional.of(new Conflict(code, message)));
+        Optional.empty(), Set.of(), Optional.empty(), Optional.of(new Conflict(code, message)));
   }
 
   void release() {

@@ -9,6 +9,7 @@ import io.vicinal.core.engine.growing.GrowingSegment;
 import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.view.StoredRow;
+import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.segment.OpenChunks;
 import io.vicinal.core.segment.Rows;
 import io.vicinal.core.segment.SealedSegment;
@@ -32,6 +33,7 @@ public final class ViewDraft implements AutoCloseable {
   private final Schema columns;
   private final TombstoneDraft tombstones;
   private final BufferAllocator allocator;
+  private final MemoryBudget budget;
   private final List<SealedSegment> added = new ArrayList<>();
   private final OpenChunks chunks = new OpenChunks();
   private List<SegmentView> segments;
@@ -45,16 +47,16 @@ public final class ViewDraft implements AutoCloseable {
    *
    * @param sequenceNumber of the entry that makes the changes
    * @param growing in a schema that is none earlier than that of any change
-   * @param columns those of that segment
+   * @param budget for the indexes that find the chunks of documents
    */
   ViewDraft(
       long sequenceNumber,
       EngineView before,
       GrowingSegment growing,
       KnownSchemas schemas,
-      Schema columns,
       TombstoneDraft tombstones,
-      BufferAllocator allocator) {
+      BufferAllocator allocator,
+      MemoryBudget budget) {
     this.tombstones = tombstones;
     this.sequenceNumber = sequenceNumber;
     this.segments = before.segments();
@@ -63,8 +65,9 @@ public final class ViewDraft implements AutoCloseable {
     this.schemas = schemas;
     this.version = growing.schema();
     this.schema = version.schema();
-    this.columns = columns;
+    this.columns = growing.columns();
     this.allocator = allocator;
+    this.budget = budget;
   }
 
   /** Applies batches, one after the other. */
@@ -120,7 +123,7 @@ public final class ViewDraft implements AutoCloseable {
 
   private ChangeResolver resolver() {
     return new ChangeResolver(
-        schema, SegmentView.as(segments, version), chunks, tombstones, allocator);
+        schema, SegmentView.as(segments, version), chunks, tombstones, allocator, budget);
   }
 
   /** What becomes of a transaction whose changes are not even looked at. */

@@ -1,0 +1,78 @@
+package io.vicinal.api.internal;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.DocumentKey;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.Timestamps;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VicinalException;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/** Decides which replacements of documents a collection takes, and which version they have. */
+public final class ReplaceRules {
+  private ReplaceRules() {}
+
+  /** See {@link Mutation#check}. */
+  public static void check(CollectionSchema schema, Mutation.Replace replace) {
+    DocumentKey.of(schema);
+    schema.checkId(replace.id());
+    if (replace.version().isPresent()) {
+      checkRemoval(schema, replace);
+    }
+    Set<RecordId> seen = new HashSet<>();
+    for (VectorRecord chunk : replace.chunks()) {
+      schema.check(chunk);
+      if (!DocumentKey.first(chunk.id()).equals(replace.id())) {
+        throw refusal(replace, "record " + chunk.id() + " is of another; expected its own chunks");
+      }
+      if (!seen.add(chunk.id())) {
+        throw refusal(replace, "chunk " + chunk.id() + " occurs twice; expected each number once");
+      }
+      if (!version(schema, chunk).equals(version(schema, replace))) {
+        throw refusal(
+            replace,
+            "chunk %s differs from the first in '%s'; expected one version for all"
+                .formatted(chunk.id(), schema.versionField().orElseThrow()));
+      }
+    }
+  }
+
+  private static void checkRemoval(CollectionSchema schema, Mutation.Replace replace) {
+    long version = replace.version().orElseThrow();
+    if (!replace.chunks().isEmpty() || schema.versionField().isEmpty()) {
+      throw refusal(
+          replace,
+          "it has the version %d; expected one only without chunks, and with a version field"
+              .formatted(version));
+    }
+    TombstoneRules.checkRange(schema, replace.id(), version);
+  }
+
+  /** The version of its chunks, or else of the removal. */
+  public static OptionalLong version(CollectionSchema schema, Mutation.Replace replace) {
+    return replace.chunks().isEmpty()
+        ? replace.version()
+        : version(schema, replace.chunks().get(0));
+  }
+
+  /** The version of a record, of a timestamp in microseconds since 1970. */
+  public static OptionalLong version(CollectionSchema schema, VectorRecord record) {
+    Object value = schema.versionField().map(record.attributes()::get).orElse(null);
+    if (value instanceof Instant time) {
+      return OptionalLong.of(Timestamps.micros(time));
+    }
+    return value instanceof Number whole
+        ? OptionalLong.of(whole.longValue())
+        : OptionalLong.empty();
+  }
+
+  private static VicinalException refusal(Mutation.Replace replace, String why) {
+    return new VicinalException(
+        ErrorCode.INVALID_RECORD, "Cannot replace the document of " + replace.id() + ": " + why);
+  }
+}

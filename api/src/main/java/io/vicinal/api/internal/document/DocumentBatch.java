@@ -1,0 +1,194 @@
+package io.vicinal.api.internal.document;
+
+import io.vicinal.api.Chunking;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.DocumentKey;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.Projection;
+import io.vicinal.api.ReadLevel;
+import io.vicinal.api.ReadOptions;
+import io.vicinal.api.RecordCursor;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.ScanRequest;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.ChunkingProperties;
+import io.vicinal.api.internal.ReplaceRules;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Turns changes of documents into {@linkplain Mutation.Replace replacements} of their chunks. For
+ * one thread, and one batch:
+ *
+ * <ol>
+ *   <li>{@link #add} each change.
+ *   <li>Embed the {@link #missingTexts}, and pass their vectors to {@link #supply}.
+ *   <li>Write the {@link #replacements}.
+ * </ol>
+ *
+ * <p>A step that fails may be repeated. A chunk whose text a stored chunk of its document has gets
+ * that one's vector, which is right however old it is. But a patch or a merge builds on the stored
+ * chunks, so earlier changes of its document must have been committed.
+ */
+public final class DocumentBatch {
+  /** The most characters of a document. */
+  public static final int MAX_TEXT_LENGTH = 16 << 20;
+
+  /** The most bytes of the chunks of a document, which must fit one message of 64 MiB. */
+  public static final long MAX_DOCUMENT_BYTES = 60 << 20;
+
+  /** So many documents are named in one filter. */
+  private static final int DOCUMENTS_PER_SCAN = 256;
+
+  private final VectorCollection collection;
+  private final CollectionSchema schema;
+  private final Chunking chunking;
+  private final ChunkRecords records;
+
+  /** Their chunks lack the vectors that {@link #vectors} has or is to get. */
+  private final List<Mutation.Replace> drafts = new ArrayList<>();
+
+  private final Set<String> missing = new LinkedHashSet<>();
+  private final Map<String, DenseVector> vectors = new HashMap<>();
+  private final Set<RecordId> unread = new LinkedHashSet<>();
+  private long bytes;
+
+  /**
+   * A batch for a collection that has a {@link Chunking}.
+   *
+   * @param counter of the model of the chunks' vectors
+   */
+  public DocumentBatch(VectorCollection collection, TokenCounter counter) {
+    this.collection = collection;
+    this.schema = collection.schema();
+    this.chunking =
+        Chunking.in(schema)
+            .orElseThrow(
+                () ->
+                    new VicinalException(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "Cannot write documents to '%s'; set its property '%s' to the text's column"
+                            .formatted(collection.name(), ChunkingProperties.TEXT)));
+    this.records = new ChunkRecords(schema, chunking, counter);
+  }
+
+  /**
+   * Adds a change in the schema of the {@linkplain Chunking#documents documents}. A patch that
+   * brings the text inserts an absent document, which cannot be told from one without chunks.
+   *
+   * @return false for a patch that changes nothing; it gets no replacement
+   * @throws VicinalException as {@link Mutation#check} does; {@link ErrorCode#TOO_LARGE} beyond
+   *     {@link #MAX_TEXT_LENGTH} or {@link #MAX_DOCUMENT_BYTES}; {@link ErrorCode#INVALID_RECORD}
+   *     for a condition, or a vector of its own. The batch stays as it was
+   */
+  public boolean add(Mutation change) {
+    RecordId first = records.check(change);
+    Optional<Mutation.Replace> draft;
+    if (change instanceof Mutation.Upsert upsert) {
+      draft = Optional.of(records.split(first, upsert.record()));
+    } else if (change instanceof Mutation.Partial patch) {
+      draft = records.patch(first, present(first), patch);
+    } else {
+      draft =
+          Optional.of(new Mutation.Replace(first, List.of(), ((Mutation.Delete) change).version()));
+    }
+    draft.ifPresent(this::add);
+    return draft.isPresent();
+  }
+
+  private void add(Mutation.Replace draft) {
+    drafts.add(draft);
+    bytes += records.bytes(draft);
+    for (VectorRecord chunk : draft.chunks()) {
+      Optional<String> text =
+          records.unembeddedText(chunk).filter(each -> !vectors.containsKey(each));
+      if (text.isPresent()) {
+        missing.add(text.get());
+        unread.add(draft.id());
+      }
+    }
+  }
+
+  /** A removal without a version is never outdated. */
+  private boolean isOutdated(Mutation.Replace change, VectorRecord present) {
+    long absent = change.chunks().isEmpty() ? Long.MAX_VALUE : Long.MIN_VALUE;
+    return ReplaceRules.version(schema, change).orElse(absent)
+        < ReplaceRules.version(schema, present).orElse(Long.MIN_VALUE);
+  }
+
+  /** The chunks that a document has after the drafts so far. */
+  private List<VectorRecord> present(RecordId first) {
+    List<VectorRecord> chunks = new ArrayList<>();
+    read(List.of(first), Projection.ALL, chunks::add);
+    for (Mutation.Replace draft : drafts) {
+      if (draft.id().equals(first) && (chunks.isEmpty() || !isOutdated(draft, chunks.get(0)))) {
+        chunks = draft.chunks();
+      }
+    }
+    return chunks;
+  }
+
+  /** About the bytes of the replacements on the wire. */
+  public long bytes() {
+    return bytes;
+  }
+
+  /** The texts that need a vector, each once. It reads the stored chunks of the documents. */
+  public List<String> missingTexts() {
+    while (!unread.isEmpty()) {
+      List<RecordId> some = unread.stream().limit(DOCUMENTS_PER_SCAN).toList();
+      read(some, Projection.of(chunking.text(), chunking.vector()), this::reuse);
+      some.forEach(unread::remove);
+    }
+    return List.copyOf(missing);
+  }
+
+  private void read(List<RecordId> documents, Projection fields, Consumer<VectorRecord> each) {
+    Set<RecordId> wanted = Set.copyOf(documents);
+    ScanRequest scan = ScanRequest.ALL.where(records.key().around(documents)).returning(fields);
+    try (RecordCursor stored =
+        collection.reading(ReadOptions.of(ReadLevel.LINEARIZABLE)).scan(scan)) {
+      stored.forEachRemaining(
+          chunk -> {
+            if (wanted.contains(DocumentKey.first(chunk.id()))) {
+              each.accept(chunk);
+            }
+          });
+    }
+  }
+
+  private void reuse(VectorRecord stored) {
+    DenseVector vector = stored.vectors().get(chunking.vector());
+    if (vector != null
+        && stored.attributes().get(chunking.text()) instanceof String text
+        && missing.remove(text)) {
+      vectors.put(text, vector);
+    }
+  }
+
+  /** Takes the vectors of some of the {@link #missingTexts}, in their order. */
+  public void supply(List<String> texts, List<float[]> embedded) {
+    for (int i = 0; i < texts.size(); i++) {
+      vectors.put(texts.get(i), DenseVector.of(embedded.get(i)));
+      missing.remove(texts.get(i));
+    }
+  }
+
+  /** One for each change that was added, in their order. No text may be missing. */
+  public List<Mutation.Replace> replacements() {
+    if (!missing.isEmpty()) {
+      throw new IllegalStateException(missing.size() + " texts have no vector yet");
+    }
+    return drafts.stream().map(draft -> records.embedded(draft, vectors::get)).toList();
+  }
+}

@@ -1,0 +1,155 @@
+package io.vicinal.testkit;
+
+import static io.vicinal.testkit.DatabaseUnderTest.records;
+import static io.vicinal.testkit.Refusal.assertRefused;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vicinal.api.Attribute;
+import io.vicinal.api.AttributeType;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.LogicalType;
+import io.vicinal.api.Metric;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.ScalarType;
+import io.vicinal.api.TransactionId;
+import io.vicinal.api.TypeText;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.WriteResult;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Tests replacements of all chunks of a document. */
+interface DocumentContract extends DatabaseUnderTest {
+  CollectionSchema CHUNKS = chunksOf(ScalarType.STRING);
+
+  @Test
+  default void replacesChunksOfAnyNumbersWhereverTheyAre() {
+    VectorCollection chunks = create("chunks", CHUNKS);
+    chunks.write(List.of(replace("a", 1, 0, 1, 70), replace("a,1", 1, 0, 1), replace("b", 1, 5)));
+    chunks.flush();
+    chunks.upsert(List.of(chunk("a", -3, 1)));
+
+    WriteResult result =
+        chunks.write(
+            List.of(
+                new Mutation.Upsert(chunk("a", 8, 1)),
+                replace("a", 2, 1, 2),
+                new Mutation.Upsert(chunk("a", 70, 3)),
+                Mutation.Replace.remove(id("b", 99)),
+                Mutation.Replace.remove(id("absent", 0))));
+
+    assertThat(result.upserted()).isEqualTo(4);
+    assertThat(records(chunks).values())
+        .containsExactlyInAnyOrder(
+            chunk("a", 1, 2),
+            chunk("a", 2, 2),
+            chunk("a", 70, 3),
+            chunk("a,1", 0, 1),
+            chunk("a,1", 1, 1));
+    WriteResult shorter = chunks.commit(new TransactionId("w", 1), List.of(replace("a", 4, 2)));
+    assertThat(List.of(shorter.upserted(), shorter.deleted())).containsExactly(1L, 2L);
+  }
+
+  @Test
+  default void takesNoChunkOfAnOlderVersionOfADocument() {
+    VectorCollection chunks =
+        create(
+            "chunks",
+            CHUNKS.withVersionField("version").withTombstoneRetention(Duration.ofDays(1)));
+    chunks.write(List.of(replace("a", 5, 1), replace("b", 5, 0, 1), replace("c", 5, 0)));
+
+    chunks.write(
+        List.of(replace("a", 4, 0, 1, 2), remove("a", 4), remove("b", 5), replace("b", 5, 3)));
+    chunks.write(List.of(replace("b", 2, 0), Mutation.Replace.remove(id("c", 0)), remove("d", 1)));
+    chunks.write(List.of(replace("d", 2, 0)));
+
+    assertThat(records(chunks).values()).containsExactly(chunk("a", 1, 5), chunk("d", 0, 2));
+  }
+
+  @Test
+  default void findsTheChunksOfDocumentsWithKeysOfOtherTypes() {
+    Map<AttributeType, List<Object>> keys =
+        Map.of(
+            ScalarType.INT64, List.of(1L, 10L),
+            ScalarType.TIMESTAMP, List.of(Instant.EPOCH, Instant.ofEpochMilli(1)),
+            LogicalType.UUID, List.of(new UUID(1, 10).toString(), new UUID(1, 11).toString()));
+    keys.forEach(
+        (type, values) -> {
+          CollectionSchema schema = chunksOf(type);
+          VectorCollection chunks = create("of_" + TypeText.format(type), schema);
+          List<RecordId> ids =
+              values.stream().map(doc -> schema.key().id(List.of(doc, 3))).toList();
+          chunks.upsert(
+              ids.stream().map(id -> VectorRecord.of(id, "v", DenseVector.of(1, 0))).toList());
+
+          chunks.write(List.of(Mutation.Replace.remove(ids.get(0))));
+
+          assertThat(records(chunks).keySet()).containsExactly(ids.get(1));
+        });
+  }
+
+  @Test
+  default void refusesChunksThatAreNoDocument() {
+    VectorCollection chunks = create("chunks", CHUNKS.withVersionField("version"));
+    Map.of(
+            "of another", chunk("b", 1, 1),
+            "occurs twice", chunk("a", 0, 1),
+            "one version", chunk("a", 1, 2))
+        .forEach(
+            (fault, second) ->
+                assertRefused(
+                    ErrorCode.INVALID_RECORD,
+                    () ->
+                        chunks.write(
+                            List.of(Mutation.Replace.by(List.of(chunk("a", 0, 1), second)))),
+                    fault));
+    VectorCollection unpartitioned =
+        create("other", CollectionSchema.ofTable(CHUNKS.columns(), CHUNKS.key().names()));
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT,
+        () -> unpartitioned.write(List.of(replace("a", 1, 0))),
+        "no partition key");
+  }
+
+  private static CollectionSchema chunksOf(AttributeType document) {
+    return CollectionSchema.ofTable(
+            List.of(
+                new Attribute("version", ScalarType.INT64),
+                new Attribute("chunk", ScalarType.INT32),
+                VectorField.of("v", 2, Metric.EUCLIDEAN),
+                new Attribute("doc", document)),
+            List.of("doc", "chunk"))
+        .withPartitionKey("doc");
+  }
+
+  private static RecordId id(String document, int number) {
+    return CHUNKS.key().id(List.of(document, number));
+  }
+
+  private static VectorRecord chunk(String document, int number, long version) {
+    return new VectorRecord(
+        id(document, number),
+        Map.of("v", DenseVector.of(number, 1)),
+        Map.of("doc", document, "chunk", number, "version", version));
+  }
+
+  private static Mutation replace(String document, long version, int... numbers) {
+    return Mutation.Replace.by(
+        Arrays.stream(numbers).mapToObj(number -> chunk(document, number, version)).toList());
+  }
+
+  private static Mutation remove(String document, long version) {
+    return new Mutation.Replace(id(document, 0), List.of(), OptionalLong.of(version));
+  }
+}

@@ -1,0 +1,215 @@
+package io.vicinal.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vicinal.api.Attribute;
+import io.vicinal.api.Chunking;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.Metric;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.Projection;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.ScalarType;
+import io.vicinal.api.SchemaChange;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.internal.ChunkingProperties;
+import io.vicinal.api.internal.document.DocumentBatch;
+import io.vicinal.api.internal.document.TokenCounter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.StringTokenizer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class DocumentBatchTest {
+  private static final TokenCounter WORDS =
+      new TokenCounter() {
+        @Override
+        public int limit() {
+          return 16;
+        }
+
+        @Override
+        public int count(String text) {
+          return new StringTokenizer(text).countTokens();
+        }
+      };
+
+  private static final CollectionSchema DOCUMENTS =
+      CollectionSchema.ofTable(
+              List.of(
+                  new Attribute("Body", ScalarType.STRING),
+                  new Attribute("n", ScalarType.INT64),
+                  VectorField.of("v", 2, Metric.EUCLIDEAN),
+                  new Attribute("title", ScalarType.STRING),
+                  new Attribute("version", ScalarType.INT64)),
+              List.of("n"))
+          .withVersionField("version");
+
+  private static final Chunking CHUNKING = Chunking.of("Body", "v").withOffsets("from", "to");
+
+  private final ExactDatabase database = new ExactDatabase();
+  private final VectorCollection chunks = create("chunks", DOCUMENTS);
+  private final List<String> embedded = new ArrayList<>();
+
+  @Test
+  void embedsOnlyTheChunksThatChanged() {
+    write(chunks, upsert(1, 1, "old", text("a", "b", "c")));
+    embedded.clear();
+
+    write(chunks, upsert(1, 2, "new", text("x", "c", "a")), upsert(2, 1, "twin", text("x")));
+
+    assertThat(embedded).containsExactly(text("x"));
+    assertThat(chunks.get(List.of(RecordId.of("[1,1]")), Projection.ALL).get(0).attributes())
+        .isEqualTo(
+            Map.of(
+                "n", 1L, "chunk", 1, "Body", text("c"), "from", 21, "to", 40, "title", "new",
+                "version", 2L));
+  }
+
+  @Test
+  void leavesTheChunksOfAFreshLoadAfterAnyChanges() {
+    long seed = Long.getLong("vicinal.seed", 20_261_230L);
+    SplittableRandom random = new SplittableRandom(seed);
+    VectorCollection plain =
+        database.createCollection(CollectionSpec.of("plain", CHUNKING.documents(chunks.schema())));
+    for (int round = 0; round < 200; round++) {
+      long version = round;
+      List<Mutation> changes =
+          Stream.generate(() -> change(version + random.nextInt(4), random)).limit(4).toList();
+      plain.write(changes);
+      write(chunks, changes.toArray(Mutation[]::new));
+
+      VectorCollection fresh = create("fresh" + round, DOCUMENTS);
+      write(
+          fresh,
+          DatabaseUnderTest.records(plain).values().stream()
+              .map(Mutation.Upsert::new)
+              .toArray(Mutation[]::new));
+      assertThat(DatabaseUnderTest.records(chunks))
+          .as("-Dvicinal.seed=%d, round %d", seed, round)
+          .isEqualTo(DatabaseUnderTest.records(fresh));
+    }
+  }
+
+  @Test
+  void keepsAnEmptyDocumentOnlyWhereAChunkNeedsNoVector() {
+    VectorCollection nullable = create("nullable", CHUNKING.documents(chunks.schema()));
+    for (VectorCollection each : List.of(chunks, nullable)) {
+      write(each, upsert(1, 1, "full", text("a", "b")), upsert(1, 2, "empty", " \n"));
+    }
+
+    assertThat(DatabaseUnderTest.records(chunks)).isEmpty();
+    assertThat(DatabaseUnderTest.records(nullable).values())
+        .singleElement()
+        .satisfies(chunk -> assertThat(chunk.attributes()).containsEntry("title", "empty"))
+        .satisfies(chunk -> assertThat(chunk.vectors()).isEmpty());
+  }
+
+  @Test
+  void refusesADocumentThatIsTooLargeBeforeItIsEmbedded() {
+    String longest = "x".repeat(DocumentBatch.MAX_TEXT_LENGTH);
+
+    assertThatThrownBy(() -> write(chunks, upsert(7, 1, "", longest + "x")))
+        .hasMessageContainingAll("document 7", "'Body' has 16777217 characters");
+    assertThatThrownBy(() -> write(chunks, upsert(7, 1, longest, text("a", "b", "c", "d"))))
+        .hasMessageContainingAll("its 4 chunks", "chunking.tokens");
+    assertThat(embedded).isEmpty();
+  }
+
+  @Test
+  void followsRenamedColumnsAndKeepsItsModel() {
+    database.updateSchema("chunks", List.of(model("first")));
+
+    VectorCollection renamed =
+        database.updateSchema(
+            "chunks",
+            List.of(
+                new SchemaChange.Rename(List.of("Body"), "text"),
+                new SchemaChange.Rename(List.of("to"), "end")));
+
+    assertThat(Chunking.in(renamed.schema()))
+        .contains(Chunking.of("text", "v").withOffsets("from", "end"));
+    CollectionSchema other = SchemaChange.applyAll(renamed.schema(), List.of(model("second")));
+    assertThatThrownBy(() -> ChunkingProperties.checkModel(renamed.schema(), other))
+        .hasMessageContainingAll("embedding.v.model", "'first'", "chunking.vector");
+  }
+
+  @Test
+  void namesAWrongProperty() {
+    Map.of(
+            "chunking.start",
+            "title",
+            "chunking.tokens",
+            "many",
+            "chunking.size",
+            "5",
+            "chunking.text",
+            "n")
+        .forEach(
+            (name, value) -> {
+              CollectionSchema schema =
+                  SchemaChange.applyAll(
+                      chunks.schema(),
+                      List.of(new SchemaChange.SetProperty(name, Optional.of(value))));
+              assertThatThrownBy(() -> Chunking.in(schema))
+                  .hasMessageContaining("'%s' is '%s'", name, value);
+            });
+  }
+
+  private static SchemaChange model(String name) {
+    return new SchemaChange.SetProperty(EmbeddingModel.property("v"), Optional.of(name));
+  }
+
+  private VectorCollection create(String name, CollectionSchema documents) {
+    return database.createCollection(CollectionSpec.of(name, CHUNKING.chunks(documents, "chunk")));
+  }
+
+  private void write(VectorCollection target, Mutation... changes) {
+    DocumentBatch batch = new DocumentBatch(target, WORDS);
+    Stream.of(changes).forEach(batch::add);
+    List<String> texts = batch.missingTexts();
+    embedded.addAll(texts);
+    batch.supply(texts, texts.stream().map(text -> new float[] {text.charAt(0), 1}).toList());
+    target.write(List.copyOf(batch.replacements()));
+  }
+
+  private static Mutation change(long version, SplittableRandom random) {
+    String body =
+        text(
+            random
+                .ints(random.nextInt(1, 5), 0, 9)
+                .mapToObj(Integer::toString)
+                .toArray(String[]::new));
+    VectorRecord whole = upsert(random.nextInt(3), version, "t" + random.nextInt(9), body).record();
+    return switch (random.nextInt(5)) {
+      case 0 -> new Mutation.Delete(whole.id());
+      case 1 -> new Mutation.Patch(whole.only(Set.of("title", "version")));
+      case 2 -> new Mutation.Merge(whole.only(Set.of("Body", "version")));
+      default -> new Mutation.Upsert(whole);
+    };
+  }
+
+  private static Mutation.Upsert upsert(long id, long version, String title, String body) {
+    return new Mutation.Upsert(
+        new VectorRecord(
+            RecordId.of(id), Map.of(), Map.of("Body", body, "title", title, "version", version)));
+  }
+
+  /** Paragraphs that each make a chunk. */
+  private static String text(String... words) {
+    return Stream.of(words)
+        .map(word -> (word + " ").repeat(10).strip())
+        .collect(Collectors.joining("\n\n"));
+  }
+}
