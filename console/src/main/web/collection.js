@@ -48,6 +48,10 @@ export class Collection {
     this.besideId = this.attributes.filter(
       (each) => this.key.length > 1 || each.name !== this.key[0],
     );
+    /** The attributes with a text index. */
+    this.textFields = this.attributes
+      .filter((each) => own(collection.properties, `text.${each.name}.analyzer`))
+      .map((each) => ({ name: each.name }));
     this.fields = [collection.vectors, collection.sparse]
       .flatMap((fields) => Object.entries(fields ?? {}))
       .map(([field, options]) => ({

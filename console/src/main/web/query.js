@@ -1,11 +1,13 @@
 /** From what a user typed to the result of a search. */
 /** @import { Collection, Field } from "./collection.js" */
 /** @import { Settings } from "./address.js" */
-/** @import { Neighbor, Vector } from "./types.js" */
+/** @import { Highlight, Neighbor, SearchResult, Vector } from "./types.js" */
 import { own, toText } from "./json.js";
 
 /** How a field is searched unless the user chooses. */
 export const defaultKind = (/** @type {Field} */ field) => (field.model ? "text" : "record");
+
+export const isByKeywords = (/** @type {string} */ kind) => ["keywords", "hybrid"].includes(kind);
 
 /**
  * Reads a vector as JSON, Python and NumPy print it.
@@ -51,6 +53,39 @@ export const others = (neighbors, id, k) =>
   neighbors.filter((each) => toText(each.id) !== toText(id)).slice(0, k);
 
 /**
+ * A text from shortly before its first match on, in parts of which every second is a match.
+ * @param {string} text
+ * @param {Highlight[]} ranges
+ * @param {number} length about the most characters
+ */
+export function excerpt(text, ranges, length) {
+  // An offset within a surrogate pair moves to its start.
+  const whole = (/** @type {number} */ at) => at - Number((text.codePointAt(at - 1) ?? 0) > 0xffff);
+  const from = whole(Math.max(0, (ranges[0]?.start ?? 0) - length / 4));
+  const to = whole(Math.min(text.length, from + length));
+  const cuts = ranges.filter(({ start }) => start < to).flatMap(({ start, end }) => [start, end]);
+  const ends = [...cuts.map((cut) => Math.min(cut, to)), to];
+  const parts = ends.map((end, index) => text.slice(ends[index - 1] ?? from, end));
+  if (from > 0) parts[0] = `…${parts[0]}`;
+  if (to < text.length) parts[parts.length - 1] += "…";
+  return parts;
+}
+
+/**
+ * The keys of a search by keywords, alone or with the vector of the same text.
+ * @param {Collection} collection
+ * @param {Settings} settings
+ */
+function keywordKeys(collection, { by, q = "", field, words, operator }) {
+  const textField = words ?? collection.textFields[0]?.name;
+  const keys =
+    by === "hybrid"
+      ? { text: q, textField, vectorField: collection.field(field).name }
+      : { match: q, field: textField };
+  return { ...keys, operator, highlight: "utf16" };
+}
+
+/**
  * @param {Collection} collection
  * @param {Settings} settings
  */
@@ -63,22 +98,33 @@ export async function runQuery(collection, settings) {
   const vector = example ? own(example.vectors, field.name) : typed;
   if (example && !vector)
     throw new Error(`Record ${q} has no vector in '${field.name}'. Choose another record.`);
+  const query = isByKeywords(by)
+    ? keywordKeys(collection, settings)
+    : {
+        field: field.name,
+        ef: ef && !exact && field.dimension ? Number(ef) : undefined,
+        ...(vector ? { [field.dimension ? "vector" : "sparse"]: vector } : { text: q }),
+      };
+  const route = by === "hybrid" ? "search/fused" : "search";
   const request = {
-    field: field.name,
+    ...query,
     k: example ? k + 1 : k,
     filter: filter?.trim() || undefined,
-    ef: ef && !exact && field.dimension ? Number(ef) : undefined,
     mode: exact ? "exact" : undefined,
     fields: "attributes",
-    ...(vector ? { [field.dimension ? "vector" : "sparse"]: vector } : { text: q }),
   };
   const started = performance.now();
-  const [result] = await collection.search({ ...request, explain: true });
+  /** @type {SearchResult} */
+  const result =
+    by === "hybrid"
+      ? await collection.call(`${route}?cache=false`, request)
+      : (await collection.search({ ...request, explain: true }))[0];
   const millis = performance.now() - started;
   return {
     ...result,
     neighbors: others(result.neighbors, example?.id, k),
     example,
+    route,
     request,
     millis,
   };

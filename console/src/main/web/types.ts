@@ -8,8 +8,16 @@ export interface VectorRecord {
   vectors?: Record<string, Vector | null>;
 }
 
+export interface Highlight {
+  start: number;
+  end: number;
+}
+
+/** That of a hybrid search has a score, and any other a distance. */
 export interface Neighbor extends VectorRecord {
-  distance: number | string;
+  distance?: number | string;
+  score?: number;
+  highlights?: Record<string, Highlight[]>;
 }
 
 /** A sparse field has no dimension. */

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { addressOf, parseAddress } from "../../main/web/address.js";
 import { Collection } from "../../main/web/collection.js";
 import { keepDigits, own } from "../../main/web/json.js";
-import { parseDense, parseSparse } from "../../main/web/query.js";
+import { excerpt, parseDense, parseSparse } from "../../main/web/query.js";
 
 test("numbers keep all their digits", () => {
   for (const source of [
@@ -52,4 +52,15 @@ test("vectors are read as JSON, Python and NumPy print them", () => {
 test("a mistake in a vector is named", () => {
   assert.throws(() => parseDense("[1 ... 2]"), /'...' is not a number/);
   assert.throws(() => parseSparse("1: 2, 7:"), /'7:' is not an index with a value/);
+});
+
+test("an excerpt begins shortly before the first match, and splits no character", () => {
+  assert.deepEqual(excerpt("a fox", [{ start: 2, end: 5 }], 8), ["a ", "fox", ""]);
+  assert.deepEqual(excerpt("no match at all", [], 8), ["no match…"]);
+  const foxes = [
+    { start: 5, end: 8 },
+    { start: 9, end: 12 },
+    { start: 13, end: 16 },
+  ];
+  assert.deepEqual(excerpt("😀😀 fox fox fox", foxes, 8), ["…😀 ", "fox", " ", "f", "…"]);
 });

@@ -305,6 +305,34 @@ def test_sparse_fields_are_searched_and_mapped(tab: Tab, node: Node) -> None:
     tab.shows("Record 2 has no vector in 'words'")
 
 
+def test_keywords_are_marked_in_text_that_stays_text(tab: Tab, node: Node) -> None:
+    node.call(
+        "collections",
+        name="worded",
+        vectors={"v": {"dimension": 384, "metric": "cosine"}},
+        attributes={"body": "string"},
+        text={"body": {"analyzer": "english"}},
+        properties={"embedding.v.model": "all-MiniLM-L6-v2"},
+    )
+    bodies = ["😀 <img src=x> Whales <b>hunt</b>", "A big sea mammal"]
+    vectors = node.call("collections/worded/embed", texts=bodies)["vectors"]
+    node.call(
+        "collections/worded/records",
+        records=[
+            {"id": n, "vectors": {"v": vectors[n]}, "attributes": {"body": body}}
+            for n, body in enumerate(bodies)
+        ],
+    )
+    for by, found in [("keywords", bodies[:1]), ("hybrid", bodies)]:
+        tab.open(f"collections/worded/search?by={by}&q=whale hunting")
+        assert tab.column("Neighbors", "body") == found
+        assert tab.page.locator("mark").all_inner_texts() == ["Whales", "hunt"]
+    tab.page.get_by_label("Match").select_option("phrase")
+    tab.page.get_by_label("Search by").select_option("keywords")
+    tab.click("Search")
+    tab.shows("0 neighbors")
+
+
 def test_an_empty_collection_is_no_error_and_an_absent_one_is(tab: Tab, node: Node) -> None:
     node.call("collections", name="empty", vectors=PLANE)
     for page in PAGES:

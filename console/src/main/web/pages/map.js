@@ -107,7 +107,7 @@ async function findHits(sample, settings) {
     ...neighbors.map((record, index) => ({
       record,
       rank: String(index + 1),
-      remark: distance(record.distance),
+      remark: distance(record.score ?? record.distance),
     })),
   ];
   const rows = await sample.locate(hits.map(({ record }) => toText(record.id)));

@@ -1,10 +1,10 @@
 /** @import { Settings } from "../address.js" */
 /** @import { Collection } from "../collection.js" */
-/** @import { SegmentExplanation } from "../types.js" */
+/** @import { Neighbor, SegmentExplanation } from "../types.js" */
 import { addressOf } from "../address.js";
 import { apiKey } from "../api.js";
 import { own, toText } from "../json.js";
-import { runQuery } from "../query.js";
+import { excerpt, runQuery } from "../query.js";
 import { h } from "../ui/dom.js";
 import { count, counted, distance, duration, share } from "../ui/format.js";
 import { Outlet } from "../ui/outlet.js";
@@ -63,10 +63,8 @@ async function suggestions(collection, settings) {
  * @param {Settings} settings
  */
 async function results(collection, settings) {
-  const { neighbors, example, millis, distanceComputations, explanation, request } = await runQuery(
-    collection,
-    settings,
-  );
+  const { neighbors, example, millis, distanceComputations, explanation, route, request } =
+    await runQuery(collection, settings);
   return [
     h(
       "div",
@@ -80,17 +78,35 @@ async function results(collection, settings) {
     ),
     neighbors.length > 0 &&
       table("Neighbors", neighbors, [
-        ["Distance", (hit) => distance(hit.distance), "number"],
+        [
+          settings.by === "hybrid" ? "Score" : "Distance",
+          (hit) => distance(hit.score ?? hit.distance),
+          "number",
+        ],
         idColumn(collection),
-        ...collection.besideId.map(attributeColumn),
+        ...collection.besideId.map((each) =>
+          own(neighbors[0].highlights, each.name)
+            ? highlightedColumn(each.name)
+            : attributeColumn(each),
+        ),
       ]),
     explanation && section("Explanation", explanationTable(explanation.segments)),
     foldedCode(
       "This search with curl",
-      curl(`${location.origin}${collection.path}/search`, request),
+      curl(`${location.origin}${collection.path}/${route}`, request),
     ),
   ];
 }
+
+/** @type {(name: string) => import("../ui/widgets.js").Column<Neighbor>} */
+const highlightedColumn = (name) => [
+  name,
+  (hit) =>
+    excerpt(String(own(hit.attributes, name) ?? ""), own(hit.highlights, name) ?? [], 200).map(
+      (part, index) => (index % 2 ? h("mark", {}, part) : part),
+    ),
+  "excerpt",
+];
 
 /** @param {SegmentExplanation[]} segments */
 function explanationTable(segments) {

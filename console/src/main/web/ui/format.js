@@ -9,7 +9,8 @@ export const counted = (value, noun) => `${count(value)} ${noun}${value === 1 ? 
 export const shorten = (text, length) =>
   text.length > length ? `${text.slice(0, length)}…` : text;
 
-export const distance = (/** @type {number | string} */ value) => Number(value).toPrecision(4);
+export const distance = (/** @type {number | string | undefined} */ value) =>
+  Number(value).toPrecision(4);
 
 /** @type {(value: number, units: Record<string, number>) => string} */
 const scaled = (value, units) => {
