@@ -42,6 +42,29 @@ def test_relevance_is_the_cosine(store):
     assert [score for _, score in found] == pytest.approx([c for c in cosines if c > 0.3], abs=1e-5)
 
 
+def test_retrievers_by_keywords_and_hybrid(db, name):
+    store = VicinalVectorStore.from_documents(
+        DOCUMENTS, EMBEDDING, collection_name=name, database=db, analyzer="english"
+    )
+
+    def ids(query, **options):
+        return [each.id for each in store.as_retriever(search_kwargs=options).invoke(query)]
+
+    assert ids("7 and 31", mode="keyword", filter={"year": {"$gt": 2010}}) == ["31"]
+    assert ids("texts 12", mode="keyword", operator="phrase") == ["12"]
+    assert ids("7", mode="hybrid", exact=True) == [*dict.fromkeys(["7", *ids("7")])][:4]
+    assert ids("7", mode="hybrid", alpha=1) == ids("7")
+    with pytest.raises(vicinal.InvalidInputError, match="no fixed scale"):
+        store.similarity_search_with_relevance_scores("7", mode="hybrid")
+    with pytest.raises(vicinal.InvalidInputError, match="has 'english'"):
+        VicinalVectorStore(EMBEDDING, name, database=db, analyzer="german")
+
+
+def test_keywords_without_an_index_name_the_remedy(store):
+    with pytest.raises(vicinal.InvalidInputError, match=r"set_text_index\('text', 'english'\)"):
+        store.similarity_search("7", mode="keyword")
+
+
 def test_delete_by_filter(store, db, name):
     for nothing in (None, {}, {"$and": []}):
         with pytest.raises(vicinal.InvalidInputError, match="TRUE"):

@@ -220,3 +220,26 @@ def test_more_ids_than_a_filter_holds_still_restrict(indexes):
     store, exact = (each.vector_store for each in indexes)
     assert store.query(query).ids == exact.query(query).ids
     assert len(store.get_nodes(ids, MetadataFilters(filters=[]))) == 100
+
+
+@pytest.mark.parametrize("id_characters", [300_000, 1000])
+def test_text_search_and_hybrid_modes(db, name, monkeypatch, id_characters):
+    monkeypatch.setattr("vicinal.llama_index._MAX_ID_CHARACTERS", id_characters)
+    store = VicinalVectorStore(name, database=db, analyzer="standard")
+    store.add(NODES)
+    index = VectorStoreIndex.from_vector_store(store, embed_model=MODEL)
+    query = QueryBundle("7 or 150", embedding=QUERY.embedding)
+    allowed = [node.node_id for node in NODES[:150]]
+
+    def found(mode, **options):
+        retriever = index.as_retriever(vector_store_query_mode=mode, similarity_top_k=3, **options)
+        retriever._node_ids = allowed
+        return {hit.node_id: hit.score for hit in retriever.retrieve(query)}
+
+    nearest = list(found("default"))
+    assert list(found("text_search")) == ["n7"]
+    assert list(found("hybrid", alpha=1)) == nearest
+    assert list(found("hybrid", alpha=0)) == ["n7", *nearest[:2]]
+    fused = found("hybrid", sparse_top_k=3, hybrid_top_k=9)
+    ranks = {"n7": 1, **{key: rank for rank, key in enumerate(nearest, 1)}}
+    assert fused == pytest.approx({key: 1 / (60 + rank) for key, rank in ranks.items()})

@@ -6,6 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.FusedNeighbor;
+import io.vicinal.api.FusedRequest;
+import io.vicinal.api.Highlight;
+import io.vicinal.api.MatchQuery;
+import io.vicinal.api.Neighbor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.RecordPatch;
 import io.vicinal.api.SearchRequest;
@@ -47,6 +52,7 @@ class ReadCommandsTest {
         "/v1/collections",
         """
         {'name': 'news', 'shards': 2, 'attributes': {'title': 'string', 'tags': 'list<string>'},
+         'text': {'title': {'analyzer': 'english'}},
          'vectors': {'v': {'dimension': 384, 'metric': 'cosine'},
                      'plain': {'dimension': 1, 'metric': 'euclidean'},
                      'other': {'dimension': 1, 'metric': 'dot', 'nullable': true}},
@@ -109,6 +115,41 @@ class ReadCommandsTest {
                 .findValuesAsText("id"))
         .containsExactly("1", "0");
     assertThat(run("search", "--text=a", "--like=2").code()).isEqualTo(ExitCodes.USAGE);
+  }
+
+  @Test
+  void marksMatchesAndSearchesByOneTextInBothWays() {
+    assertThat(run("search", "--match=sharply fell", "--highlight").out())
+        .contains("Stocks [fell]\\n[sharply]");
+    assertThat(run("search", "--match=barking", "--highlight", "--fields=id").out())
+        .contains("6..11");
+    assertThat(run("search", "--hybrid=barking puppy", "--field=v", "--highlight").out().lines())
+        .satisfiesExactly(
+            head -> assertThat(head).startsWith("id  score"),
+            best -> assertThat(best).contains("A dog [barks]"),
+            other -> assertThat(other).doesNotContain("dog"),
+            other -> assertThat(other).doesNotContain("dog"));
+    assertThat(run("search", "--hybrid=dog").err()).contains("name one of [v, other]");
+    assertThat(run("search", "--text=dog", "--highlight").code()).isEqualTo(ExitCodes.USAGE);
+  }
+
+  @Test
+  void aHybridSearchFromOneTextIsThatOfItsVectorAndHasHighlightsOverFlight() {
+    try (RemoteDatabase database =
+        RemoteDatabase.connect(ConnectionOptions.of(node.node().flightUri()).withApiKey(reader))) {
+      VectorCollection news = database.collection("news");
+      MatchQuery barking = MatchQuery.of("barking puppy").highlighted();
+      FusedRequest hybrid = FusedRequest.ofText("title", "v", barking, 2);
+      Map<String, List<Highlight>> barks = Map.of("title", List.of(new Highlight(6, 11)));
+
+      assertThat(news.searchFused(hybrid).neighbors())
+          .isEqualTo(news.searchFused(hybrid.resolve(news)).neighbors())
+          .map(FusedNeighbor::highlights)
+          .containsExactly(barks, Map.of("title", List.of()));
+      assertThat(news.search(SearchRequest.nearest("title", barking, 2)).neighbors())
+          .map(Neighbor::highlights)
+          .containsExactly(barks);
+    }
   }
 
   @Test

@@ -13,7 +13,9 @@ import io.vicinal.api.FederationMember;
 import io.vicinal.api.FusedBranch;
 import io.vicinal.api.FusedNeighbor;
 import io.vicinal.api.FusedRequest;
+import io.vicinal.api.Highlight;
 import io.vicinal.api.IdType;
+import io.vicinal.api.MatchQuery;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Neighbor;
 import io.vicinal.api.PageRequest;
@@ -28,6 +30,8 @@ import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.SortField;
+import io.vicinal.api.TextAnalyzer;
+import io.vicinal.api.TextField;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VectorField;
@@ -79,6 +83,7 @@ class FederationTest {
   private final Path clusters;
   private final FlightService westService;
   private final TestNode east;
+  private final String eastUri;
   private final TestNode node;
   private final RemoteDatabase client;
   private volatile CompletableFuture<Void> westAwake = CompletableFuture.completedFuture(null);
@@ -93,7 +98,7 @@ class FederationTest {
             "tls.certificate=" + identity.certificate(),
             "tls.key=" + identity.key(),
             "access.admin-key-file=" + key);
-    String eastUri =
+    this.eastUri =
         east.node().flightUri().replace("127.0.0.1", "localhost")
             + "?authorities="
             + identity.certificate();
@@ -166,6 +171,35 @@ class FederationTest {
 
   private static List<VectorRecord> records(SearchResult result) {
     return result.neighbors().stream().map(Neighbor::record).toList();
+  }
+
+  @Test
+  void highlightsAndFiltersTheTextsOfItsMembers() {
+    CollectionSchema schema =
+        spec("any", Metric.EUCLIDEAN)
+            .schema()
+            .withAttributes(List.of(new Attribute("body", ScalarType.STRING)))
+            .withTextField(TextField.of("body", TextAnalyzer.ENGLISH));
+    Map<String, DenseVector> vectors = Map.of("v", NEAR.vector());
+    try (RemoteDatabase loader =
+        RemoteDatabase.connect(ConnectionOptions.of(eastUri).withApiKey(KEY))) {
+      loader
+          .createCollection(CollectionSpec.of("texts", schema))
+          .upsert(List.of(new VectorRecord(RecordId.of(1), vectors, Map.of("body", "red foxes"))));
+    }
+    VectorCollection texts = client.createFederation("texts", List.of(member("east", "texts")));
+    MatchQuery fox = MatchQuery.of("fox").highlighted();
+    Map<String, List<Highlight>> marked = Map.of("body", List.of(new Highlight(4, 9)));
+    FusedRequest hybrid =
+        FusedRequest.of(1, FusedBranch.of("v", NEAR.vector(), 1), FusedBranch.of("body", fox, 1));
+
+    assertThat(texts.search(SearchRequest.nearest("body", fox, 1)).neighbors())
+        .map(Neighbor::highlights)
+        .containsExactly(marked);
+    assertThat(texts.searchFused(hybrid.where(FilterParser.parse("body MATCH 'red'"))).neighbors())
+        .map(FusedNeighbor::highlights)
+        .containsExactly(marked);
+    client.dropCollection("texts");
   }
 
   @Test

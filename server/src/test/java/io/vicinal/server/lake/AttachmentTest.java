@@ -20,8 +20,10 @@ import io.vicinal.api.FacetRequest;
 import io.vicinal.api.FusedBranch;
 import io.vicinal.api.FusedNeighbor;
 import io.vicinal.api.FusedRequest;
+import io.vicinal.api.Highlight;
 import io.vicinal.api.IdType;
 import io.vicinal.api.IndexType;
+import io.vicinal.api.MatchQuery;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Neighbor;
 import io.vicinal.api.PageRequest;
@@ -38,6 +40,8 @@ import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.SegmentStatistics;
 import io.vicinal.api.SortField;
+import io.vicinal.api.TextAnalyzer;
+import io.vicinal.api.TextField;
 import io.vicinal.api.TextQuery;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
@@ -208,6 +212,32 @@ class AttachmentTest {
     assertThat(records(attached.search(SearchRequest.nearest("v", new TextQuery("a kitten"), 1))))
         .extracting(VectorRecord::id)
         .containsExactly(RecordId.of(1));
+  }
+
+  @Test
+  void filtersAndHighlightsByItsTextIndex() {
+    CollectionSchema schema =
+        new CollectionSchema(
+                IdType.INT64,
+                List.of(VectorField.of("v", 1, Metric.EUCLIDEAN)),
+                List.of(new Attribute("body", ScalarType.STRING)))
+            .withTextField(TextField.of("body", TextAnalyzer.ENGLISH));
+    TestDirectory directory = new TestDirectory(lake.resolve("worded"), schema);
+    directory.publish(
+        directory.segment(
+            IntStream.range(0, 200)
+                .mapToObj(
+                    id ->
+                        VectorRecord.of(RecordId.of(id), "v", DenseVector.of((float) id))
+                            .withAttributes(Map.of("body", id % 4 == 0 ? "red foxes" : "a hen")))
+                .toList()));
+    VectorCollection attached = client.attachCollection("worded", directory.location());
+    SearchRequest fox = SearchRequest.nearest("body", MatchQuery.of("fox").highlighted(), 1);
+
+    assertThat(attached.count(Optional.of(FilterParser.parse("body NOT MATCH 'fox'"))))
+        .isEqualTo(150);
+    assertThat(attached.search(fox).neighbors().get(0).highlights())
+        .isEqualTo(Map.of("body", List.of(new Highlight(4, 9))));
   }
 
   @Test
