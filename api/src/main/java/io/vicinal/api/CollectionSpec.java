@@ -39,6 +39,7 @@ public record CollectionSpec(String name, CollectionSchema schema, int shards) {
     Names.checkCollection(name);
     schema.vectorFields().forEach(field -> field.hnsw().checkNew());
     TombstoneRules.checkProperty(schema);
+    Expiry.in(schema);
   }
 
   /** The same with more attributes; see {@link CollectionSchema#withAttributes}. */

@@ -158,6 +158,7 @@ final class SchemaEditor {
     partitionKey = partitionKey.map(renaming);
     set(comments, name, Optional.ofNullable(comments.remove(former)));
     ChunkingProperties.OF_COLUMNS.forEach(property -> properties.replace(property, former, name));
+    properties.replace(Expiry.COLUMN, former, name);
     Iterator<String> renamed = ColumnProperties.names(name).iterator();
     for (String property : ColumnProperties.names(former)) {
       set(properties, renamed.next(), Optional.ofNullable(properties.remove(property)));

@@ -22,9 +22,11 @@ import io.vicinal.cluster.metadata.ExternalCollections;
 import io.vicinal.cluster.node.DatabaseThreads;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.rebalance.Rebalancer;
+import io.vicinal.cluster.replica.LocalShard;
 import io.vicinal.cluster.replica.ShardContext;
 import io.vicinal.core.backup.Backup;
 import io.vicinal.core.backup.BackupStore;
+import io.vicinal.core.engine.ExpirySweeper;
 import io.vicinal.core.engine.collection.DirectoryFollower;
 import io.vicinal.core.engine.memory.DatabaseMemory;
 import io.vicinal.core.io.FileSystemDirectory;
@@ -36,6 +38,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
 
 /**
@@ -65,6 +68,7 @@ public final class ShardedDatabase implements VectorDatabase {
   private final Alterations alterations;
   private final ClusterAdmin admin;
   private final DatabaseStatus status;
+  private final ExpirySweeper expiry;
 
   ShardedDatabase(NodeParts parts) {
     this.parts = parts;
@@ -73,6 +77,16 @@ public final class ShardedDatabase implements VectorDatabase {
         new Alterations(lifecycle, parts.splits(), parts.context().membership().node());
     this.admin = new ClusterAdmin(parts);
     this.status = new DatabaseStatus(parts);
+    this.expiry =
+        new ExpirySweeper(parts.collections().clock(), lifecycle::catchUp, this::collection);
+    parts.threads().repeat(() -> expiry.run(ledHere()));
+  }
+
+  /** The collections whose first shard this node leads. */
+  private Stream<CollectionSpec> ledHere() {
+    return parts.collections().all().stream()
+        .filter(open -> open.shard(0).filter(LocalShard::isLeader).isPresent())
+        .map(open -> open.entry().spec());
   }
 
   /**
@@ -264,6 +278,7 @@ public final class ShardedDatabase implements VectorDatabase {
 
   @Override
   public synchronized void close() {
+    expiry.close();
     lifecycle.close();
     parts.closer().run();
   }

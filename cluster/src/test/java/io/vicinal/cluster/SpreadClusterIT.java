@@ -6,20 +6,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.ChangeRange;
+import io.vicinal.api.ChangeType;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
+import io.vicinal.api.Expiry;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
 import io.vicinal.api.ReadOptions;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.RecordPatch;
+import io.vicinal.api.ScalarType;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.filter.FilterParser;
 import io.vicinal.cluster.admission.Admission;
 import io.vicinal.cluster.node.ShardedOptions;
 import io.vicinal.cluster.placement.Placement;
@@ -34,7 +40,10 @@ import io.vicinal.testkit.history.HistoryRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -131,6 +140,26 @@ class SpreadClusterIT {
       }
       assertThat(Points.changes(cluster.node(node), ChangeRange.upTo("first"), 2)).hasSize(100);
     }
+  }
+
+  @Test
+  void expiredRecordsLeaveEveryShardAndShowAsDeletes() {
+    Attribute seen = new Attribute("seen", ScalarType.TIMESTAMP);
+    cluster.node("a").createCollection(Points.spec(SHARDS).withAttributes(List.of(seen)));
+    points("a").upsert(Points.points(0, 100));
+    points("a")
+        .patchWhere(
+            FilterParser.parse("id < 60"), RecordPatch.setting(Map.of("seen", Instant.EPOCH)));
+    points("b").createSnapshot("first", Optional.empty());
+
+    cluster.node("c").alterCollection("points", new Expiry("seen", Duration.ZERO)::applyTo);
+
+    await().atMost(TestCluster.PATIENCE).until(() -> Points.all(points("b")).size() == 40);
+    points("c").createSnapshot("second", Optional.empty());
+    assertThat(Points.changes(cluster.node("a"), ChangeRange.between("first", "second"), 1))
+        .hasSize(60)
+        .allMatch(change -> change.type() == ChangeType.DELETE)
+        .allMatch(change -> change.record().attributes().containsKey("seen"));
   }
 
   /** Each client asks another node, which has some of the shards or none of them. */

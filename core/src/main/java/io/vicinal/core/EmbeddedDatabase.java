@@ -26,6 +26,7 @@ import io.vicinal.core.catalog.UnopenedCollection;
 import io.vicinal.core.encryption.KeyEncryptionKey;
 import io.vicinal.core.encryption.KeyRing;
 import io.vicinal.core.engine.CloseReason;
+import io.vicinal.core.engine.ExpirySweeper;
 import io.vicinal.core.engine.memory.DatabaseMemory;
 import io.vicinal.core.io.DirectoryLock;
 import io.vicinal.core.io.FileSystemDirectory;
@@ -76,6 +77,7 @@ public final class EmbeddedDatabase implements VectorDatabase {
   private final DatabaseMemory memory;
   private final CollectionOpening opening;
   private final Catalog catalog;
+  private final ExpirySweeper expiry;
   private volatile SortedMap<String, OpenCollection> collections = Collections.emptySortedMap();
   private volatile SortedMap<String, UnopenedCollection> unopened = Collections.emptySortedMap();
   private volatile boolean closed;
@@ -96,6 +98,7 @@ public final class EmbeddedDatabase implements VectorDatabase {
     this.opening =
         new CollectionOpening(threads.engineOptions(options), options, threads.timer(), memory);
     this.catalog = Catalog.open(directory);
+    this.expiry = new ExpirySweeper(options.storage().clock(), () -> {}, this::collection);
   }
 
   /**
@@ -451,6 +454,7 @@ public final class EmbeddedDatabase implements VectorDatabase {
       return;
     }
     closed = true;
+    expiry.close();
     RuntimeException failure = closeCollections();
     threads.close();
     memory.release();
@@ -470,6 +474,8 @@ public final class EmbeddedDatabase implements VectorDatabase {
       collections.values().forEach(open -> closeAfter(e, open.collection()));
       throw e;
     }
+    threads.repeat(
+        () -> expiry.run(collections.values().stream().map(open -> open.entry().spec())));
     threads.repeat(() -> collections.values().forEach(open -> open.collection().upkeep().run()));
   }
 

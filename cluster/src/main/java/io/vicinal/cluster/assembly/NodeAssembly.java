@@ -192,6 +192,7 @@ public final class NodeAssembly {
         staged,
         jobs,
         storage::dataDirectories,
+        threads,
         closer);
   }
 

@@ -8,6 +8,7 @@ import io.vicinal.cluster.job.Jobs;
 import io.vicinal.cluster.membership.ClusterKey;
 import io.vicinal.cluster.metadata.MetadataLog;
 import io.vicinal.cluster.node.Closer;
+import io.vicinal.cluster.node.DatabaseThreads;
 import io.vicinal.cluster.rebalance.Rebalancer;
 import io.vicinal.cluster.replica.ShardContext;
 import io.vicinal.cluster.split.SplitCoordinator;
@@ -37,6 +38,7 @@ public record NodeParts(
     StagedCollections staged,
     Jobs jobs,
     Supplier<Set<UUID>> dataDirectories,
+    DatabaseThreads threads,
     Closer closer) {
   /** The log of the catalog. */
   public MetadataLog metadata() {

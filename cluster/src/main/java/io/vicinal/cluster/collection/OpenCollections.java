@@ -18,10 +18,10 @@ import io.vicinal.core.bulk.SegmentUpload;
 import io.vicinal.core.catalog.CatalogEntry;
 import io.vicinal.core.catalog.UnopenedCollection;
 import io.vicinal.core.engine.CloseReason;
+import io.vicinal.core.engine.TimeSource;
 import io.vicinal.core.engine.collection.CollectionEngine;
 import io.vicinal.core.io.StorageDirectory;
 import io.vicinal.core.memory.MemoryBudget;
-import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -407,7 +407,7 @@ public final class OpenCollections {
   }
 
   /** By which snapshots are made. */
-  public InstantSource clock() {
+  public TimeSource clock() {
     return options.storage().clock();
   }
 }

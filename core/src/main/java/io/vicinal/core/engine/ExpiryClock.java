@@ -60,7 +60,7 @@ public final class ExpiryClock implements InstantSource {
     if (doubted == null) {
       doubted = now;
       logger.warn(
-          "the clock jumped from {} to {}; snapshots expire by it when that has lasted for {}",
+          "the clock jumped from {} to {}; snapshots and records expire by it after {}",
           expected,
           now.time(),
           PATIENCE);

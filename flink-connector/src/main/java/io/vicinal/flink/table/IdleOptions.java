@@ -2,6 +2,7 @@ package io.vicinal.flink.table;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Printable;
+import io.vicinal.api.internal.TableSettings;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -12,8 +13,7 @@ import org.slf4j.LoggerFactory;
 final class IdleOptions {
   private static final Logger LOG = LoggerFactory.getLogger(IdleOptions.class);
   private static final String VERSION_FIELD = VicinalTableOptions.VERSION_FIELD.key();
-  private static final Pattern MEANINGFUL =
-      Pattern.compile("comment|embedding\\..+\\.model|text\\..+\\.(analyzer|k1|b)");
+  private static final Pattern MEANINGFUL = Pattern.compile("comment|embedding\\..+\\.model");
 
   private IdleOptions() {}
 
@@ -21,7 +21,7 @@ final class IdleOptions {
   static void checkStored(String option) {
     if (option.equals(VERSION_FIELD)) {
       warn(option, "a version column can only be declared when the table is created");
-    } else if (TableProperties.isForeign(option) && !MEANINGFUL.matcher(option).matches()) {
+    } else if (TableProperties.isForeign(option) && !isMeaningful(option)) {
       warn(
           option,
           ("it is only stored as a property; write '%s%s' if that is meant. A table is configured"
@@ -53,5 +53,9 @@ final class IdleOptions {
 
   private static void warn(String option, String reason) {
     LOG.warn("Option '{}' has no effect: {}", Printable.of(option), Printable.of(reason));
+  }
+
+  private static boolean isMeaningful(String property) {
+    return MEANINGFUL.matcher(property).matches() || TableSettings.isSetting(property);
   }
 }

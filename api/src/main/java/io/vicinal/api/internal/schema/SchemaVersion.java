@@ -1,7 +1,9 @@
 package io.vicinal.api.internal.schema;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Expiry;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.TableLayout;
@@ -92,6 +94,9 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
       TombstoneRules.checkProperty(next);
     }
     ChunkingProperties.checkModel(schema, next);
+    if (!expirySettings(next).equals(expirySettings(schema))) {
+      Expiry.in(next);
+    }
     boolean hasSameColumns =
         nextIds.equals(ids)
             && next.tombstoneRetention().equals(schema.tombstoneRetention())
@@ -182,5 +187,15 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
   private boolean isFree(String name) {
     return schema.layout().order().stream().noneMatch(name::equalsIgnoreCase)
         && !schema.isSystemName(name);
+  }
+
+  /** What decides whether an expiry is valid. Earlier releases kept any property. */
+  private static List<Optional<?>> expirySettings(CollectionSchema schema) {
+    Map<String, String> properties = schema.layout().properties();
+    Optional<String> column = Optional.ofNullable(properties.get(Expiry.COLUMN));
+    return List.of(
+        column,
+        column.flatMap(schema::findAttribute).map(Attribute::type),
+        Optional.ofNullable(properties.get(Expiry.AFTER)));
   }
 }

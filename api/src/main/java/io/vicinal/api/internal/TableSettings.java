@@ -1,0 +1,15 @@
+package io.vicinal.api.internal;
+
+import io.vicinal.api.Expiry;
+
+/** Knows the properties of a table that connectors pass on, because the database acts on them. */
+public final class TableSettings {
+  private TableSettings() {}
+
+  /** Whether a property may set a text index, the chunking or the expiry. */
+  public static boolean isSetting(String property) {
+    return TextProperties.isSetting(property)
+        || ChunkingProperties.isSetting(property)
+        || Expiry.isSetting(property);
+  }
+}
