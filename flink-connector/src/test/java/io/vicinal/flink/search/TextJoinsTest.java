@@ -166,7 +166,8 @@ final class TextJoinsTest {
     expected.addAll(fused(1, Fusion.WEIGHTED, words("whales").weighted(3), nothing));
     expected.addAll(fused(2, Fusion.WEIGHTED, nothing, near(1).weighted(2)));
     String keys =
-        ", 'field': 'v', 'fusion': 'weighted', 'text-weight': 3, 'vector-weight': 2, 'candidates': 4";
+        ", 'field': 'v', 'fusion': 'weighted', 'text-weight': 3, 'vector-weight': 2,"
+            + " 'candidates': 4";
 
     assertThat(join(function, keys, "q.words, q.v, 3, 'n >= ?', 0"))
         .hasSize(8)
