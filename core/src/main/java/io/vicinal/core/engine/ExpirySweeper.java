@@ -37,7 +37,7 @@ public final class ExpirySweeper implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(ExpirySweeper.class);
 
   /** A collection rests so many times as long as its sweep took. */
-  private static final int REST_FACTOR = 100;
+  private static final int REST_FACTOR = 20;
 
   private static final long LONGEST_REST_NANOS = Duration.ofMinutes(1).toNanos();
 

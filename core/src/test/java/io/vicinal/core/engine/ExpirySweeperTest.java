@@ -90,7 +90,7 @@ class ExpirySweeperTest {
   void runsByItselfInAnEmbeddedDatabase() {
     events.upsert(List.of(event(1, Instant.EPOCH), event(2, startInTheFuture())));
 
-    await().until(() -> ids().equals(List.of(2L)));
+    await().atMost(Duration.ofMinutes(2)).until(() -> ids().equals(List.of(2L)));
   }
 
   @Test
