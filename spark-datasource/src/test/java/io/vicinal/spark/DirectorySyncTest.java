@@ -70,6 +70,21 @@ final class DirectorySyncTest {
   }
 
   @Test
+  void makesATextIndexThatJoinsSearchAndKeepsItsAnalyzer() {
+    commit("id, v, body", "(1, V, 'whales'), (2, V, 'storms')");
+    sync(Map.of("text.body.analyzer", "english"));
+    commit("id, v, body", "(1, V, 'calm'), (2, V, 'storms'), (3, V, 'a whale')");
+
+    assertThat(sync(Map.of("text.body.analyzer", "english"))).isEqualTo("update +2 -0");
+    read().createOrReplaceTempView("synced_texts");
+    assertThat(
+            session.sql("SELECT id FROM keyword_search('synced_texts', 'whale')").collectAsList())
+        .hasToString("[[3]]");
+    assertThatThrownBy(() -> sync(Map.of("text.body.analyzer", "trigram")))
+        .hasMessageContaining("differs in [text.body.analyzer]");
+  }
+
+  @Test
   @Tag("slow")
   void reloadsForOtherColumnsOrAnotherHistoryAndKeepsItsProperties() throws IOException {
     commit("id, v, n", "(1, V, 1), (2, V, 2)");
