@@ -11,6 +11,8 @@ import io.vicinal.api.ListType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.TextAnalyzer;
+import io.vicinal.api.TextField;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.filter.FieldReference;
@@ -24,6 +26,9 @@ import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.segment.Rows;
 import io.vicinal.core.segment.SegmentFixture;
+import io.vicinal.core.segment.StringColumn;
+import io.vicinal.core.text.TextColumn;
+import io.vicinal.core.text.TextIndexes;
 import io.vicinal.testkit.Seed;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -42,6 +47,8 @@ import org.junit.jupiter.api.Test;
 
 /** Indexes find what a test of each row finds. {@code IndexedFiltersTest} has all types. */
 class FilterPlannerTest {
+  private static final TextField BODY = TextField.of("body", TextAnalyzer.ENGLISH);
+
   /** More lookups than an index waits for. */
   private static final int ASKED = 8;
 
@@ -127,6 +134,27 @@ class FilterPlannerTest {
     assertThat(table.planner(many).plan(table.indexed(), 10)).isEmpty();
     assertThat(table.planner(FilterParser.parse("id > 9900")).plan(table.indexed(), 10))
         .isPresent();
+  }
+
+  @Test
+  void readsTheTextIndexForAMatchEvenInFewRowsAndBesideOtherConditions() {
+    List<String> bodies = List.of("red foxes", "a fox, red", "", "hen");
+    Table table =
+        new Table(
+            List.of(new Attribute(BODY.name(), ScalarType.STRING)),
+            60,
+            row -> row % 5 == 4 ? Map.of() : Map.of(BODY.name(), bodies.get(row % 5)));
+
+    assertThat(table.checked(FilterParser.parse("body MATCH 'hens'")).map(Plan::cost))
+        .contains(12L);
+    for (String sql :
+        List.of(
+            "body NOT MATCH ALL 'fox red'",
+            "body MATCH PHRASE 'red fox' IS NOT TRUE",
+            "body MATCH 'fox' OR body LIKE '%e_'",
+            "NOT (body MATCH 'the' OR id > 30)")) {
+      assertThat(table.checked(FilterParser.parse(sql))).as(sql).isPresent();
+    }
   }
 
   @Test
@@ -224,22 +252,26 @@ class FilterPlannerTest {
     private final CollectionSchema schema;
     private final Rows rows;
     private final AttributeIndexes indexes = new AttributeIndexes();
+    private final TextIndexes texts = TextIndexes.growing();
 
     Table(List<Attribute> attributes, int count, IntFunction<Map<String, Object>> values) {
-      schema =
+      CollectionSchema plain =
           new CollectionSchema(
               IdType.INT64, List.of(VectorField.of("v", 1, Metric.DOT)), attributes);
+      schema = plain.findAttribute(BODY.name()).isPresent() ? plain.withTextField(BODY) : plain;
       Map<String, DenseVector> vectors = Map.of("v", DenseVector.of(1));
       List<VectorRecord> records =
           IntStream.range(0, count)
               .mapToObj(row -> new VectorRecord(RecordId.of(row), vectors, values.apply(row)))
               .toList();
       rows = SegmentFixture.rows(schema, records, count / 3, allocator);
-      closing.addAll(List.of(rows::release, indexes::close));
+      closing.addAll(List.of(rows::release, indexes::close, texts::close));
     }
 
     IndexedRows indexed() {
-      return new IndexedRows(rows, indexes, field -> Optional.empty());
+      TextColumn body = StringColumn.of(rows, BODY.name(), BODY.analyzer());
+      return new IndexedRows(
+          rows, indexes, field -> Optional.of(texts.covering(BODY.name(), body, budget)));
     }
 
     FilterPlanner planner(Filter filter) {

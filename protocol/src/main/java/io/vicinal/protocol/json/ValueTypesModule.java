@@ -41,6 +41,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Tells Jackson how to write the api's value types: types and modes by name, projections as fields.
@@ -71,7 +72,9 @@ final class ValueTypesModule extends SimpleModule {
     constants(CommitMode.class);
     constants(ChangeType.class);
     constants(ElementType.class);
-    named(AttributeType.class, TypeNames::of, ValueTypesModule::attributeType);
+    addSerializer(AttributeType.class, new NameSerializer<>(TypeNames::of));
+    addDeserializer(
+        AttributeType.class, new NameDeserializer<>(ValueTypesModule::attributeType, ""));
     addSerializer(ScalarType.class, new NameSerializer<>(TypeNames::of));
     addSerializer(ListType.class, new NameSerializer<>(TypeNames::of));
     addSerializer(RecordId.class, new IdSerializer());
@@ -87,12 +90,8 @@ final class ValueTypesModule extends SimpleModule {
   }
 
   private <E extends Enum<E>> void constants(Class<E> type) {
-    named(type, TypeNames::ofConstant, name -> TypeNames.parse(type, name));
-  }
-
-  private <T> void named(Class<T> type, Function<T, String> name, Function<String, T> parse) {
-    addSerializer(type, new NameSerializer<>(name));
-    addDeserializer(type, new NameDeserializer<>(parse));
+    addSerializer(type, new NameSerializer<>(TypeNames::ofConstant));
+    addDeserializer(type, NameDeserializer.ofConstants(type));
   }
 
   private static VicinalException refused(
@@ -111,7 +110,7 @@ final class ValueTypesModule extends SimpleModule {
         Class<?> type, DeserializationConfig config, BeanDescription description)
         throws JsonMappingException {
       return NamedConstant.class.isAssignableFrom(type)
-          ? new NameDeserializer<Object>(name -> TypeNames.parse((Class) type, name))
+          ? NameDeserializer.ofConstants((Class) type)
           : super.findEnumDeserializer(type, config, description);
     }
   }
@@ -133,14 +132,23 @@ final class ValueTypesModule extends SimpleModule {
   private static final class NameDeserializer<T> extends JsonDeserializer<T> {
     private final Function<String, T> parse;
 
-    NameDeserializer(Function<String, T> parse) {
+    /** The end of a refusal. */
+    private final String choices;
+
+    NameDeserializer(Function<String, T> parse, String choices) {
       this.parse = parse;
+      this.choices = choices;
+    }
+
+    static <E extends Enum<E>> NameDeserializer<E> ofConstants(Class<E> type) {
+      List<String> names = Stream.of(type.getEnumConstants()).map(TypeNames::ofConstant).toList();
+      return new NameDeserializer<>(name -> TypeNames.parse(type, name), ", one of " + names);
     }
 
     @Override
     public T deserialize(JsonParser parser, DeserializationContext context) throws IOException {
       if (parser.currentToken() != JsonToken.VALUE_STRING) {
-        throw refused(parser, context, "a name in quotes");
+        throw refused(parser, context, "a name in quotes" + choices);
       }
       return parse.apply(parser.getText());
     }

@@ -32,6 +32,7 @@ class JsonTest {
         "{'vector': [1], 'k': 1, 'filter': 5} | at filter: 5; expected a string",
         "{'vector': [1], 'k': 1, 'field': {}} | at field: {}; expected a string",
         "{'vector': [1], 'k': 1, 'mode': 5}   | at mode: 5; expected a name in quotes",
+        "{'match': '', 'highlight': true}     | in quotes, one of [utf16, code_points, utf8]",
         "{'vector': [1], 'k': 1, 'fields': 5} | at fields: 5; expected \"id\", \"attributes\",",
         "{'vector': [1], 'k': 1, 'fields': {}}| at fields: {}; expected \"id\"",
         "{'vector': [1], 'k': 1, 'fields':[5]}| at fields: 5; expected \"id\"",
