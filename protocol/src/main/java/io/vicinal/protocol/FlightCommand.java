@@ -4,7 +4,6 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.json.Required;
-import io.vicinal.protocol.search.KeywordOptions;
 import io.vicinal.protocol.search.ReadDocument;
 import org.jspecify.annotations.Nullable;
 

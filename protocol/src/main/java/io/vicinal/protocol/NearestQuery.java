@@ -4,7 +4,6 @@ import io.vicinal.api.DenseVector;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterParser;
-import io.vicinal.protocol.search.KeywordOptions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -4,9 +4,9 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Fusion;
 import io.vicinal.api.MatchQuery.Operator;
 import io.vicinal.api.VicinalException;
+import io.vicinal.protocol.KeywordOptions;
 import io.vicinal.protocol.search.FusedDocument.FusionName;
 import io.vicinal.protocol.search.FusionOptions;
-import io.vicinal.protocol.search.KeywordOptions;
 
 /**
  * Says which texts a {@link KnnJoin} matches by BM25, and how a join that has vectors too fuses the

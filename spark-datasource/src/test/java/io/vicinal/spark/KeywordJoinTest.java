@@ -128,9 +128,9 @@ final class KeywordJoinTest {
     List<Row> rows =
         spark.rows(
             """
-            SELECT q.id, n.id, n._distance FROM worded_queries q, LATERAL hybrid_search('%s', q.body,
-              q.v, %d, filter => 'kind = q.kind AND id <> q.id', fusion => '%s', text_weight => 2.5,
-              candidates => 7, exact => true) n
+            SELECT q.id, n.id, n._distance FROM worded_queries q, LATERAL hybrid_search('%s',
+              q.body, q.v, %d, filter => 'kind = q.kind AND id <> q.id', fusion => '%s',
+              text_weight => 2.5, candidates => 7, exact => true) n
             """
                 .formatted(table, K, fusion));
 
@@ -186,7 +186,8 @@ final class KeywordJoinTest {
         new Text(0, "w7", null),
         bm25(new Text(0, "w7", null), each -> true));
     String none =
-        "SELECT n.id FROM worded_queries q %s JOIN LATERAL keyword_search('vec.worded', q.body, filter => '1 = 0') n";
+        "SELECT n.id FROM worded_queries q %s JOIN LATERAL"
+            + " keyword_search('vec.worded', q.body, filter => '1 = 0') n";
     assertThat(spark.rows(none.formatted("INNER"))).isEmpty();
     assertThat(spark.rows(none.formatted("LEFT"))).hasSameSizeAs(QUERIES).allMatch(Row::anyNull);
   }

@@ -58,7 +58,8 @@ final class SparseVectorsTest {
   void writesBothArraysByTheirNamesAndReadsThemSorted(String mode) throws Exception {
     create();
     sql("""
-        SELECT id, CASE id WHEN 1 THEN named_struct('VALUES', array(0.5, 2), 'indices', array(30L, 7))
+        SELECT id, CASE id
+          WHEN 1 THEN named_struct('VALUES', array(0.5, 2), 'indices', array(30L, 7))
           WHEN 3 THEN named_struct('VALUES', array(), 'indices', array()) END AS Words,
           array(1f) AS v FROM range(1, 4)
         """)
@@ -76,7 +77,8 @@ final class SparseVectorsTest {
                 SparseVector.of(new int[0], new float[0])));
     assertThat(text("SELECT to_json(words) FROM $t ORDER BY id"))
         .isEqualTo(
-            "[[{\"indices\":[7,30],\"values\":[2.0,0.5]}], [null], [{\"indices\":[],\"values\":[]}]]");
+            "[[{\"indices\":[7,30],\"values\":[2.0,0.5]}], [null],"
+                + " [{\"indices\":[],\"values\":[]}]]");
     assertThat(text("SELECT id, words.values[0] FROM $t WHERE array_contains(words.indices, 30)"))
         .isEqualTo("[[1,2.0]]");
     assertThat(text("SELECT count(words) FROM $t")).isEqualTo("[[2]]");
@@ -95,8 +97,9 @@ final class SparseVectorsTest {
     sql("UPDATE $t SET n = 5 WHERE id = 1");
     sql(
         """
-        MERGE INTO $t t USING (SELECT id, sparse(9) AS words, array(1f) AS v, 1 AS n FROM range(2, 4)) s
-        ON t.id = s.id WHEN MATCHED THEN UPDATE SET * WHEN NOT MATCHED THEN INSERT *
+        MERGE INTO $t t USING (SELECT id, sparse(9) AS words, array(1f) AS v, 1 AS n
+          FROM range(2, 4)) s ON t.id = s.id
+        WHEN MATCHED THEN UPDATE SET * WHEN NOT MATCHED THEN INSERT *
         """);
     collection().createSnapshot("after", Optional.empty());
 
@@ -104,7 +107,8 @@ final class SparseVectorsTest {
         .isEqualTo(Map.of(1L, vector(1, 1), 2L, vector(9, 1), 3L, vector(9, 1)));
     assertThat(
             text(
-                "SELECT id, words.indices[0] FROM vicinal_changes('$t', 'before', 'after') ORDER BY 1, 2"))
+                "SELECT id, words.indices[0] FROM vicinal_changes('$t', 'before', 'after')"
+                    + " ORDER BY 1, 2"))
         .isEqualTo("[[1,1], [1,1], [2,2], [2,9], [3,9]]");
   }
 

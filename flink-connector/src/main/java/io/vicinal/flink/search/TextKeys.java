@@ -2,9 +2,9 @@ package io.vicinal.flink.search;
 
 import io.vicinal.api.MatchQuery.Operator;
 import io.vicinal.api.VicinalException;
+import io.vicinal.protocol.KeywordOptions;
 import io.vicinal.protocol.search.FusedDocument.FusionName;
 import io.vicinal.protocol.search.FusionOptions;
-import io.vicinal.protocol.search.KeywordOptions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

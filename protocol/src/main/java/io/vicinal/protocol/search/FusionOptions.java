@@ -61,7 +61,7 @@ public record FusionOptions(
    *
    * @param nearest the search of its vector, which is empty if it has none
    */
-  FusedRequest request(SearchRequest nearest, String textField, MatchQuery text) {
+  public FusedRequest request(SearchRequest nearest, String textField, MatchQuery text) {
     int found =
         Objects.requireNonNullElse(
             candidates, FusedRequest.defaultCandidates(nearest.selection().depth(), BRANCHES));

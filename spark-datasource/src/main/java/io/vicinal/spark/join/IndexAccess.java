@@ -3,7 +3,7 @@ package io.vicinal.spark.join;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.internal.TextProperties;
-import io.vicinal.protocol.search.KeywordOptions;
+import io.vicinal.protocol.KeywordOptions;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.neighbors.JoinParts;
 import io.vicinal.spark.neighbors.NearestSpec;

@@ -6,8 +6,8 @@ import io.vicinal.api.SearchEffort;
 import io.vicinal.api.SearchMode;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VicinalException;
+import io.vicinal.protocol.KeywordOptions;
 import io.vicinal.protocol.json.Json;
-import io.vicinal.protocol.search.KeywordOptions;
 import java.io.Serializable;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param metric of the distance
  * @param k number of neighbours, 1 to {@value SearchRequest#MAX_K}
  * @param mode whether an index may be searched
- * @param ef width of the index search; that of the table's options or of its field if null
- * @param recallTarget in place of ef: the share of the true neighbours to find
+ * @param effort how hard an index is searched
  * @param maxDistance how far a neighbour may be; infinity for any distance
  * @param outer whether queries without neighbours are kept
  * @param keywords how texts are matched, without the field; null if only vectors are compared
@@ -28,8 +27,7 @@ public record NearestSpec(
     Metric metric,
     int k,
     SearchMode mode,
-    @Nullable Integer ef,
-    @Nullable Double recallTarget,
+    Effort effort,
     float maxDistance,
     boolean outer,
     @Nullable KeywordOptions keywords)
@@ -40,23 +38,32 @@ public record NearestSpec(
           Metric.EUCLIDEAN,
           1,
           SearchMode.APPROXIMATE,
-          null,
-          null,
+          new Effort(null, null),
           Float.POSITIVE_INFINITY,
           false,
           null);
 
   private static final long serialVersionUID = 1L;
 
+  /** One of {@link #ef} and {@link #recallTarget}, or neither. */
+  public record Effort(@Nullable Integer ef, @Nullable Double recallTarget)
+      implements Serializable {
+    private static final long serialVersionUID = 1L;
+
+    /** Refuses a number that is out of its range. */
+    public Effort {
+      if (ef != null) {
+        requireCount("ef", ef);
+      }
+      if (recallTarget != null) {
+        recallTarget = new SearchEffort.RecallTarget(recallTarget).recall();
+      }
+    }
+  }
+
   /** Refuses numbers that are out of their range, as {@link ErrorCode#INVALID_ARGUMENT}. */
   public NearestSpec {
     requireCount("k", k);
-    if (ef != null) {
-      requireCount("ef", ef);
-    }
-    if (recallTarget != null) {
-      recallTarget = new SearchEffort.RecallTarget(recallTarget).recall();
-    }
     if (!(maxDistance > Float.NEGATIVE_INFINITY)) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
@@ -72,47 +79,56 @@ public record NearestSpec(
     }
   }
 
+  /** The width of the index search; that of the table's options or of its field if null. */
+  public @Nullable Integer ef() {
+    return effort.ef;
+  }
+
+  /** In place of ef: the share of the true neighbours to find. */
+  public @Nullable Double recallTarget() {
+    return effort.recallTarget;
+  }
+
   /** By another metric. */
   public NearestSpec by(Metric other) {
-    return new NearestSpec(other, k, mode, ef, recallTarget, maxDistance, outer, keywords);
+    return new NearestSpec(other, k, mode, effort, maxDistance, outer, keywords);
   }
 
   /** For another number of neighbours. */
   public NearestSpec withK(int neighbors) {
-    return new NearestSpec(metric, neighbors, mode, ef, recallTarget, maxDistance, outer, keywords);
+    return new NearestSpec(metric, neighbors, mode, effort, maxDistance, outer, keywords);
   }
 
   /** For the true neighbours. */
   public NearestSpec exact() {
-    return new NearestSpec(
-        metric, k, SearchMode.EXACT, ef, recallTarget, maxDistance, outer, keywords);
+    return new NearestSpec(metric, k, SearchMode.EXACT, effort, maxDistance, outer, keywords);
   }
 
   /** With a width in place of a recall target. */
   public NearestSpec withEf(int width) {
-    return new NearestSpec(metric, k, mode, width, null, maxDistance, outer, keywords);
+    return new NearestSpec(metric, k, mode, new Effort(width, null), maxDistance, outer, keywords);
   }
 
   /** With a recall target in place of a width; 1 is {@link #exact}. */
   public NearestSpec withRecallTarget(double recall) {
     return recall == 1
         ? exact()
-        : new NearestSpec(metric, k, mode, null, recall, maxDistance, outer, keywords);
+        : new NearestSpec(metric, k, mode, new Effort(null, recall), maxDistance, outer, keywords);
   }
 
   /** For neighbours that are no farther than a distance. */
   public NearestSpec within(float distance) {
-    return new NearestSpec(metric, k, mode, ef, recallTarget, distance, outer, keywords);
+    return new NearestSpec(metric, k, mode, effort, distance, outer, keywords);
   }
 
   /** Keeping the queries without neighbours. */
   public NearestSpec leftOuter() {
-    return new NearestSpec(metric, k, mode, ef, recallTarget, maxDistance, true, keywords);
+    return new NearestSpec(metric, k, mode, effort, maxDistance, true, keywords);
   }
 
   /** By texts, alone or fused with vectors. */
   public NearestSpec matching(KeywordOptions options) {
-    return new NearestSpec(metric, k, mode, ef, recallTarget, maxDistance, outer, options);
+    return new NearestSpec(metric, k, mode, effort, maxDistance, outer, options);
   }
 
   /** Whether both sides have vectors, as in all but a keyword join. */
@@ -140,8 +156,8 @@ public record NearestSpec(
         + ", "
         + ranking()
         + (hasMaxDistance() ? " up to " + maxDistance : "")
-        + (ef == null ? "" : ", ef = " + ef)
-        + (recallTarget == null ? "" : ", recall target " + recallTarget);
+        + (ef() == null ? "" : ", ef = " + ef())
+        + (recallTarget() == null ? "" : ", recall target " + recallTarget());
   }
 
   private String ranking() {

@@ -1,4 +1,4 @@
-package io.vicinal.protocol.search;
+package io.vicinal.protocol;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
@@ -11,8 +11,9 @@ import io.vicinal.api.Neighbor;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.SearchResult;
 import io.vicinal.api.VicinalException;
-import io.vicinal.protocol.NearestQuery;
-import io.vicinal.protocol.SearchOptions;
+import io.vicinal.protocol.search.FieldChoice;
+import io.vicinal.protocol.search.FusionOptions;
+import io.vicinal.protocol.search.MatchKeys;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
