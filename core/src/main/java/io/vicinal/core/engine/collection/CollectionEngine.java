@@ -326,7 +326,9 @@ public final class CollectionEngine implements AutoCloseable {
             "Cannot move records in schema %d: a shard has schema %d; try again"
                 .formatted(schema.id(), newest));
       }
-      return new DisplacedRecords(schemas(), commit, view.as(schema), steps::read, target).scan();
+      return new DisplacedRecords(
+              schemas(), commit, view.as(schema), steps::read, target, state.account().budget())
+          .scan();
     }
   }
 

@@ -16,6 +16,7 @@ import io.vicinal.core.engine.view.EngineView;
 import io.vicinal.core.engine.view.SegmentView;
 import io.vicinal.core.engine.view.StoredRow;
 import io.vicinal.core.manifest.Tombstones;
+import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.segment.ChunkBuilder;
 import io.vicinal.core.segment.KeyShards;
 import io.vicinal.core.segment.Keys;
@@ -54,6 +55,7 @@ public final class DisplacedRecords {
   private final KnownSchemas schemas;
   private final SchemaVersion version;
   private final BufferAllocator allocator;
+  private final MemoryBudget budget;
   private final ShardKeys keys;
 
   /**
@@ -67,7 +69,8 @@ public final class DisplacedRecords {
       PendingCommit commit,
       EngineView view,
       BiFunction<HeldBatch, StagedChunk, EntryBatch> reader,
-      BufferAllocator allocator) {
+      BufferAllocator allocator,
+      MemoryBudget budget) {
     this.schemas = schemas;
     this.version = view.schema();
     this.schema = version.schema();
@@ -76,6 +79,7 @@ public final class DisplacedRecords {
     this.parts = view.transactions().held(commit.parts());
     this.reader = reader;
     this.allocator = allocator;
+    this.budget = budget;
     this.keys = ShardKeys.of(schema);
   }
 
@@ -154,7 +158,8 @@ public final class DisplacedRecords {
         OpenChunks chunks = new OpenChunks()) {
       // Records that can move have no versions.
       TombstoneDraft none = new TombstoneDraft(Tombstones.NONE, 0);
-      ChangeResolver resolution = new ChangeResolver(schema, before, chunks, none, allocator);
+      ChangeResolver resolution =
+          new ChangeResolver(schema, before, chunks, none, allocator, budget);
       forEachBatch(
           staged -> {
             RowChunk changes = takeChanges(candidates, staged.changes());
