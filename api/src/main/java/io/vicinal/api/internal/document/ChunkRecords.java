@@ -17,6 +17,7 @@ import io.vicinal.api.internal.HeapSize;
 import io.vicinal.api.internal.ReplaceRules;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -80,6 +81,16 @@ final class ChunkRecords {
       records.add(record(document, records.size(), chunk));
     }
     return limited(document.id(), Mutation.Replace.by(records));
+  }
+
+  /** Refuses chunks that were cut elsewhere, unless they will fit once they have their vectors. */
+  Mutation.Replace checkedDraft(Mutation.Replace draft) {
+    draft.chunks().forEach(this::refuseOwnVector);
+    float[] ones = new float[schema.vectorField(chunking.vector()).dimension()];
+    Arrays.fill(ones, 1);
+    DenseVector standIn = DenseVector.of(ones);
+    embedded(draft, text -> standIn).check(schema);
+    return limited(key.document(draft.id()), draft);
   }
 
   private VectorRecord record(VectorRecord document, int number, Chunk chunk) {

@@ -50,7 +50,23 @@ public final class DocumentBatch {
   /** So many documents are named in one filter. */
   private static final int DOCUMENTS_PER_SCAN = 256;
 
-  private final VectorCollection collection;
+  /** Reads the chunks that a collection has, linearizably and in the schema of the batch. */
+  public interface StoredChunks {
+    /** Passes on each chunk that the request finds. */
+    void scan(ScanRequest request, Consumer<VectorRecord> each);
+
+    /** Those behind a handle. */
+    static StoredChunks of(VectorCollection collection) {
+      return (request, each) -> {
+        try (RecordCursor cursor =
+            collection.reading(ReadOptions.of(ReadLevel.LINEARIZABLE)).scan(request)) {
+          cursor.forEachRemaining(each);
+        }
+      };
+    }
+  }
+
+  private final StoredChunks stored;
   private final CollectionSchema schema;
   private final Chunking chunking;
   private final ChunkRecords records;
@@ -69,8 +85,14 @@ public final class DocumentBatch {
    * @param counter of the model of the chunks' vectors
    */
   public DocumentBatch(VectorCollection collection, TokenCounter counter) {
-    this.collection = collection;
-    this.schema = collection.schema();
+    this(collection.name(), collection.schema(), StoredChunks.of(collection), counter);
+  }
+
+  /** The same for a writer whose batch may outlive a connection. */
+  public DocumentBatch(
+      String collection, CollectionSchema schema, StoredChunks stored, TokenCounter counter) {
+    this.stored = stored;
+    this.schema = schema;
     this.chunking =
         Chunking.in(schema)
             .orElseThrow(
@@ -78,7 +100,7 @@ public final class DocumentBatch {
                     new VicinalException(
                         ErrorCode.INVALID_ARGUMENT,
                         "Cannot write documents to '%s'; set its property '%s' to the text's column"
-                            .formatted(collection.name(), ChunkingProperties.TEXT)));
+                            .formatted(collection, ChunkingProperties.TEXT)));
     this.records = new ChunkRecords(schema, chunking, counter);
   }
 
@@ -104,6 +126,15 @@ public final class DocumentBatch {
     }
     draft.ifPresent(this::add);
     return draft.isPresent();
+  }
+
+  /**
+   * Adds a document that its author has cut. The chunks lack only the vectors of their texts.
+   *
+   * @throws VicinalException as {@link #add} does
+   */
+  public void addChunks(Mutation.Replace chunks) {
+    add(records.checkedDraft(chunks));
   }
 
   private void add(Mutation.Replace draft) {
@@ -138,6 +169,11 @@ public final class DocumentBatch {
     return chunks;
   }
 
+  /** The replacements without the vectors that they are yet to get. */
+  public List<Mutation.Replace> drafts() {
+    return List.copyOf(drafts);
+  }
+
   /** About the bytes of the replacements on the wire. */
   public long bytes() {
     return bytes;
@@ -156,21 +192,19 @@ public final class DocumentBatch {
   private void read(List<RecordId> documents, Projection fields, Consumer<VectorRecord> each) {
     Set<RecordId> wanted = Set.copyOf(documents);
     ScanRequest scan = ScanRequest.ALL.where(records.key().around(documents)).returning(fields);
-    try (RecordCursor stored =
-        collection.reading(ReadOptions.of(ReadLevel.LINEARIZABLE)).scan(scan)) {
-      stored.forEachRemaining(
-          chunk -> {
-            if (wanted.contains(DocumentKey.first(chunk.id()))) {
-              each.accept(chunk);
-            }
-          });
-    }
+    stored.scan(
+        scan,
+        chunk -> {
+          if (wanted.contains(DocumentKey.first(chunk.id()))) {
+            each.accept(chunk);
+          }
+        });
   }
 
-  private void reuse(VectorRecord stored) {
-    DenseVector vector = stored.vectors().get(chunking.vector());
+  private void reuse(VectorRecord chunk) {
+    DenseVector vector = chunk.vectors().get(chunking.vector());
     if (vector != null
-        && stored.attributes().get(chunking.text()) instanceof String text
+        && chunk.attributes().get(chunking.text()) instanceof String text
         && missing.remove(text)) {
       vectors.put(text, vector);
     }
