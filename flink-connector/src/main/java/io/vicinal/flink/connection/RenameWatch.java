@@ -5,6 +5,7 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.schema.ColumnIds;
 import io.vicinal.client.RemoteCollection;
+import io.vicinal.client.internal.NameHistory;
 import io.vicinal.formats.ColumnAliases;
 import java.util.HashMap;
 import java.util.HashSet;

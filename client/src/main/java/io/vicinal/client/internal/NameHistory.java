@@ -1,7 +1,6 @@
-package io.vicinal.flink.connection;
+package io.vicinal.client.internal;
 
 import io.vicinal.client.RemoteCollection;
-import io.vicinal.formats.ColumnAliases;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +11,7 @@ import java.util.Optional;
  *
  * <p>A name is that of a column, or of a field within the struct of some id.
  */
-final class NameHistory {
+public final class NameHistory {
   private static final int TABLE = 0;
 
   private record Name(int parent, String name) {}
@@ -20,8 +19,11 @@ final class NameHistory {
   private final Map<Name, Integer> owners = new HashMap<>();
   private int schemas;
 
+  /** A history of no schema. */
+  public NameHistory() {}
+
   /** Asks the node for the schemas up to a handle's. It can be repeated after a failure. */
-  void follow(RemoteCollection current) {
+  public void follow(RemoteCollection current) {
     for (; schemas <= current.schemaId(); schemas++) {
       Map<List<String>, Integer> ids =
           (schemas == current.schemaId() ? current : current.atSchema(schemas)).columnIds();
@@ -37,8 +39,8 @@ final class NameHistory {
     return path.subList(0, path.size() - 1);
   }
 
-  /** The other names of a writer's columns, as {@link ColumnAliases#byParent} has them. */
-  Map<List<String>, Map<String, String>> aliasesOf(Map<List<String>, Integer> writer) {
+  /** The other names of a writer's columns, by the path of their struct. */
+  public Map<List<String>, Map<String, String>> aliasesOf(Map<List<String>, Integer> writer) {
     Map<Integer, List<String>> paths = new HashMap<>();
     writer.forEach((path, id) -> paths.put(id, path));
     Map<List<String>, Map<String, String>> aliases = new HashMap<>();
@@ -55,7 +57,7 @@ final class NameHistory {
   }
 
   /** A path of a writer that has passed to a column which the writer lacks. */
-  Optional<List<String>> lostBy(Map<List<String>, Integer> writer) {
+  public Optional<List<String>> lostBy(Map<List<String>, Integer> writer) {
     return writer.keySet().stream()
         .filter(
             path ->
