@@ -26,7 +26,7 @@ def test_appends_mllib_vectors_to_arrays(spark):
 
 
 def test_a_sparse_field_takes_the_components_that_are_not_zero(spark):
-    frame = spark.createDataFrame([(key, [1.0], words) for key, words in ROWS], ["id", "v", "words"])
+    frame = spark.createDataFrame([(key, [1.0], each) for key, each in ROWS], ["id", "v", "words"])
     frame.where("id = 1").write.option("vector.words.sparse", True).saveAsTable("vec.counted")
     frame.where("id = 2").writeTo("vec.counted").append()
 
