@@ -27,6 +27,7 @@ GUIDES = [
     "operations/export.md",
     "concepts/schema.md",
     "concepts/schema-evolution.md",
+    "concepts/documents.md",
 ]
 
 

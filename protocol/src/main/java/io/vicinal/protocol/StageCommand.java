@@ -6,6 +6,7 @@ import io.vicinal.protocol.json.Required;
 import io.vicinal.protocol.transaction.StageAcknowledgement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.apache.arrow.vector.types.pojo.ArrowType;
 import org.apache.arrow.vector.types.pojo.Field;
 import org.apache.arrow.vector.types.pojo.Schema;
@@ -19,9 +20,16 @@ import org.jspecify.annotations.Nullable;
  * @param collection its name
  * @param keepFor at least so long a part can be committed
  * @param owner of the parts; none if absent
+ * @param documents as in a {@link PutCommand}
+ * @param embed as in a {@link PutCommand}
  */
 public record StageCommand(
-    Content stage, String collection, String keepFor, @Nullable String owner) {
+    Content stage,
+    String collection,
+    String keepFor,
+    @Nullable String owner,
+    @Nullable Boolean documents,
+    @Nullable Map<String, String> embed) {
   /** The column with the name of a segment's file. */
   public static final String FILE = "file";
 
@@ -43,11 +51,16 @@ public record StageCommand(
     SEGMENT
   }
 
-  /** Refuses a document that lacks any but the owner. */
+  /** Refuses a document that lacks any of the first three. */
   public StageCommand {
     stage = Required.present(stage, "stage");
     collection = Required.present(collection, "collection");
     keepFor = Required.present(keepFor, "keepFor");
+  }
+
+  /** The command of what brings its vectors. */
+  public StageCommand(Content stage, String collection, String keepFor, @Nullable String owner) {
+    this(stage, collection, keepFor, owner, null, null);
   }
 
   /** The time that {@code keepFor} says. */

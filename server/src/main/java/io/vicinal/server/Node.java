@@ -32,6 +32,7 @@ import io.vicinal.server.federation.RemoteClusters;
 import io.vicinal.server.flight.FlightOptions;
 import io.vicinal.server.flight.FlightService;
 import io.vicinal.server.flight.collection.BatchDatabase;
+import io.vicinal.server.flight.collection.FlightAccess;
 import io.vicinal.server.health.Readiness;
 import io.vicinal.server.lake.Attachments;
 import io.vicinal.server.logging.AccessLog;
@@ -224,6 +225,7 @@ public final class Node implements AutoCloseable {
             AccessLog.CLIENTS);
     LOG.info("REST listens on {}", restUri());
     configuration.engine().models().ifPresent(models::loadAll);
+    metrics.observeEmbeddedTexts(models::writtenTexts);
     NodeMembership link = NodeMembership.open(configuration, this::requireNotStopping);
     cluster = link;
     Encryption encryption = openBackups(configuration.keys().resolve(System.getenv()));
@@ -284,17 +286,15 @@ public final class Node implements AutoCloseable {
         this::clusterStatus,
         this::admin,
         this::flightPort,
-        admission);
+        admission,
+        models);
   }
 
   private FlightService startFlight(
       Gate callers, BatchDatabase batches, FlightOptions options, ObservedCalls observer) {
+    FlightAccess guarded = request -> new GuardedDatabase(batches, callers.identify(request));
     return FlightService.start(
-        request -> new GuardedDatabase(batches, callers.identify(request)),
-        options,
-        started(database).allocator(),
-        observer,
-        admission);
+        guarded.embeddingWith(models), options, started(database).allocator(), observer, admission);
   }
 
   /** The same code as clients meet, with metrics of its own and without an access log. */

@@ -5,6 +5,8 @@ import io.vicinal.api.DenseVector;
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.TextQuery;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.QueryEmbedder;
 import io.vicinal.api.internal.RequestMeter;
@@ -12,6 +14,8 @@ import io.vicinal.api.internal.SystemFiles;
 import io.vicinal.embedding.FieldEmbedder;
 import io.vicinal.embedding.SentenceEmbedder;
 import io.vicinal.server.config.Options;
+import io.vicinal.server.text.DocumentModel;
+import io.vicinal.server.text.DocumentModels;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +24,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -27,7 +33,7 @@ import java.util.stream.Stream;
  * first use on. A collection's property only chooses among them, and is never opened as a path or
  * an address. Thread safe.
  */
-final class TextModels implements QueryEmbedder, AutoCloseable {
+final class TextModels implements QueryEmbedder, DocumentModels, AutoCloseable {
   private static final int MOST_TEXTS = 256;
 
   /** So many are embedded at a time; then other requests have their turn. */
@@ -39,6 +45,11 @@ final class TextModels implements QueryEmbedder, AutoCloseable {
   /** A running model takes native memory that no budget counts, so only so many run at once. */
   private final Semaphore turns = new Semaphore(Runtime.getRuntime().availableProcessors(), true);
 
+  /** Writes get half of the turns at most, so searches keep the other processors. */
+  private final Semaphore turnsOfWrites =
+      new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), true);
+
+  private final LongAdder written = new LongAdder();
   private final List<SentenceEmbedder> loaded = new ArrayList<>();
   private boolean closed;
 
@@ -77,24 +88,73 @@ final class TextModels implements QueryEmbedder, AutoCloseable {
           .map(DenseVector::of)
           .toList();
     }
-    return embedInTurns(embedder, texts, meter);
+    return embedInTurns(embedder, texts);
   }
 
-  private List<DenseVector> embedInTurns(
-      FieldEmbedder embedder, List<TextQuery> texts, RequestMeter meter) {
+  private List<DenseVector> embedInTurns(FieldEmbedder embedder, List<TextQuery> texts) {
     List<DenseVector> vectors = new ArrayList<>();
     while (vectors.size() < texts.size()) {
       List<String> some =
           texts.stream().skip(vectors.size()).limit(TEXTS_PER_TURN).map(TextQuery::text).toList();
-      turns.acquireUninterruptibly();
-      try {
-        meter.requireWanted();
-        embedder.embedQueries(some).forEach(vector -> vectors.add(DenseVector.of(vector)));
-      } finally {
-        turns.release();
-      }
+      inTurn(turns, () -> embedder.embedQueries(some))
+          .forEach(vector -> vectors.add(DenseVector.of(vector)));
     }
     return vectors;
+  }
+
+  @Override
+  public DocumentModel of(VectorDatabase database, VectorCollection collection, String field) {
+    CollectionSchema schema =
+        EmbeddingModel.nameIn(collection.schema(), field).isPresent()
+            ? collection.schema()
+            : register(database, collection.name(), field);
+    SentenceEmbedder model = find(EmbeddingModel.nameIn(schema, field).orElseThrow());
+    FieldEmbedder embedder = model.forField(schema, field);
+    boolean isLocal = model.textsPerRequest().isEmpty();
+    return new DocumentModel(
+        embedder.tokenCounter(),
+        model.textsPerRequest().orElse(TEXTS_PER_TURN),
+        texts -> {
+          Supplier<List<float[]>> call = () -> embedder.embedDocuments(texts);
+          List<float[]> vectors =
+              isLocal ? inTurn(turnsOfWrites, () -> inTurn(turns, call)) : call.get();
+          written.add(texts.size());
+          return vectors;
+        });
+  }
+
+  /** The number of texts that were embedded for writes. */
+  long writtenTexts() {
+    return written.sum();
+  }
+
+  /** The present schema, in which a field without a model has got the built-in one. */
+  private CollectionSchema register(VectorDatabase database, String collection, String field) {
+    CollectionSchema present = database.collection(collection).schema();
+    if (EmbeddingModel.nameIn(present, field).isPresent()) {
+      return present;
+    }
+    EmbeddingModel builtIn = find(SentenceEmbedder.BUILT_IN).forNewField().model();
+    int dimension = present.vectorField(field).dimension();
+    if (dimension != builtIn.dimension()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_CONFIGURATION,
+          ("Cannot embed into '%s': it names no model, and has dimension %d, not the %d of the"
+                  + " built-in one; set the collection's property '%s' to another of %s")
+              .formatted(
+                  field, dimension, builtIn.dimension(), EmbeddingModel.property(field), names()));
+    }
+    return builtIn.register(database, collection, field);
+  }
+
+  private static <T> T inTurn(Semaphore turns, Supplier<T> work) {
+    turns.acquireUninterruptibly();
+    try {
+      RequestMeter.current().requireWanted();
+      return work.get();
+    } finally {
+      turns.release();
+    }
   }
 
   private static VicinalException withoutModel(String field) {
@@ -130,7 +190,7 @@ final class TextModels implements QueryEmbedder, AutoCloseable {
             .formatted(name, Options.EMBEDDING_MODELS.key(), names()));
   }
 
-  private Set<String> names() {
+  private synchronized Set<String> names() {
     Set<String> names = new TreeSet<>(Set.of(SentenceEmbedder.BUILT_IN));
     for (SentenceEmbedder each : loaded) {
       each.fieldModels().forEach(model -> names.add(model.name()));

@@ -26,10 +26,18 @@ public final class ChunkingProperties {
   /** The property that turns chunking on. */
   public static final String TEXT = "chunking.text";
 
-  private static final String VECTOR = "chunking.vector";
-  private static final String START = "chunking.start";
-  private static final String END = "chunking.end";
-  private static final String TOKENS = "chunking.tokens";
+  /** The property that names the vector field. */
+  public static final String VECTOR = "chunking.vector";
+
+  /** The property that names the column of start offsets. */
+  public static final String START = "chunking.start";
+
+  /** The property that names the column of end offsets. */
+  public static final String END = "chunking.end";
+
+  /** The property that has the size of a chunk. */
+  public static final String TOKENS = "chunking.tokens";
+
   private static final String OVERLAP = "chunking.overlap";
 
   /** The properties whose value is the name of a column. */

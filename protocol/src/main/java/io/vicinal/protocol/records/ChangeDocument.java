@@ -17,21 +17,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * One change over REST: {@code {"upsert": {"id": 1, …}}}, {@code {"patch": {"id": 1, "attributes":
  * {"year": null}}}}, the same with {@code "merge"}, or {@code {"delete": 1}}, perhaps with a
- * condition.
+ * condition. {@code {"replace": {"document": "m-7", "chunks": […]}}} has none.
  *
  * @param upsert a record as {@link RecordCodec} reads it
  * @param patch the id, and fields that change; null removes one
  * @param merge as a patch, but it inserts a record that is absent
  * @param delete an id
+ * @param replace a document and its new chunks
  * @param ifAbsent true: only if there is no record of that id
  * @param ifVersion only if the present record has this version
- * @param version of a delete; see {@link Mutation.Delete#version}
+ * @param version of a delete, or of a replacement without chunks; see {@link
+ *     Mutation.Delete#version}
  */
 public record ChangeDocument(
     @Nullable JsonNode upsert,
     @Nullable JsonNode patch,
     @Nullable JsonNode merge,
     @Nullable JsonNode delete,
+    @Nullable ReplaceDocument replace,
     @Nullable Boolean ifAbsent,
     @Nullable JsonNode ifVersion,
     @Nullable JsonNode version) {
@@ -42,12 +45,12 @@ public record ChangeDocument(
    * @param place names it in messages, as in {@code "changes[3]"}
    */
   Mutation decode(RecordCodec codec, CollectionSchema schema, String place) {
-    if (Stream.of(upsert, patch, merge, delete).filter(Objects::nonNull).count() != 1) {
+    if (Stream.of(upsert, patch, merge, delete, replace).filter(Objects::nonNull).count() != 1) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          place + ": expected one of the keys upsert, patch, merge, delete");
+          place + ": expected one of the keys upsert, patch, merge, delete, replace");
     }
-    if (version != null && delete == null) {
+    if (version != null && delete == null && replace == null) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
           place
@@ -55,6 +58,18 @@ public record ChangeDocument(
               + " a record has its version among its attributes");
     }
     Condition condition = condition(schema, place);
+    OptionalLong at =
+        version == null
+            ? OptionalLong.empty()
+            : OptionalLong.of(version(version, schema, place + ", key 'version'"));
+    if (replace != null) {
+      if (!condition.equals(Condition.NONE)) {
+        throw new VicinalException(
+            ErrorCode.INVALID_ARGUMENT,
+            place + " replaces a document under a condition; use a version field instead");
+      }
+      return replace.decode(codec, schema, at, place);
+    }
     if (upsert != null) {
       return new Mutation.Upsert(codec.decode(upsert, place), condition);
     }
@@ -65,12 +80,7 @@ public record ChangeDocument(
       Mutation.Patch fields = codec.decodePatch(merge, condition, place);
       return new Mutation.Merge(fields.changes(), fields.removed(), condition);
     }
-    return new Mutation.Delete(
-        codec.decodeId(Objects.requireNonNull(delete)),
-        condition,
-        version == null
-            ? OptionalLong.empty()
-            : OptionalLong.of(version(version, schema, place + ", key 'version'")));
+    return new Mutation.Delete(codec.decodeId(Objects.requireNonNull(delete)), condition, at);
   }
 
   private Condition condition(CollectionSchema schema, String place) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.DocumentKey;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.RecordId;
@@ -29,8 +30,18 @@ public final class IdCodec {
 
   /** The codec of a schema. */
   public IdCodec(CollectionSchema schema) {
+    this(schema, schema.key());
+  }
+
+  private IdCodec(CollectionSchema schema, PrimaryKey key) {
     this.schema = schema;
-    this.key = schema.key();
+    this.key = key;
+  }
+
+  /** Reads the id of a document of a collection of chunks. */
+  static RecordId decodeDocument(CollectionSchema chunks, JsonNode json, String place) {
+    return new IdCodec(chunks, DocumentKey.of(chunks).ofDocuments())
+        .decode(json, place + ", key 'document': ");
   }
 
   /** An id as JSON. */

@@ -4,14 +4,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.protocol.json.Required;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records to insert or replace over REST: {@code {"records": [{"id": 1, "vectors": …}]}}.
  *
  * @param records as {@link RecordCodec} reads them
+ * @param embed for each vector field that they lack, the string column to embed into it
  */
-public record UpsertDocument(List<JsonNode> records) {
+public record UpsertDocument(List<JsonNode> records, @Nullable Map<String, String> embed) {
   /** Refuses a document without records. */
   public UpsertDocument {
     records = Required.elements(records, "records");

@@ -5,6 +5,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.protocol.json.Required;
 import io.vicinal.protocol.transaction.TransactionDocument;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -14,9 +15,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param changes in the order in which they are made
  * @param transaction which one they are, if they are to be made only once
+ * @param embed for each vector field that they lack, the string column to embed into it
  */
 public record WriteDocument(
-    List<ChangeDocument> changes, @Nullable TransactionDocument transaction) {
+    List<ChangeDocument> changes,
+    @Nullable TransactionDocument transaction,
+    @Nullable Map<String, String> embed) {
   /** Refuses a document without changes, and changes that are null. */
   public WriteDocument {
     changes = Required.elements(changes, "changes");

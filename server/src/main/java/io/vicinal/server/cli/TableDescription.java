@@ -1,16 +1,21 @@
 package io.vicinal.server.cli;
 
 import io.vicinal.api.Attribute;
+import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.Expiry;
 import io.vicinal.api.Precision;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.Printable;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.TypeText;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.internal.ChunkingProperties;
 import io.vicinal.protocol.json.TypeNames;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** A collection's table for people: a line for each column, in their order. */
@@ -33,11 +38,36 @@ public final class TableDescription {
       String rest =
           declaration(column, schema.key())
               + (schema.partitionKey().equals(Optional.of(column.name())) ? ", partition key" : "")
+              + roles(column.name(), schema.layout().properties())
               + (comment == null ? "" : "  -- " + comment);
       lines.add(
           "  " + name + " ".repeat(2 + Math.max(0, width - name.length())) + Printable.of(rest));
     }
     return lines;
+  }
+
+  /** By the properties as they are stored, which need not be valid. */
+  private static String roles(String column, Map<String, String> properties) {
+    StringBuilder roles = new StringBuilder();
+    if (properties.containsKey(ChunkingProperties.TEXT)) {
+      String tokens =
+          properties.getOrDefault(
+              ChunkingProperties.TOKENS, Integer.toString(Chunking.DEFAULT_TOKENS));
+      Map.of(
+              ChunkingProperties.TEXT, ", split into chunks of at most " + tokens + " tokens",
+              ChunkingProperties.VECTOR, ", embeds the chunk",
+              ChunkingProperties.START, ", start of the chunk",
+              ChunkingProperties.END, ", end of the chunk")
+          .forEach((key, role) -> roles.append(column.equals(properties.get(key)) ? role : ""));
+    }
+    String model = properties.get(EmbeddingModel.property(column));
+    if (model != null) {
+      roles.append(", model ").append(model);
+    }
+    if (column.equals(properties.get(Expiry.COLUMN)) && properties.containsKey(Expiry.AFTER)) {
+      roles.append(", expires the record after ").append(properties.get(Expiry.AFTER));
+    }
+    return roles.toString();
   }
 
   private static String declaration(TableColumn column, PrimaryKey key) {

@@ -23,7 +23,6 @@ import io.vicinal.protocol.FlightCommand.NearestDocument;
 import io.vicinal.protocol.NearestProgress;
 import io.vicinal.protocol.PageDocument;
 import io.vicinal.protocol.ScanDocument;
-import io.vicinal.protocol.StageCommand;
 import io.vicinal.protocol.TicketDocument;
 import io.vicinal.protocol.TicketDocument.RecordsDocument;
 import io.vicinal.protocol.collection.SchemaKey;
@@ -54,9 +53,7 @@ import io.vicinal.server.flight.scan.Reduction;
 import io.vicinal.server.flight.scan.ScanStream;
 import io.vicinal.server.flight.scan.TableSource;
 import io.vicinal.server.flight.search.NearestStream;
-import io.vicinal.server.flight.write.PutStream;
-import io.vicinal.server.flight.write.StageStream;
-import io.vicinal.server.flight.write.WriterFences;
+import io.vicinal.server.flight.write.WriteStreams;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -101,7 +98,7 @@ final class VicinalFlightProducer implements FlightProducer {
   private final FlightAccess access;
   private final FlightLimits limits;
   private final BatchPacing pacing;
-  private final WriterFences fences = new WriterFences();
+  private final WriteStreams writes;
   private final Executor streams;
 
   private final ScheduledExecutorService watch;
@@ -129,6 +126,7 @@ final class VicinalFlightProducer implements FlightProducer {
     this.streams = threads.streams();
 
     this.watch = threads.watch();
+    this.writes = new WriteStreams(access.models(), limits, watch);
     this.calls = calls;
     this.location = location;
   }
@@ -208,30 +206,11 @@ final class VicinalFlightProducer implements FlightProducer {
           () -> {
             BatchDatabase batches = batches(context);
             try (ClientBatches sent = clientBatches(stream, context, call, batches.permit())) {
-              put(batches, sent, acknowledgements);
+              writes.serve(batches, sent, acknowledgements);
             }
             return true;
           });
     };
-  }
-
-  private void put(
-      BatchDatabase batches, ClientBatches sent, StreamListener<PutResult> acknowledgements) {
-    FlightDescriptor descriptor = sent.descriptor();
-    if (descriptor.isCommand()) {
-      StageCommand command =
-          Json.readRequest(descriptor.getCommand(), StageCommand.class, "command");
-      new StageStream(
-              batches.collection(command.collection()), sent, acknowledgements, limits, watch)
-          .run(command);
-      return;
-    }
-    BatchCollection target = batches.collection(writtenTo(descriptor));
-    // A fence ends the stream of the writer who had the name before.
-    target.requireWritable();
-    try (WriterFences.Fence fence = fence(descriptor)) {
-      new PutStream(target, fence, sent, acknowledgements, limits).run();
-    }
   }
 
   @Override
@@ -463,23 +442,6 @@ final class VicinalFlightProducer implements FlightProducer {
       throw invalid("a descriptor of searches; expected the key 'scan'");
     }
     return scan;
-  }
-
-  /** The collection that a stream of writes is for. */
-  private static String writtenTo(FlightDescriptor descriptor) {
-    if (descriptor.getPath().isEmpty() || descriptor.getPath().size() > 2) {
-      throw invalid(
-          "descriptor "
-              + descriptor
-              + "; expected a path with the collection's name, and a writer's name if wanted");
-    }
-    return descriptor.getPath().get(0);
-  }
-
-  /** The fence of a stream of writes, whose path is the collection and maybe the writer's name. */
-  private WriterFences.Fence fence(FlightDescriptor descriptor) {
-    List<String> path = descriptor.getPath();
-    return path.size() == 1 ? fences.unnamed() : fences.enter(path.get(0), path.get(1));
   }
 
   private static String path(FlightDescriptor descriptor) {

@@ -214,6 +214,15 @@ public final class NodeMetrics {
         .register(registry);
   }
 
+  /** Adds how many texts were embedded for writes. */
+  public void observeEmbeddedTexts(LongSupplier texts) {
+    CounterWithCallback.builder()
+        .name("vicinal_embedded_texts_total")
+        .help("Chunks and other texts that this node has embedded for writes.")
+        .callback(counter -> counter.call((double) texts.getAsLong()))
+        .register(registry);
+  }
+
   /** Adds the staged parts of transactions, by the names of their collections. */
   public void observeStaging(Supplier<Map<String, StagedUse>> staged) {
     registry.register(new StagingMetrics(staged));

@@ -11,7 +11,10 @@ import io.vicinal.api.RecordPage;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.cluster.admission.Remedy;
+import io.vicinal.core.access.Role;
 import io.vicinal.protocol.CountDocument;
 import io.vicinal.protocol.FacetsDocument;
 import io.vicinal.protocol.ScanOptions;
@@ -26,6 +29,9 @@ import io.vicinal.protocol.records.WriteDocument;
 import io.vicinal.protocol.transaction.LastCommitDocument;
 import io.vicinal.protocol.transaction.TransactionDocument;
 import io.vicinal.server.access.Caller;
+import io.vicinal.server.text.DocumentModels;
+import io.vicinal.server.text.TextInput;
+import io.vicinal.server.text.TextIntake;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -38,9 +44,11 @@ final class RecordRoutes {
   private static final String WRITER = "writer";
 
   private final Function<Caller, VectorDatabase> database;
+  private final DocumentModels models;
   private final int scanLimit;
 
-  RecordRoutes(Function<Caller, VectorDatabase> database, int scanLimit) {
+  RecordRoutes(Function<Caller, VectorDatabase> database, DocumentModels models, int scanLimit) {
+    this.models = models;
     this.database = database;
     this.scanLimit = scanLimit;
   }
@@ -50,7 +58,8 @@ final class RecordRoutes {
         Route.post(RECORDS, this::upsert),
         Route.get(RECORDS, this::getByParameters),
         Route.delete(RECORDS, this::deleteByParameters),
-        Route.post(RECORDS + "/write", this::write),
+        Route.post(RECORDS + "/write", exchange -> write(exchange, false)),
+        Route.post(COLLECTION + "/documents", exchange -> write(exchange, true)),
         Route.get(COLLECTION + "/last-committed", this::lastCommitted),
         Route.get(COLLECTION + "/last-commit", this::lastCommit),
         Route.post(RECORDS + "/get", this::get),
@@ -65,22 +74,42 @@ final class RecordRoutes {
     exchange.advise(Remedy.WRITE);
     exchange.allowParameters();
     VectorCollection collection = collection(exchange);
-    RecordCodec codec = new RecordCodec(collection.schema());
-    exchange.answer(200, collection.upsert(exchange.body(UpsertDocument.class).decode(codec)));
+    UpsertDocument upsert = exchange.body(UpsertDocument.class);
+    TextIntake intake = intake(exchange, collection, TextInput.of(false, upsert.embed()));
+    List<Mutation> changes =
+        upsert.decode(new RecordCodec(intake.schema())).stream()
+            .<Mutation>map(Mutation.Upsert::new)
+            .toList();
+    exchange.answer(
+        200, collection.write(intake.complete(changes, DocumentBatch.MAX_DOCUMENT_BYTES)));
   }
 
-  private void write(Exchange exchange) {
+  private void write(Exchange exchange, boolean ofDocuments) {
     exchange.advise(Remedy.WRITE);
     exchange.allowParameters();
     VectorCollection collection = collection(exchange);
     WriteDocument write = exchange.body(WriteDocument.class);
-    List<Mutation> changes = write.decode(collection.schema());
+    TextIntake intake = intake(exchange, collection, TextInput.of(ofDocuments, write.embed()));
+    List<Mutation> changes =
+        intake.complete(write.decode(intake.schema()), DocumentBatch.MAX_DOCUMENT_BYTES);
     TransactionDocument transaction = write.transaction();
     exchange.answer(
         200,
         transaction == null
             ? collection.write(changes)
             : collection.commit(transaction.toId(), changes));
+  }
+
+  private TextIntake intake(Exchange exchange, VectorCollection collection, TextInput input) {
+    if (!input.equals(TextInput.NONE)) {
+      // The write would refuse a reader too, but only after the model has run.
+      exchange.caller().require(Role.WRITE, collection.name());
+    }
+    return new TextIntake(
+        collection,
+        input,
+        field -> models.of(database.apply(exchange.caller()), collection, field),
+        RequestMeter.current()::requireWanted);
   }
 
   private void lastCommitted(Exchange exchange) {

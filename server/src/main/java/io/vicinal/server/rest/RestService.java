@@ -83,7 +83,8 @@ public final class RestService implements AutoCloseable {
       NodeMetrics metrics) {
     return Stream.of(
             new CollectionRoutes(served.database()).routes(),
-            new RecordRoutes(served.database(), configuration.scanLimit()).routes(),
+            new RecordRoutes(served.database(), served.models(), configuration.scanLimit())
+                .routes(),
             new SearchRoutes(served.database()).routes(),
             new SnapshotRoutes(served.database()).routes(),
             new BackupRoutes(served.database(), served.backups()).routes(),

@@ -8,6 +8,7 @@ import io.vicinal.cluster.metadata.ApiKeys;
 import io.vicinal.protocol.cluster.ClusterDocument;
 import io.vicinal.server.access.Caller;
 import io.vicinal.server.access.Gate;
+import io.vicinal.server.text.DocumentModels;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -24,6 +25,7 @@ import java.util.function.Supplier;
  * @param admin changes which nodes there are, and which have which shards
  * @param flightPort where Arrow Flight listens
  * @param admission to the memory for requests
+ * @param models what embeds the texts of writes
  */
 public record Served(
     Gate gate,
@@ -33,4 +35,5 @@ public record Served(
     Function<ReadLevel, ClusterDocument> cluster,
     Supplier<ClusterAdmin> admin,
     IntSupplier flightPort,
-    Admission admission) {}
+    Admission admission,
+    DocumentModels models) {}

@@ -55,6 +55,7 @@ import io.vicinal.protocol.records.ChangeDocument;
 import io.vicinal.protocol.records.DeleteDocument;
 import io.vicinal.protocol.records.IdsDocument;
 import io.vicinal.protocol.records.PatchDocument;
+import io.vicinal.protocol.records.ReplaceDocument;
 import io.vicinal.protocol.records.SampleDocument;
 import io.vicinal.protocol.records.SparseDocument;
 import io.vicinal.protocol.records.UpsertDocument;
@@ -79,6 +80,7 @@ import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.config.NodeVersion;
 import io.vicinal.server.health.Readiness;
 import io.vicinal.server.metrics.NodeMetrics;
+import io.vicinal.server.text.DocumentModels;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -110,6 +112,7 @@ class OpenApiTest {
           Map.entry("Transaction", TransactionDocument.class),
           Map.entry("LastCommit", LastCommitDocument.class),
           Map.entry("Change", ChangeDocument.class),
+          Map.entry("Replace", ReplaceDocument.class),
           Map.entry("Versions", VersionsDocument.class),
           Map.entry("Node", NodeDocument.class),
           Map.entry("Cluster", ClusterDocument.class),
@@ -206,7 +209,8 @@ class OpenApiTest {
                     level -> new ClusterDocument(null, List.of(), List.of()),
                     OpenApiTest::noCluster,
                     () -> 1,
-                    new Admission(MemoryBudget.shared())),
+                    new Admission(MemoryBudget.shared()),
+                    DocumentModels.NONE),
                 new Readiness(),
                 NodeMetrics.create("0", Optional::empty, List::of))
             .stream()

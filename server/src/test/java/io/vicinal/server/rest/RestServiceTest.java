@@ -17,6 +17,7 @@ import io.vicinal.server.config.NodeConfiguration;
 import io.vicinal.server.health.Readiness;
 import io.vicinal.server.logging.AccessLog;
 import io.vicinal.server.metrics.NodeMetrics;
+import io.vicinal.server.text.DocumentModels;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -51,7 +52,8 @@ class RestServiceTest {
               level -> new ClusterDocument(null, List.of(), List.of()),
               RestServiceTest::noCluster,
               () -> 1,
-              new Admission(MemoryBudget.shared())),
+              new Admission(MemoryBudget.shared()),
+              DocumentModels.NONE),
           readiness,
           NodeMetrics.create("0", Optional::empty, List::of),
           AccessLog.CLIENTS);

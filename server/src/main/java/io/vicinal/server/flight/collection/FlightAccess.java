@@ -3,6 +3,7 @@ package io.vicinal.server.flight.collection;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.server.audit.ClientRequest;
+import io.vicinal.server.text.DocumentModels;
 
 /** Gives each caller the database that it may use. Thread safe. */
 @FunctionalInterface
@@ -13,4 +14,24 @@ public interface FlightAccess {
    * @throws VicinalException {@link ErrorCode#UNAUTHENTICATED}
    */
   BatchDatabase open(ClientRequest request);
+
+  /** What embeds the texts of writes. */
+  default DocumentModels models() {
+    return DocumentModels.NONE;
+  }
+
+  /** The same access, to a node with those models. */
+  default FlightAccess embeddingWith(DocumentModels models) {
+    return new FlightAccess() {
+      @Override
+      public BatchDatabase open(ClientRequest request) {
+        return FlightAccess.this.open(request);
+      }
+
+      @Override
+      public DocumentModels models() {
+        return models;
+      }
+    };
+  }
 }

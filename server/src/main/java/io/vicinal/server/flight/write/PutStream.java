@@ -3,7 +3,6 @@ package io.vicinal.server.flight.write;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
-import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.admission.Admission;
 import io.vicinal.protocol.json.Json;
 import io.vicinal.protocol.records.PutAcknowledgement;
@@ -11,7 +10,6 @@ import io.vicinal.protocol.transaction.StageAcknowledgement;
 import io.vicinal.protocol.transaction.TransactionDocument;
 import io.vicinal.server.flight.call.ClientBatches;
 import io.vicinal.server.flight.call.FlightLimits;
-import io.vicinal.server.flight.call.Limits;
 import io.vicinal.server.flight.call.Metadata;
 import io.vicinal.server.flight.collection.BatchCollection;
 import io.vicinal.server.flight.write.WaitingBatches.Batch;
@@ -34,25 +32,25 @@ import org.jspecify.annotations.Nullable;
  * and one round of replication, and not for one a batch. The next write begins only when this one
  * has succeeded. So no batch overtakes another, whatever is retried and whoever leads.
  */
-public final class PutStream implements Runnable {
+final class PutStream implements Runnable {
   private final BatchCollection target;
   private final WriterFences.Fence fence;
   private final ClientBatches batches;
   private final StreamListener<PutResult> acknowledgements;
   private final BufferAllocator allocator;
-  private final int maxBatchRows;
   private final Admission admission;
-  private final WriteBatches writes;
+  private final BatchIntake intake;
   private long received;
   private boolean hasMore = true;
 
   /** Why no more is received; it ends the stream after the batches before it. */
   private @Nullable RuntimeException unreadable;
 
-  public PutStream(
+  PutStream(
       BatchCollection target,
       WriterFences.Fence fence,
       ClientBatches batches,
+      BatchIntake intake,
       StreamListener<PutResult> acknowledgements,
       FlightLimits limits) {
     this.target = target;
@@ -60,9 +58,8 @@ public final class PutStream implements Runnable {
     this.batches = batches;
     this.acknowledgements = acknowledgements;
     this.allocator = limits.allocator();
-    this.maxBatchRows = limits.maxBatchRows();
     this.admission = limits.admission();
-    this.writes = WriteBatches.of(target.collection().schema());
+    this.intake = intake;
   }
 
   @Override
@@ -103,15 +100,15 @@ public final class PutStream implements Runnable {
   }
 
   private boolean mayReadAhead(WaitingBatches waiting) {
-    return waiting.hasRoom()
+    return intake.readsAhead()
+        && waiting.hasRoom()
         && batches.hasArrived(WaitingBatches.ENOUGH_BYTES)
         && admission.hasSpare();
   }
 
   private Batch conformed() {
-    Limits.checkRows(batches.root().getRowCount(), maxBatchRows);
     Optional<TransactionId> transaction = batches.metadata().map(PutStream::transaction);
-    VectorSchemaRoot rows = writes.conform(batches.root(), batches.dictionaries(), allocator);
+    VectorSchemaRoot rows = intake.take();
     return new Batch(received, rows, transaction, batches.bytes());
   }
 

@@ -1,10 +1,10 @@
 package io.vicinal.server.flight.write;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Mutation;
 import io.vicinal.api.PartOwner;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.VicinalException;
-import io.vicinal.arrow.WriteBatches;
 import io.vicinal.cluster.transaction.ShardedStaging;
 import io.vicinal.core.bulk.SegmentUpload;
 import io.vicinal.core.engine.admission.OffsetValidator;
@@ -12,7 +12,6 @@ import io.vicinal.protocol.StageCommand;
 import io.vicinal.protocol.transaction.StageAcknowledgement;
 import io.vicinal.server.flight.call.ClientBatches;
 import io.vicinal.server.flight.call.FlightLimits;
-import io.vicinal.server.flight.call.Limits;
 import io.vicinal.server.flight.call.Metadata;
 import io.vicinal.server.flight.collection.BatchCollection;
 import java.nio.ByteBuffer;
@@ -30,7 +29,7 @@ import org.apache.arrow.vector.VectorSchemaRoot;
 import org.jspecify.annotations.Nullable;
 
 /** Serves a stream that stages batches; see {@link StageCommand}. The first failure ends it. */
-public final class StageStream {
+final class StageStream {
   private static final long HEARTBEAT_SECONDS = 1;
 
   private final BatchCollection target;
@@ -42,7 +41,7 @@ public final class StageStream {
   private long batch;
   private boolean isWorking;
 
-  public StageStream(
+  StageStream(
       BatchCollection target,
       ClientBatches batches,
       StreamListener<PutResult> acknowledgements,
@@ -55,25 +54,33 @@ public final class StageStream {
     this.timer = timer;
   }
 
-  public void run(StageCommand command) {
-    target.requireWritable();
+  void run(StageCommand command, BatchIntake intake) {
     owner = command.owner() == null ? null : new PartOwner(command.owner());
     switch (command.stage()) {
-      case CHANGES -> stageChanges(command.duration());
+      case CHANGES -> stageChanges(command, intake);
       case SEGMENT -> stageSegment(command.duration());
     }
     acknowledgements.onCompleted();
   }
 
-  private void stageChanges(Duration keepFor) {
-    WriteBatches writes = WriteBatches.of(target.collection().schema());
+  private void stageChanges(StageCommand command, BatchIntake intake) {
+    Duration keepFor = command.duration();
+    boolean ofDocuments = Boolean.TRUE.equals(command.documents());
     while (next()) {
       awaitTurn();
-      Limits.checkRows(batches.root().getRowCount(), limits.maxBatchRows());
-      try (VectorSchemaRoot conformed =
-          writes.conform(batches.root(), batches.dictionaries(), limits.allocator())) {
-        acknowledge(staging().stageBatch(conformed, keepFor).id());
+      try (VectorSchemaRoot rows =
+          ofDocuments ? intake.take(StageStream::requireWhole) : intake.take()) {
+        acknowledge(staging().stageBatch(rows, keepFor).id());
       }
+    }
+  }
+
+  /** A patch builds on the stored chunks, and would undo what was staged before it. */
+  private static void requireWhole(Mutation document) {
+    if (document instanceof Mutation.Partial) {
+      throw invalid(
+          "Cannot stage a patch or a merge of document %s; upsert it whole, or use no transaction"
+              .formatted(document.id()));
     }
   }
 

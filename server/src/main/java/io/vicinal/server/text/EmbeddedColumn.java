@@ -1,0 +1,99 @@
+package io.vicinal.server.text;
+
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VicinalException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Fills a vector field from a string column of the same change. A blank text has no vector.
+ *
+ * @param schema of the changes, with both
+ */
+record EmbeddedColumn(CollectionSchema schema, String text, String vector) {
+  /** The texts of a change that need a vector. */
+  Stream<String> texts(Mutation change) {
+    return records(change).flatMap(record -> textOf(record).stream());
+  }
+
+  /**
+   * Refuses a change that has a vector of its own, or that would leave a record without one.
+   *
+   * @param field as the collection has it
+   */
+  void check(Mutation change, VectorField field) {
+    for (VectorRecord record : records(change).toList()) {
+      if (record.vectors().containsKey(vector)) {
+        throw refusal(record, "it has a vector for that already; leave out one of the two");
+      }
+      if (!field.nullable() && textOf(record).isEmpty() && needsText(change)) {
+        throw refusal(record, "the text is null or blank; give one, or make the field nullable");
+      }
+    }
+  }
+
+  private boolean needsText(Mutation change) {
+    return !(change instanceof Mutation.Patch patch) || patch.fields().contains(text);
+  }
+
+  /** The change with the vectors of its {@link #texts}. A patch without the text keeps the old. */
+  Mutation fill(Mutation change, Map<String, float[]> vectors) {
+    if (change instanceof Mutation.Upsert upsert) {
+      return new Mutation.Upsert(fill(upsert.record(), vectors), upsert.condition());
+    }
+    if (change instanceof Mutation.Replace replace) {
+      List<VectorRecord> chunks =
+          replace.chunks().stream().map(each -> fill(each, vectors)).toList();
+      return new Mutation.Replace(replace.id(), chunks, replace.version());
+    }
+    if (change instanceof Mutation.Partial patch) {
+      Set<String> removed = new HashSet<>(patch.removed());
+      if (textOf(patch.changes()).isPresent()) {
+        removed.remove(vector);
+      } else if (patch.fields().contains(text)) {
+        removed.add(vector);
+      }
+      return patch.with(fill(patch.changes(), vectors), removed);
+    }
+    return change;
+  }
+
+  private VectorRecord fill(VectorRecord record, Map<String, float[]> vectors) {
+    Map<String, DenseVector> all = new HashMap<>(record.vectors());
+    textOf(record).map(vectors::get).ifPresent(found -> all.put(vector, DenseVector.of(found)));
+    return new VectorRecord(record.id(), all, record.sparseVectors(), record.attributes());
+  }
+
+  private Optional<String> textOf(VectorRecord record) {
+    int inKey = schema.key().names().indexOf(text);
+    Object value =
+        inKey < 0 ? record.attributes().get(text) : schema.key().values(record.id()).get(inKey);
+    return Optional.ofNullable((String) value).filter(each -> !each.isBlank());
+  }
+
+  private static Stream<VectorRecord> records(Mutation change) {
+    if (change instanceof Mutation.Upsert upsert) {
+      return Stream.of(upsert.record());
+    }
+    if (change instanceof Mutation.Replace replace) {
+      return replace.chunks().stream();
+    }
+    return change instanceof Mutation.Partial patch ? Stream.of(patch.changes()) : Stream.empty();
+  }
+
+  private VicinalException refusal(VectorRecord record, String why) {
+    return new VicinalException(
+        ErrorCode.INVALID_RECORD,
+        "Cannot embed '%s' of record %s into '%s': %s".formatted(text, record.id(), vector, why));
+  }
+}

@@ -1,0 +1,169 @@
+package io.vicinal.server.text;
+
+import io.vicinal.api.Chunking;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.VectorCollection;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.RequestMeter;
+import io.vicinal.api.internal.document.DocumentBatch;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * Turns changes that bring text into those that a collection takes: it embeds columns, and splits
+ * documents into chunks. A model is asked for when it is first needed. For one thread.
+ */
+public final class TextIntake {
+  /** About what the objects of a chunk take of the heap, beside its text and its vectors. */
+  private static final long CHUNK_OVERHEAD = 512;
+
+  private final VectorCollection collection;
+  private final TextInput input;
+  private final CollectionSchema schema;
+  private final List<EmbeddedColumn> columns = new ArrayList<>();
+  private final Function<String, DocumentModel> models;
+  private final Patience patience;
+  private final Map<String, EmbeddingCalls> calls = new HashMap<>();
+
+  /**
+   * The intake of one writer.
+   *
+   * @param models finds that of a vector field
+   * @throws VicinalException as {@link TextInput#schema} does
+   */
+  public TextIntake(
+      VectorCollection collection,
+      TextInput input,
+      Function<String, DocumentModel> models,
+      Patience patience) {
+    this.collection = collection;
+    this.input = input;
+    this.schema = input.schema(collection.schema());
+    this.models = models;
+    this.patience = patience;
+    input.embed().forEach((vector, text) -> columns.add(new EmbeddedColumn(schema, text, vector)));
+  }
+
+  /** That of the changes which it takes. */
+  public CollectionSchema schema() {
+    return schema;
+  }
+
+  /** Whether it returns changes as they are. */
+  public boolean isIdle() {
+    return input.equals(TextInput.NONE);
+  }
+
+  /** Throws what {@link #complete} would for the faults of a change, and embeds nothing. */
+  public void check(Mutation change) {
+    checkColumns(change);
+    if (input.documents()) {
+      new DocumentBatch(collection, ofChunks().counter()).add(stored(withStandIns(change)));
+    }
+  }
+
+  private void checkColumns(Mutation change) {
+    if (input.documents() && change instanceof Mutation.Replace) {
+      throw new VicinalException(
+          ErrorCode.INVALID_RECORD,
+          "Cannot replace chunks in a write of documents; upsert the document, or write records");
+    }
+    change.check(schema);
+    columns.forEach(each -> each.check(change, collection.schema().vectorField(each.vector())));
+  }
+
+  /** Gives a document any vectors for its embedded columns, without which it is incomplete. */
+  private Mutation withStandIns(Mutation change) {
+    Mutation filled = change;
+    for (EmbeddedColumn column : columns) {
+      float[] any = new float[schema.vectorField(column.vector()).dimension()];
+      any[0] = 1;
+      Map<String, float[]> vectors = new HashMap<>();
+      column.texts(change).forEach(text -> vectors.put(text, any));
+      filled = column.fill(filled, vectors);
+    }
+    return filled;
+  }
+
+  /**
+   * The changes for the collection. What they take is charged to the present request. The earlier
+   * changes of a document that is patched must have been written.
+   *
+   * @param mostBytes of the chunks of all documents
+   * @throws VicinalException before anything is embedded, if a change does not fit or is too large;
+   *     {@link ErrorCode#UNAVAILABLE} or {@link ErrorCode#OVERLOADED} if an endpoint fails
+   */
+  public List<Mutation> complete(List<Mutation> changes, long mostBytes) {
+    if (isIdle()) {
+      return changes;
+    }
+    changes.forEach(this::checkColumns);
+    List<Mutation> filled = changes;
+    for (EmbeddedColumn column : columns) {
+      filled = embed(column, filled);
+    }
+    filled = filled.stream().map(this::stored).toList();
+    return input.documents() ? chunk(filled, mostBytes) : filled;
+  }
+
+  private Mutation stored(Mutation change) {
+    if (input.unstored().isEmpty() || !(change instanceof Mutation.Upsert upsert)) {
+      return change;
+    }
+    Map<String, Object> attributes = new HashMap<>(upsert.record().attributes());
+    attributes.keySet().removeAll(input.unstored());
+    return new Mutation.Upsert(upsert.record().withAttributes(attributes), upsert.condition());
+  }
+
+  private List<Mutation> embed(EmbeddedColumn column, List<Mutation> changes) {
+    List<String> texts = changes.stream().flatMap(column::texts).toList();
+    long vectorBytes = (long) Float.BYTES * schema.vectorField(column.vector()).dimension();
+    RequestMeter.current().take(2 * vectorBytes * texts.size());
+    Map<String, float[]> vectors = texts.isEmpty() ? Map.of() : calls(column.vector()).embed(texts);
+    return changes.stream().map(change -> column.fill(change, vectors)).toList();
+  }
+
+  private List<Mutation> chunk(List<Mutation> documents, long mostBytes) {
+    EmbeddingCalls model = ofChunks();
+    DocumentBatch batch = new DocumentBatch(collection, model.counter());
+    RequestMeter meter = RequestMeter.current();
+    // Holds the room of the write, which would else be refused after minutes of embedding.
+    try (RequestMeter ofWrite = meter.part()) {
+      for (Mutation document : documents) {
+        long before = batch.bytes();
+        batch.add(document);
+        requireWithin(batch, mostBytes);
+        meter.take(batch.bytes() - before);
+        ofWrite.take(2 * (batch.bytes() - before));
+        patience.proceed();
+      }
+      List<String> texts = batch.missingTexts();
+      meter.take(CHUNK_OVERHEAD * texts.size());
+      Map<String, float[]> vectors = model.embed(texts);
+      batch.supply(texts, texts.stream().map(vectors::get).toList());
+      return List.copyOf(batch.replacements());
+    }
+  }
+
+  private static void requireWithin(DocumentBatch batch, long mostBytes) {
+    if (batch.bytes() > mostBytes) {
+      throw new VicinalException(
+          ErrorCode.TOO_LARGE,
+          "Cannot write documents whose chunks have more than %d bytes at once; send fewer at a time"
+              .formatted(mostBytes));
+    }
+  }
+
+  private EmbeddingCalls ofChunks() {
+    return calls(Chunking.in(collection.schema()).orElseThrow().vector());
+  }
+
+  private EmbeddingCalls calls(String field) {
+    return calls.computeIfAbsent(field, any -> new EmbeddingCalls(models.apply(field), patience));
+  }
+}
