@@ -43,6 +43,12 @@
       <groupId>io.vicinal</groupId>
       <artifactId>vicinal-server</artifactId>
     </dependency>
+    <!-- In target/lib for imports that embed. Its 140 MB are not passed on to other modules. -->
+    <dependency>
+      <groupId>io.vicinal</groupId>
+      <artifactId>vicinal-embedding</artifactId>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>

@@ -40,7 +40,8 @@ class ModulesTest {
           Map.entry(
               "server",
               Set.of("api", "arrow", "core", "simd", "protocol", "client", "cluster", "embedding")),
-          Map.entry("tools", Set.of("api", "arrow", "core", "protocol", "client", "server")),
+          Map.entry(
+              "tools", Set.of("api", "arrow", "core", "protocol", "client", "server", "embedding")),
           Map.entry(
               "flink-connector",
               Set.of("api", "arrow", "formats", "core", "protocol", "client", "embedding")),

@@ -18,7 +18,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Imports Parquet, CSV, JSON Lines or .npy files into a collection.",
       "A collection that does not exist is created from the data. Rows replace the records with"
-          + " their keys. Either all rows are imported, or none."
+          + " their keys. Either all rows are imported, or none; but documents replace those of a"
+          + " collection that exists one by one."
     },
     mixinStandardHelpOptions = true,
     versionProvider = Vicinal.Version.class,
@@ -26,6 +27,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  vicinal import books.parquet",
       "  vicinal import chunks/ --collection chunks --key doc_id --key chunk --metric dot",
+      "  vicinal import manuals.jsonl --key doc --chunk body",
       "  vicinal import shops.csv.gz --type zip:string"
     })
 final class ImportCommand implements Runnable {

@@ -11,6 +11,7 @@ import io.vicinal.tools.files.FileKind;
 import io.vicinal.tools.files.FileOptions;
 import io.vicinal.tools.files.NumberStyle;
 import io.vicinal.tools.load.TableOptions;
+import io.vicinal.tools.load.TextOptions;
 import java.nio.charset.Charset;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -134,6 +136,12 @@ final class ImportFlags {
       description = "Remove the ' that vicinal export puts before a text such as =1+1 in CSV.")
   private boolean escapedFormulas;
 
+  @Mixin private final EmbedFlags embedding = new EmbedFlags();
+
+  TextOptions textOptions() {
+    return embedding.options();
+  }
+
   FileOptions fileOptions() {
     if (delimiter != null && !delimiter.matches("[^\"\\r\\n#]|\\\\t")) {
       throw invalid("--delimiter " + delimiter + "; expected one character, or \\t for a tab");
@@ -201,7 +209,7 @@ final class ImportFlags {
     return ColumnFlags.of(flag, name, () -> TypeNames.parse(type, name));
   }
 
-  private static VicinalException invalid(String message) {
+  static VicinalException invalid(String message) {
     return new VicinalException(ErrorCode.INVALID_ARGUMENT, "flag " + message);
   }
 }

@@ -10,6 +10,7 @@ import io.vicinal.server.cli.NodeTarget;
 import io.vicinal.server.cli.TableDescription;
 import io.vicinal.tools.files.DataSet;
 import io.vicinal.tools.files.FileOptions;
+import io.vicinal.tools.load.ImportEmbedding;
 import io.vicinal.tools.load.TableImport;
 import io.vicinal.tools.load.TableOptions;
 import java.nio.file.Path;
@@ -42,14 +43,16 @@ final class ImportRun {
         });
     FileOptions files = target.usage(flags::fileOptions);
     TableOptions table = target.usage(flags::tableOptions);
-    try (RemoteDatabase database = target.connect()) {
+    try (ImportEmbedding text = new ImportEmbedding(target.usage(flags::textOptions));
+        RemoteDatabase database = target.connect()) {
       // Before the files are read, which may take long.
       Optional<RemoteCollection> existing = existing(database, name, mode);
       DataSet data = DataSet.open(path, files, target::warn);
       TableImport job =
           existing
-              .map(collection -> TableImport.appending(database, collection, data, table))
-              .orElseGet(() -> TableImport.creating(database, name, data, table, target::warn));
+              .map(collection -> TableImport.appending(database, collection, data, table, text))
+              .orElseGet(
+                  () -> TableImport.creating(database, name, data, table, text, target::warn));
       if (existing.isEmpty() && data.collection().isEmpty()) {
         target.print(
             List.of(Printable.of("creating " + name + ", as inferred from " + path + ":")));
@@ -65,7 +68,8 @@ final class ImportRun {
                   target.warn(note);
                 });
       }
-      target.print(List.of("imported " + records + " records to " + name));
+      String unit = job.hasDocuments() ? "documents" : "records";
+      target.print(List.of("imported " + records + " " + unit + " to " + name));
     }
   }
 

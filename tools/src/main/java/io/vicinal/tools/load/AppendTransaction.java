@@ -5,7 +5,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.PartOwner;
 import io.vicinal.api.StagedPart;
 import io.vicinal.api.Staging;
-import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VectorCollection;
 import io.vicinal.arrow.WriteBatches;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteStaging;
@@ -64,14 +64,18 @@ final class AppendTransaction implements Destination {
   }
 
   @Override
-  public void write(List<VectorRecord> records) {
-    List<Mutation> upserts = records.stream().<Mutation>map(Mutation.Upsert::new).toList();
+  public VectorCollection collection() {
+    return collection;
+  }
+
+  @Override
+  public void write(List<Mutation> upserts) {
     upserts.forEach(upsert -> upsert.check(collection.schema()));
     VectorSchemaRoot batch = writes.encode(upserts, collection.allocator());
     buffer.add(batch);
     long bytes =
         batch.getFieldVectors().stream().mapToLong(FieldVector::getBufferSize).sum()
-            + (long) ROW_OVERHEAD * records.size();
+            + (long) ROW_OVERHEAD * upserts.size();
     bufferedBytes += bytes;
     totalBytes += bytes;
     if (bufferedBytes > bufferLimit) {

@@ -39,11 +39,14 @@ final class CollectionInference {
 
   private final DataSet data;
   private final TableOptions options;
+  private final List<VectorField> embedded;
   private final Optional<CollectionSchema> exported;
   private final Consumer<String> notes;
   private final Faults faults = new Faults();
 
-  private CollectionInference(DataSet data, TableOptions options, Consumer<String> notes) {
+  private CollectionInference(
+      DataSet data, TableOptions options, List<VectorField> embedded, Consumer<String> notes) {
+    this.embedded = embedded;
     this.data = data;
     this.notes = notes;
     this.options = options;
@@ -57,7 +60,11 @@ final class CollectionInference {
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT}, naming the flags that would help
    */
   static CollectionSpec of(
-      String name, DataSet data, TableOptions options, Consumer<String> notes) {
+      String name,
+      DataSet data,
+      TableOptions options,
+      ImportEmbedding text,
+      Consumer<String> notes) {
     if (data.columns().isEmpty()) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
@@ -69,7 +76,9 @@ final class CollectionInference {
             .shards()
             .or(() -> data.collection().map(CollectionSpec::shards))
             .orElse(1);
-    return new CollectionSpec(name, new CollectionInference(data, options, notes).schema(), shards);
+    CollectionSchema table =
+        new CollectionInference(data, options, text.newFields(), notes).schema();
+    return new CollectionSpec(name, text.collectionOf(table, data), shards);
   }
 
   private CollectionSchema schema() {
@@ -104,6 +113,16 @@ final class CollectionInference {
         faults.add(name, e.code(), "column '" + name + "': " + e.getMessage());
       }
     }
+    for (VectorField field : embedded) {
+      if (ColumnNames.match(field.name(), List.copyOf(columns.keySet())).isPresent()) {
+        faults.add(
+            field.name(),
+            ErrorCode.INVALID_ARGUMENT,
+            "column '%s' is also to be computed; --ignore it, or name another field with --embed"
+                .formatted(field.name()));
+      }
+      columns.put(field.name(), field);
+    }
     faults.check("cannot make a collection of " + data.path() + ":");
     CollectionSchema table = table(columns.values().stream().map(this::configured).toList(), key);
     return partitionKey(ignored).map(table::withPartitionKey).orElse(table);
@@ -113,7 +132,7 @@ final class CollectionInference {
     return options
         .creation()
         .partitionKey()
-        .map(name -> TableOptions.resolve("--partition-key", List.of(name), data).get(0))
+        .map(name -> TableOptions.resolve("--partition-key", name, data))
         .or(
             () ->
                 exported
@@ -126,9 +145,7 @@ final class CollectionInference {
     options
         .creation()
         .types()
-        .forEach(
-            (name, type) ->
-                types.put(TableOptions.resolve("--type", List.of(name), data).get(0), type));
+        .forEach((name, type) -> types.put(TableOptions.resolve("--type", name, data), type));
     return types;
   }
 
@@ -152,7 +169,7 @@ final class CollectionInference {
 
   /** Those that are named; else the only column of float arrays; else that of other numbers. */
   private List<String> vectors(List<Field> fields) {
-    if (!options.vectors().isEmpty() || exported.isPresent()) {
+    if (!options.vectors().isEmpty() || exported.isPresent() || !embedded.isEmpty()) {
       return TableOptions.resolve("--vector", options.vectors(), data);
     }
     List<String> found = VectorColumns.find(data, fields, notes);
@@ -162,7 +179,8 @@ final class CollectionInference {
           ErrorCode.INVALID_ARGUMENT,
           found.isEmpty()
               ? ("no column with lists of numbers among %s; expected vectors such as [0.1, 0.2],"
-                      + " one for each row (pandas: orient='records')")
+                      + " one for each row (pandas: orient='records'),"
+                      + " or a text to --embed or --chunk")
                   .formatted(data.names())
               : "lists of numbers in %s; name those that are vectors, each with --vector COLUMN"
                   .formatted(found));

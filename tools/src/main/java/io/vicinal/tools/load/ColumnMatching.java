@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -43,14 +44,19 @@ final class ColumnMatching {
    * @throws VicinalException naming every column that records need and the files lack
    */
   static Map<String, String> of(
-      DataSet data, CollectionSpec collection, TableOptions options, Consumer<String> notes) {
+      DataSet data,
+      CollectionSpec collection,
+      TableOptions options,
+      TextColumns texts,
+      Consumer<String> notes) {
     ColumnMatching matching = new ColumnMatching(data, collection);
-    matching.match(options);
-    matching.report(notes);
+    texts.sources().forEach(matching::feed);
+    matching.match(options, texts.fields());
+    matching.report(texts.fields(), notes);
     return matching.sources;
   }
 
-  private void match(TableOptions options) {
+  private void match(TableOptions options, Set<String> computed) {
     CollectionSchema schema = collection.schema();
     unused.removeAll(TableOptions.resolve("--ignore", options.ignored(), data));
     List<String> key = TableOptions.resolve("--key", options.key(), data);
@@ -61,7 +67,13 @@ final class ColumnMatching {
       vectors = data.names().subList(1, 2);
     }
     assign("--key", key, schema.key().names());
-    assign("--vector", vectors, schema.vectorFields().stream().map(VectorField::name).toList());
+    assign(
+        "--vector",
+        vectors,
+        schema.vectorFields().stream()
+            .map(VectorField::name)
+            .filter(name -> !computed.contains(name))
+            .toList());
     List<String> names = schema.layout().order();
     names.stream().filter(unused::contains).toList().forEach(name -> feed(name, name));
     names.forEach(name -> ColumnNames.match(name, unused).ifPresent(source -> feed(name, source)));
@@ -107,11 +119,11 @@ final class ColumnMatching {
     }
   }
 
-  private void report(Consumer<String> notes) {
+  private void report(Set<String> computed, Consumer<String> notes) {
     Faults missing = new Faults();
     List<String> nulls = new ArrayList<>();
     for (TableColumn column : collection.schema().columns()) {
-      if (!sources.containsKey(column.name())) {
+      if (!sources.containsKey(column.name()) && !computed.contains(column.name())) {
         if (column.nullable()) {
           nulls.add(column.name());
         } else {

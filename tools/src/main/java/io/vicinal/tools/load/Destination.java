@@ -1,23 +1,28 @@
 package io.vicinal.tools.load;
 
 import io.vicinal.api.ErrorCode;
-import io.vicinal.api.VectorRecord;
+import io.vicinal.api.Mutation;
+import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VicinalException;
 import java.time.Duration;
 import java.util.List;
 
 /**
- * Where the records of an import go, unseen until the commit. For one thread, but for {@link
- * #abort}, which a shutdown hook may call at any time.
+ * Where the records of an import go, unseen until the commit unless they are {@link
+ * DocumentWrites}. For one thread, but for {@link #abort}, which a shutdown hook may call at any
+ * time.
  */
 interface Destination extends AutoCloseable {
   /** What an import that is killed has staged expires after this time at the latest. */
   Duration KEEP = Duration.ofDays(1);
 
+  /** The collection that gets them. */
+  VectorCollection collection();
+
   /**
-   * Writes records that fit into one message; of two with one id the later replaces the earlier.
+   * Writes changes that fit into one message; of two with one id the later replaces the earlier.
    */
-  void write(List<VectorRecord> records);
+  void write(List<Mutation> changes);
 
   /** Makes all records visible at once. */
   void commit();

@@ -3,8 +3,9 @@ package io.vicinal.tools.load;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.Existing;
 import io.vicinal.api.Mutation;
-import io.vicinal.api.VectorRecord;
+import io.vicinal.api.VectorCollection;
 import io.vicinal.api.WriteResult;
+import io.vicinal.arrow.WriteBatches;
 import io.vicinal.client.BatchWriter;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
@@ -29,11 +30,20 @@ final class NewCollection implements Destination {
   }
 
   @Override
-  public synchronized void write(List<VectorRecord> records) {
+  public synchronized VectorCollection collection() {
+    return staged();
+  }
+
+  @Override
+  public synchronized void write(List<Mutation> changes) {
+    if (!changes.stream().allMatch(WriteBatches::isPlain)) {
+      // Documents come at the pace of a model, and gain nothing by a pipeline.
+      staged().write(changes);
+      return;
+    }
     writer = writer == null ? staged().openWriter() : writer;
     // A batch that fails makes the later ones and the flush fail.
-    CompletableFuture<WriteResult> unused =
-        writer.append(records.stream().<Mutation>map(Mutation.Upsert::new).toList());
+    CompletableFuture<WriteResult> unused = writer.append(changes);
   }
 
   @Override

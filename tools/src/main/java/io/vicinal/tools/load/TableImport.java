@@ -1,56 +1,61 @@
 package io.vicinal.tools.load;
 
 import io.vicinal.api.Attribute;
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Mutation;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.Faults;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
-import io.vicinal.server.flight.scan.RecordSize;
+import io.vicinal.server.text.TextIntake;
 import io.vicinal.tools.files.DataSet;
 import io.vicinal.tools.files.RowReader;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
-/** One import of a table of files into a collection: all rows, or none. For one thread. */
+/**
+ * One import of a table of files into a collection: all rows, or none, unless they are {@link
+ * DocumentWrites}. For one thread.
+ */
 public final class TableImport {
-  /** Of these a writer has some on their way. */
-  private static final long BATCH_BYTES = 2L << 20;
-
-  /** Short records take many times their size on the heap. */
-  private static final int BATCH_ROWS = 8_192;
-
   /** After a value that does not fit, so many more rows are searched for other columns' faults. */
   private static final long ROWS_AFTER_FAULT = 100_000;
 
+  private final RemoteDatabase database;
   private final DataSet data;
   private final CollectionSpec collection;
   private final TableOptions options;
-  private final Supplier<Destination> destination;
+  private final ImportEmbedding embedding;
+  private final TextColumns texts;
 
-  /** The import to begin anew with, if the collection has been split or altered since. */
-  private final Supplier<Optional<TableImport>> successor;
+  /** The collection, unless the import creates it. */
+  private final Optional<RemoteCollection> existing;
 
   private TableImport(
+      RemoteDatabase database,
       DataSet data,
       CollectionSpec collection,
       TableOptions options,
-      Supplier<Destination> destination,
-      Supplier<Optional<TableImport>> successor) {
+      ImportEmbedding embedding,
+      Optional<RemoteCollection> existing) {
+    this.database = database;
     this.data = data;
     this.collection = collection;
     this.options = options;
-    this.destination = destination;
-    this.successor = successor;
+    this.embedding = embedding;
+    this.texts = TextColumns.of(data, collection, options, embedding.options());
+    this.existing = existing;
   }
 
   /**
@@ -63,10 +68,10 @@ public final class TableImport {
       String name,
       DataSet data,
       TableOptions options,
+      ImportEmbedding embedding,
       Consumer<String> notes) {
-    CollectionSpec spec = CollectionInference.of(name, data, options, notes);
-    return new TableImport(
-        data, spec, options, () -> new NewCollection(database, spec), Optional::empty);
+    CollectionSpec spec = CollectionInference.of(name, data, options, embedding, notes);
+    return new TableImport(database, data, spec, options, embedding, Optional.empty());
   }
 
   /**
@@ -75,23 +80,13 @@ public final class TableImport {
    * @throws VicinalException if the options describe another collection
    */
   public static TableImport appending(
-      RemoteDatabase database, RemoteCollection target, DataSet data, TableOptions options) {
+      RemoteDatabase database,
+      RemoteCollection target,
+      DataSet data,
+      TableOptions options,
+      ImportEmbedding embedding) {
     requireAgreement(target.spec(), options.creation());
-    return into(database, target, data, options);
-  }
-
-  private static TableImport into(
-      RemoteDatabase database, RemoteCollection target, DataSet data, TableOptions options) {
-    CollectionSpec spec = target.spec();
-    return new TableImport(
-        data,
-        spec,
-        options,
-        () -> new AppendTransaction(target),
-        () ->
-            Optional.of(database.collection(spec.name()))
-                .filter(now -> !now.spec().equals(spec) && now.schema().continues(spec.schema()))
-                .map(now -> into(database, now, data, options)));
+    return new TableImport(database, data, target.spec(), options, embedding, Optional.of(target));
   }
 
   /** The flags that created a collection may be given again, but change nothing of it. */
@@ -142,6 +137,11 @@ public final class TableImport {
     return collection;
   }
 
+  /** Whether the rows are documents, which become chunks. */
+  public boolean hasDocuments() {
+    return texts.input().documents();
+  }
+
   /**
    * Converts and writes the rows, and commits them. Segments are built for the shards and columns
    * that a collection has, so the import begins anew if it is split meanwhile, or altered by nodes
@@ -149,9 +149,9 @@ public final class TableImport {
    *
    * @param progress is called for each row
    * @param notes is told what is no error, and worth knowing
-   * @return the number of records: rows with different keys
+   * @return the number of records or documents: rows with different keys
    * @throws VicinalException {@link ErrorCode#UNKNOWN_OUTCOME} if all rows may have been imported;
-   *     after any other error, none was
+   *     after any other error none was, but perhaps documents into a collection that exists
    */
   public long run(Runnable progress, Consumer<String> notes) {
     Reports reports = new Reports(progress, notes);
@@ -172,7 +172,7 @@ public final class TableImport {
     Optional<TableImport> next = Optional.empty();
     try {
       if (failure.code() != ErrorCode.UNKNOWN_OUTCOME) {
-        next = successor.get();
+        next = successor();
       }
     } catch (VicinalException e) {
       failure.addSuppressed(e);
@@ -180,67 +180,119 @@ public final class TableImport {
     return next.orElseThrow(() -> failure);
   }
 
+  /** The import to begin anew with, if the collection has been split or altered since. */
+  private Optional<TableImport> successor() {
+    return existing
+        .map(any -> database.collection(collection.name()))
+        .filter(now -> hasChanged(now.spec()) && now.schema().continues(collection.schema()))
+        .map(
+            now ->
+                new TableImport(database, data, now.spec(), options, embedding, Optional.of(now)));
+  }
+
+  /** In more than the models that this import has named. */
+  private boolean hasChanged(CollectionSpec now) {
+    return now.shards() != collection.shards()
+        || !withoutModels(now.schema()).equals(withoutModels(collection.schema()));
+  }
+
+  private CollectionSchema withoutModels(CollectionSchema schema) {
+    Map<String, String> properties = new HashMap<>(schema.layout().properties());
+    texts.fields().forEach(field -> properties.remove(EmbeddingModel.property(field)));
+    return schema.withLayout(schema.layout().withProperties(properties));
+  }
+
+  private Destination destination() {
+    if (existing.isEmpty()) {
+      return new NewCollection(database, collection);
+    }
+    return hasDocuments()
+        ? new DocumentWrites(existing.get())
+        : new AppendTransaction(existing.get());
+  }
+
   private long attempt(Runnable progress, Consumer<String> notes) {
-    Faults faults = new Faults();
-    Map<String, String> sources = ColumnMatching.of(data, collection, options, notes);
-    RecordConversion conversion =
-        new RecordConversion(collection.schema(), data, sources, options.epochUnit(), faults);
+    CollectionSchema schema = texts.input().schema(collection.schema());
+    CollectionSpec input = new CollectionSpec(collection.name(), schema, collection.shards());
+    Map<String, String> sources = ColumnMatching.of(data, input, options, texts, notes);
     RepeatedKeys keys = new RepeatedKeys();
-    Destination target = destination.get();
+    Destination target = destination();
     Thread onInterrupt = new Thread(() -> abort(target, notes), "import-abort");
     Runtime.getRuntime().addShutdownHook(onInterrupt);
     long rows;
-    try (target;
-        RowReader reader = data.read(sources.values())) {
+    try (target) {
+      TextIntake intake = embedding.intake(target.collection(), texts.input(), notes);
+      if (!intake.isIdle()) {
+        prepare(intake, sources);
+      }
+      ImportBatches batches = new ImportBatches(intake, target);
       rows =
-          copy(
-              reader,
-              conversion,
-              faults,
-              new Batches(target),
+          read(
+              schema,
+              sources,
               record -> {
+                batches.add(record);
                 keys.add(record.id());
                 progress.run();
-              });
+              },
+              notes);
+      batches.flush();
       target.commit();
     } finally {
       abort(target, notes);
       forget(onInterrupt);
     }
-    conversion.report(notes);
     long repeated = keys.count();
     if (repeated > 0) {
       notes.accept(
           "%s of %s rows have the key %s of an earlier row, and only one row of each key is kept;"
-                  .formatted(repeated, rows, collection.schema().key().names())
+                  .formatted(repeated, rows, schema.key().names())
               + " --key names the columns that tell rows apart");
     }
     return rows - repeated;
   }
 
-  private long copy(
-      RowReader reader,
-      RecordConversion conversion,
-      Faults faults,
-      Batches batches,
-      Consumer<VectorRecord> written) {
+  /** Finds all faults before the model spends hours, and only then names it in the collection. */
+  private void prepare(TextIntake intake, Map<String, String> sources) {
+    Map<String, EmbeddingModel> models = new HashMap<>();
+    texts
+        .fields()
+        .forEach(field -> models.put(field, embedding.of(collection.schema(), field).model()));
+    read(intake.schema(), sources, record -> intake.check(new Mutation.Upsert(record)), note -> {});
+    if (existing.isPresent()) {
+      models.forEach((field, model) -> model.register(database, collection.name(), field));
+    }
+  }
+
+  /** Passes on the records of the rows up to the first fault, and returns their number. */
+  private long read(
+      CollectionSchema schema,
+      Map<String, String> sources,
+      Consumer<VectorRecord> each,
+      Consumer<String> notes) {
+    Faults faults = new Faults();
+    RecordConversion conversion =
+        new RecordConversion(schema, data, sources, options.epochUnit(), faults);
     long rows = 0;
     long searched = 0;
-    for (var row = reader.next(); row != null && searched < ROWS_AFTER_FAULT; row = reader.next()) {
-      VectorRecord record = conversion.convert(row, reader::place);
-      rows++;
-      if (record != null && faults.isEmpty()) {
-        batches.add(record);
-        written.accept(record);
-      } else {
-        searched++;
+    try (RowReader reader = data.read(Set.copyOf(sources.values()))) {
+      for (var row = reader.next();
+          row != null && searched < ROWS_AFTER_FAULT;
+          row = reader.next()) {
+        VectorRecord record = conversion.convert(row, reader::place);
+        rows++;
+        if (record != null && faults.isEmpty()) {
+          each.accept(record);
+        } else {
+          searched++;
+        }
       }
     }
     faults.check(
         "nothing was imported to '%s'; what does not fit%s:"
             .formatted(
                 collection.name(), rows < data.rows() ? " in the first " + rows + " rows" : ""));
-    batches.flush();
+    conversion.report(notes);
     return rows;
   }
 
@@ -287,35 +339,6 @@ public final class TableImport {
     void note(String note) {
       if (told.add(note)) {
         notes.accept(note);
-      }
-    }
-  }
-
-  /** Gathers records to batches of a message's size. */
-  private static final class Batches {
-    private final Destination target;
-    private List<VectorRecord> batch = new ArrayList<>();
-    private long bytes;
-
-    Batches(Destination target) {
-      this.target = target;
-    }
-
-    void add(VectorRecord record) {
-      long size = RecordSize.of(record);
-      // Before it is added: the largest record fits into a message only by itself.
-      if (bytes + size > BATCH_BYTES || batch.size() == BATCH_ROWS) {
-        flush();
-      }
-      batch.add(record);
-      bytes += size;
-    }
-
-    void flush() {
-      if (!batch.isEmpty()) {
-        target.write(batch);
-        batch = new ArrayList<>();
-        bytes = 0;
       }
     }
   }

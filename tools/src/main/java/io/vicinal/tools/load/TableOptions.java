@@ -45,6 +45,11 @@ public record TableOptions(
       Optional<Integer> shards,
       Optional<String> partitionKey) {}
 
+  /** As below, of one column. */
+  static String resolve(String flag, String name, DataSet data) {
+    return resolve(flag, List.of(name), data).get(0);
+  }
+
   /**
    * The columns that a flag names, as the files spell them.
    *

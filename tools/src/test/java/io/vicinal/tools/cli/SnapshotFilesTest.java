@@ -26,8 +26,10 @@ import io.vicinal.client.RemoteDatabase;
 import io.vicinal.server.Node;
 import io.vicinal.tools.files.DataSet;
 import io.vicinal.tools.files.FileOptions;
+import io.vicinal.tools.load.ImportEmbedding;
 import io.vicinal.tools.load.TableImport;
 import io.vicinal.tools.load.TableOptions;
+import io.vicinal.tools.load.TextOptions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -113,7 +115,8 @@ class SnapshotFilesTest {
             database,
             database.collection("moving"),
             DataSet.open(file, plain, notes::add),
-            inferred);
+            inferred,
+            new ImportEmbedding(TextOptions.NONE));
     AtomicInteger read = new AtomicInteger();
 
     long records =

@@ -1,0 +1,187 @@
+package io.vicinal.tools.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vicinal.api.Attribute;
+import io.vicinal.api.Chunking;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.Metric;
+import io.vicinal.api.RecordCursor;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.ScalarType;
+import io.vicinal.api.ScanRequest;
+import io.vicinal.api.VectorField;
+import io.vicinal.api.VectorRecord;
+import io.vicinal.client.RemoteDatabase;
+import io.vicinal.protocol.json.Json;
+import io.vicinal.server.Node;
+import io.vicinal.testkit.MockEndpoint;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Imports that embed, with a model that counts its texts. */
+class TextImportTest {
+  private static Path folder;
+  private static MockEndpoint endpoint;
+  private static Node node;
+  private static RemoteDatabase database;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws IOException {
+    folder = directory;
+    endpoint = MockEndpoint.start();
+    endpoint.folder(folder.resolve("hosted"));
+    node = LocalNode.start(folder.resolve("data"), "search.warm-up=0s");
+    database = RemoteDatabase.connect(node.flightUri());
+  }
+
+  @AfterAll
+  static void stop() {
+    database.close();
+    node.close();
+    endpoint.close();
+  }
+
+  @Test
+  void anEditedFileEmbedsItsNewChunksAndEqualsAFreshLoad() throws IOException {
+    List<String> paragraphs = new ArrayList<>();
+    IntStream.range(0, 50)
+        .forEach(i -> paragraphs.add("Step " + i + " is to turn valve " + i * i + " to the left."));
+    String[] flags = {"--key=doc", "--chunk=BODY", "--chunk-tokens=32", "--shards=2"};
+    assertThat(embed("edited", manuals(paragraphs, "Soon empty."), flags).out())
+        .contains("split into chunks of at most 32 tokens", "imported 3 documents");
+    long before = texts();
+
+    paragraphs.set(20, "This step is new.");
+    Path edited = manuals(paragraphs, "");
+    endpoint.thenResponds(503, "{'error': 'loading'}", Map.of());
+    Outcome again = embed("edited", edited);
+
+    assertThat(again.err()).contains("the import waits", "loading").hasLineCount(1);
+    assertThat(texts() - before).as("in two requests").isBetween(2L, 6L);
+    assertThat(embed("fresh", edited, flags).err()).isEmpty();
+    assertThat(records("edited")).hasSizeGreaterThan(20).isEqualTo(records("fresh"));
+  }
+
+  @Test
+  void anExportOfChunksComesBackAsItIsWithoutAModel() throws IOException {
+    embed("source", manuals(List.of("One.", "Two."), ""), "--key=doc", "--chunk=body");
+    long before = texts();
+
+    for (String format : List.of("parquet", "jsonl")) {
+      String file = folder.resolve("chunks." + format).toString();
+      assertThat(run("export", "source", file).err()).isEmpty();
+      assertThat(run("import", file, "--collection=copy").err()).isEmpty();
+      assertThat(records("copy")).hasSize(3).isEqualTo(records("source"));
+    }
+
+    assertThat(database.collection("copy").schema())
+        .isEqualTo(database.collection("source").schema());
+    assertThat(texts()).isEqualTo(before);
+  }
+
+  @Test
+  void embedsColumnsWhetherOrNotTheyAreStored() throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("films.csv"), "id,title,plot\n1,Up,A house flies\n2,Heat,\n");
+    String[] flags = {"--embed=title=t", "--embed=Plot=p", "--ignore=plot"};
+
+    assertThat(embed("films", file, flags).err()).isEmpty();
+    assertThat(embed("films", file, flags).err()).isEmpty();
+
+    assertThat(records("films"))
+        .containsExactly(
+            new VectorRecord(
+                RecordId.of(1),
+                Map.of("t", vector("Up"), "p", vector("A house flies")),
+                Map.of("title", "Up")),
+            new VectorRecord(RecordId.of(2), Map.of("t", vector("Heat")), Map.of("title", "Heat")));
+    assertThat(run("import", file.toString(), "--embed=title=t").err())
+        .contains("dimension 3", "--embed-model");
+  }
+
+  @Test
+  void refusesDocumentsBeforeItEmbedsOrNamesItsModel() throws IOException {
+    CollectionSchema documents =
+        CollectionSchema.ofTable(
+            List.of(
+                new Attribute("id", ScalarType.INT64),
+                new Attribute("body", ScalarType.STRING),
+                VectorField.of("v", MockEndpoint.DIMENSION, Metric.DOT)),
+            List.of("id"));
+    CollectionSchema chunks = Chunking.of("body", "v").chunks(documents, "n");
+    database.createCollection(CollectionSpec.of("strict", chunks));
+    String rows =
+        IntStream.range(0, 300)
+            .mapToObj(i -> i + ",Text " + i + "\n")
+            .collect(Collectors.joining());
+    Path good = Files.writeString(folder.resolve("good.csv"), "id,content\n" + rows);
+    Path bad = Files.writeString(folder.resolve("bad.csv"), "id,body\n" + rows + "x,Text\n");
+    long before = texts();
+
+    assertThat(embed("strict", good).err()).contains("no column 'body'", "--chunk");
+    assertThat(embed("strict", bad).err()).contains("nothing was imported", "column 'id'");
+
+    assertThat(texts()).isEqualTo(before);
+    assertThat(database.collection("strict").schema()).isEqualTo(chunks);
+    assertThat(embed("strict", good, "--chunk=content").err()).isEmpty();
+    assertThat(records("strict")).hasSize(300);
+    assertThat(EmbeddingModel.nameIn(database.collection("strict").schema(), "v")).isPresent();
+  }
+
+  private static Path manuals(List<String> paragraphs, String other) throws IOException {
+    return Files.write(
+        folder.resolve("manuals.jsonl"),
+        Stream.of(
+                Map.of("doc", "a", "body", String.join("\n\n", paragraphs)),
+                Map.of("doc", "b", "body", other),
+                Map.of("doc", "c", "body", "the of and"))
+            .map(Json::writeString)
+            .toList());
+  }
+
+  private static Outcome embed(String collection, Path file, String... flags) {
+    String model = "--embed-model=" + folder.resolve("hosted");
+    Stream<String> command = Stream.of("import", file.toString(), "--as=" + collection, model);
+    return run(Stream.concat(command, Stream.of(flags)).toArray(String[]::new));
+  }
+
+  private static Outcome run(String... words) {
+    return Outcome.of(
+        Stream.concat(Stream.of(words), Stream.of("--node=" + node.restUri()))
+            .toArray(String[]::new));
+  }
+
+  private static long texts() {
+    return endpoint.inputs().stream().mapToLong(List::size).sum();
+  }
+
+  private static DenseVector vector(String text) {
+    return DenseVector.of(MockEndpoint.vector(text));
+  }
+
+  private static List<VectorRecord> records(String collection) {
+    List<VectorRecord> records = new ArrayList<>();
+    try (RecordCursor cursor = database.collection(collection).scan(ScanRequest.ALL)) {
+      cursor.forEachRemaining(records::add);
+    }
+    records.sort(Comparator.comparing(record -> record.id().toString()));
+    return records;
+  }
+}
