@@ -33,10 +33,14 @@ def upserts(definition: Definition, data: Data, ids: Ids) -> Iterator[pa.Table]:
     elif _frames.is_matrix(data):
         raise InvalidInputError("a matrix without keys; pass one for each row as ids=")
     for table in FrameReader(definition.types).tables(data):
-        check_columns(definition, table.column_names, definition.required)
-        if table.num_rows > 1 and not definition.version_field:
-            warn_of_duplicates(definition, table.num_rows - _distinct(table.select(definition.key)))
-        yield table
+        yield checked(definition.of_rows(table.column_names), table)
+
+
+def checked(definition: Definition, table: pa.Table) -> pa.Table:
+    check_columns(definition, table.column_names, definition.required)
+    if table.num_rows > 1 and not definition.version_field:
+        warn_of_duplicates(definition, table.num_rows - distinct(table.select(definition.key)))
+    return table
 
 
 def patches(definition: Definition, data: Data) -> Iterator[pa.Table]:
@@ -60,7 +64,8 @@ def _partial(definition: Definition, data: Data, operation: int) -> Iterator[pa.
 
     for table in FrameReader(definition.types, with_fields).tables(data):
         names = [name for name in table.column_names if name != fields]
-        check_columns(definition, names, definition.key)
+        rows = definition.of_rows(names)
+        check_columns(rows, names, rows.key)
         if fields not in table.column_names:
             table = table.append_column(fields, pa.repeat(changed(names), table.num_rows))
         yield _with_operation(definition, table, operation)
@@ -71,10 +76,20 @@ def deletes(definition: Definition, ids: Ids, version: Any) -> Iterator[pa.Table
         raise InvalidInputError(
             f"{ids!r} could be a key or a filter; pass [{ids!r}] or filter={ids!r}"
         )
-    table = keys(definition, ids)
+    try:
+        table = keys(definition, ids)
+    except InvalidInputError as error:
+        if "chunking.text" in definition.properties:
+            error.args = (f"{error}. To delete whole documents, call delete_documents()",)
+        raise
     if version is None:
         yield _with_operation(definition, table, _DELETE)
-        return
+    else:
+        table = without_fields(definition, with_versions(definition, table, version))
+        yield _with_operation(definition, table, _VERSIONED_DELETE)
+
+
+def with_versions(definition: Definition, table: pa.Table, version: Any) -> pa.Table:
     name = definition.version_field
     if name is None:
         raise InvalidInputError("version= for a collection without a version_field; leave it out")
@@ -84,10 +99,13 @@ def deletes(definition: Definition, ids: Ids, version: Any) -> Iterator[pa.Table
         raise InvalidInputError(
             f"{versions.num_rows} versions for {table.num_rows} keys; pass one, or one for each"
         )
+    return table.append_column(name, versions[name])
+
+
+def without_fields(definition: Definition, table: pa.Table) -> pa.Table:
+    """Operations beyond upserts and deletes need the column, even if it is null."""
     no_fields = pa.nulls(table.num_rows, pa.list_(pa.string()))
-    table = table.append_column(name, versions[name])
-    table = table.append_column(definition.control_column("_fields"), no_fields)
-    yield _with_operation(definition, table, _VERSIONED_DELETE)
+    return table.append_column(definition.control_column("_fields"), no_fields)
 
 
 def keys(definition: Definition, ids: Ids) -> pa.Table:
@@ -107,7 +125,8 @@ def check_columns(definition: Definition, names: list[str], required: list[str])
     """Names all that is wrong with the columns, before any row is sent."""
     unknown = [name for name in names if name not in definition.types]
     unused = [name for name in definition.types if name not in names]
-    faults = [f"missing column {name!r}" for name in required if name not in names]
+    missing = dict.fromkeys(name for name in required if name not in names)
+    faults = [f"missing column {name!r}" for name in missing]
     for name in unknown:
         hints = (f" (did you mean {each!r}?)" for each in difflib.get_close_matches(name, unused))
         faults.append(f"unknown column {name!r}{next(hints, '')}")
@@ -130,7 +149,7 @@ def warn_of_duplicates(definition: Definition, rows: int) -> None:
         )
 
 
-def _distinct(key: pa.Table) -> int:
+def distinct(key: pa.Table) -> int:
     if any(pa.types.is_nested(each.type) or each.null_count for each in key.columns):
         return int(key.num_rows)  # These are no keys, as the node will say.
     columns = [each.cast(_layouts.storage(each.type)) for each in key.columns]

@@ -9,11 +9,11 @@ import numpy as np
 import pyarrow as pa
 from pyarrow import flight
 
-from vicinal import _changes, _columns, _frames, _json, _schema_changes, _search
+from vicinal import _changes, _columns, _frames, _json, _replacements, _schema_changes, _search
 from vicinal._changes import Ids
 from vicinal._compat import Unpack, add_note, iso_text
 from vicinal._connection import Connection, Effect
-from vicinal._definition import SPARSE, VECTOR, Definition, spelled
+from vicinal._definition import SPARSE, VECTOR, Definition, Embed, spelled
 from vicinal._embedding import FieldModel
 from vicinal._frames import Data
 from vicinal._inference import Vector, names
@@ -76,29 +76,35 @@ class Collection:
     def __repr__(self) -> str:
         return f"<Collection {self.name!r} at {self._connection.address}>"
 
-    def upsert(self, data: Data, *, ids: Ids = None) -> WriteResult:
+    def upsert(self, data: Data, *, ids: Ids = None, embed: Embed = None) -> WriteResult:
         """Inserts records, or replaces those with the same keys. Absent columns become null.
 
         On return, they are durable and searchable. A failed call may have written some rows; see
         `VicinalError.written`, or use a `transaction`.
 
+        In a collection that chunks, a row without the number of a chunk is a whole document. The
+        node replaces its chunks in one step, and embeds those that are new.
+
         Args:
             data: A pandas, Polars or Arrow table, a dict of columns, or dicts. An iterator or an
                 Arrow stream is read piece by piece.
             ids: The keys, if the data is a matrix of vectors.
+            embed: A string column that the node embeds, in place of a column of vectors. If there
+                are several of those, a dict such as ``{"title_vector": "title"}``.
         """
-        return self._write(lambda to: _changes.upserts(to, data, ids), _frames.row_count(data))
+        total = _frames.row_count(data)
+        return self._write(lambda to: _changes.upserts(to, data, ids), total, embed)
 
-    def patch(self, data: Data) -> WriteResult:
+    def patch(self, data: Data, *, embed: Embed = None) -> WriteResult:
         """Changes only the given columns, of the records that exist. Null clears a value."""
-        return self._write(lambda to: _changes.patches(to, data), _frames.row_count(data))
+        return self._write(lambda to: _changes.patches(to, data), _frames.row_count(data), embed)
 
-    def merge(self, data: Data) -> WriteResult:
+    def merge(self, data: Data, *, embed: Embed = None) -> WriteResult:
         """Changes only the given columns, and inserts the records that are absent.
 
         Null clears a value. Every row needs the columns that are not nullable.
         """
-        return self._write(lambda to: _changes.merges(to, data), _frames.row_count(data))
+        return self._write(lambda to: _changes.merges(to, data), _frames.row_count(data), embed)
 
     def update(self, values: Mapping[str, object], *, filter: str) -> WriteResult:
         """Sets columns to the same values in all records that match. Not atomic."""
@@ -132,6 +138,22 @@ class Collection:
         if filter is not None:
             raise InvalidInputError("both keys and a filter to delete; pass one of them")
         return self._write(lambda to: _changes.deletes(to, ids, version), None)
+
+    def replace_documents(self, chunks: Data, *, embed: Embed = None) -> WriteResult:
+        """Replaces all chunks of each document that the data has, in one step for each.
+
+        The key must end in the number of a chunk, and hold the partition key. The chunks may come
+        in any order, so the data is read whole.
+        """
+        return self._write(lambda to: _replacements.replacements(to, chunks), None, embed)
+
+    def delete_documents(self, ids: Ids, *, version: Any = None) -> WriteResult:
+        """Deletes all chunks of documents, whose keys lack the number of a chunk.
+
+        Args:
+            version: One for all keys, or one for each. A newer document stays.
+        """
+        return self._write(lambda to: _replacements.removals(to, ids, version), None)
 
     def transaction(
         self,
@@ -479,17 +501,20 @@ class Collection:
         return Result(self._connection.table(kind, collection=self.name, **ticket))
 
     def _write(
-        self, changes: Callable[[Definition], Iterable[pa.Table]], total: int | None
+        self,
+        changes: Callable[[Definition], Iterable[pa.Table]],
+        total: int | None,
+        embed: Embed = None,
     ) -> WriteResult:
-        definition = self._definition()
+        definition = self._definition().embedding(embed)
         upload = Upload(self._connection, definition, fenced(self.name), Effect.IDEMPOTENT)
         try:
             result = WriteResult._of(*upload.send(changes(definition), total))
         except BaseException as error:
             if isinstance(error, VicinalError):
-                error.written = upload.rows
-            if upload.rows:
-                add_note(error, f"The first {upload.rows:,} rows were written to {self.name!r}.")
+                error.written = upload.written
+            if upload.written:
+                add_note(error, f"The first {upload.written:,} rows were written to {self.name!r}.")
             raise
         upload.warn_if_split(self.name)
         return result

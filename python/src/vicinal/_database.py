@@ -13,9 +13,10 @@ from vicinal._address import DEFAULT_URI, Address
 from vicinal._collection import Collection
 from vicinal._compat import Self
 from vicinal._connection import Connection, Effect, Settings, cleaning_up, empty_batch
-from vicinal._definition import Definition
+from vicinal._definition import Definition, Embed
 from vicinal._frames import Data, FrameReader
 from vicinal._inference import Declaration, Metric, Vectors
+from vicinal._text_columns import TextColumns
 from vicinal._upload import Upload, fenced
 from vicinal.errors import AlreadyExistsError, InvalidInputError, NotFoundError
 
@@ -98,6 +99,8 @@ class Database:
         version_field: str | None = None,
         properties: Mapping[str, str] | None = None,
         text: Mapping[str, str] | None = None,
+        embed: Embed = None,
+        chunk: str | None = None,
     ) -> Collection:
         """Creates a collection with the columns and rows of some data, whole or not at all.
 
@@ -114,6 +117,10 @@ class Database:
             partition_key: The column that decides a record's shard.
             version_field: A column whose highest value wins among the writes of a key.
             text: Analyzers of the columns that get a text index: ``{"body": "english"}``.
+            embed: As for `Collection.upsert`. Unless ``vectors`` says otherwise, the vector column
+                is ``embedding``, of the built-in model.
+            chunk: The string column of documents that the node is to split and embed, likewise.
+                Each chunk is a record, with ``chunk``, ``chunk_start`` and ``chunk_end``.
         """
         if if_exists not in ("error", "replace", "open"):
             raise InvalidInputError(f"if_exists={if_exists!r}; expected error, replace or open")
@@ -131,7 +138,9 @@ class Database:
                 "text": {name: {"analyzer": each} for name, each in text.items()} if text else None,
             }
             declared = Declaration(key, vectors, metric, types or {})
-            self._create(_json.request(settings), declared, data, replace=if_exists == "replace")
+            texts = TextColumns(declared, chunk, embed)
+            replace = if_exists == "replace"
+            self._create(_json.request(settings), declared, texts, data, replace=replace)
         except AlreadyExistsError:
             if if_exists != "open":
                 raise
@@ -174,18 +183,25 @@ class Database:
         self.close()
 
     def _create(
-        self, settings: dict[str, Any], declared: Declaration, data: Data, *, replace: bool
+        self,
+        settings: dict[str, Any],
+        declared: Declaration,
+        texts: TextColumns,
+        data: Data,
+        *,
+        replace: bool,
     ) -> None:
         """Loads a hidden collection, which then gets the name in one step."""
         reader = FrameReader(declared.types)
         tables = reader.tables(_framed(data, declared))
         first = _first_with_rows(tables)
         document = {**settings, **declared.complete(first)}
+        document = texts.complete(document, has_data=first.num_columns > 0)
         staged = self._connection.action(
             "stage-collection", collection=document, keepSeconds=_DAY_SECONDS
         )["collection"]
         try:
-            definition = Definition(staged)
+            definition = Definition(staged).embedding(texts.embed)
             reader.types = definition.types
             self._load(staged["name"], definition, chain([first], tables), _frames.row_count(data))
             body = {"staged": staged["name"], "collection": settings["name"], "replace": replace}
@@ -198,13 +214,20 @@ class Database:
     def _load(
         self, name: str, definition: Definition, tables: Iterator[pa.Table], total: int | None
     ) -> None:
+        has_documents = False
+
         def checked(table: pa.Table) -> pa.Table:
+            nonlocal has_documents
+            rows = definition.of_rows(table.column_names)
+            if rows is not definition:
+                has_documents = True
+                return _changes.checked(rows, table)
             _changes.check_columns(definition, table.column_names, definition.required)
             return table
 
         upload = Upload(self._connection, definition, fenced(name), Effect.NONE)
         upload.send((checked(table) for table in tables if table.num_rows), total)
-        if upload.rows > 1 and not definition.version_field:
+        if upload.rows > 1 and not definition.version_field and not has_documents:
             records = Collection(self._connection, name).count()
             _changes.warn_of_duplicates(definition, upload.rows - records)
 

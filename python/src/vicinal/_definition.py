@@ -1,11 +1,15 @@
 """What a collection's definition says about its columns."""
 
+import copy
 from collections.abc import Collection, Mapping
-from typing import Any
+from typing import Any, TypeAlias
 
 from vicinal._compat import Self
 from vicinal._connection import Connection, Effect
 from vicinal.errors import InvalidInputError
+
+Embed: TypeAlias = str | Mapping[str, str] | None
+"""The string column that the node embeds; or one for each vector column, by the vector's name."""
 
 # These stand beside the names of attribute types.
 VECTOR = "vector"
@@ -33,6 +37,8 @@ class Definition:
             *(name for name, field in self.vectors.items() if not field.get("nullable")),
             *document.get("notNull", ()),
         ]
+        # What a write tells the node of the text that it brings in place of vectors.
+        self.text_keys: dict[str, Any] = {}
 
     @classmethod
     def fetch(cls, connection: Connection, name: str) -> Self:
@@ -48,6 +54,52 @@ class Definition:
         while any(prefix + each in self.types for each in _CONTROL_COLUMNS):
             prefix += "_"
         return prefix + name
+
+    def embedding(self, embed: Embed) -> Self:
+        """For rows whose vectors the node makes of string columns."""
+        if embed is None:
+            return self
+        if isinstance(embed, str):
+            embed = {self.only_vector(f"name one, as in embed={{'vector': {embed!r}}}"): embed}
+        pairs = {spelled(to, self.types): spelled(text, self.types) for to, text in embed.items()}
+        for vector, text in pairs.items():
+            if vector not in self.vectors or self.types.get(text) in (None, VECTOR, SPARSE):
+                raise InvalidInputError(
+                    f"Cannot embed {text!r} into {vector!r}; expected embed={{VECTOR: TEXT}} with"
+                    f" one of {list(self.vectors)}, and a string column of {list(self.types)}"
+                )
+        rows = copy.copy(self)
+        rows.required = [*(name for name in self.required if name not in pairs), *pairs.values()]
+        rows.text_keys = {"embed": pairs} if pairs else {}
+        return rows
+
+    def of_rows(self, columns: Collection[str]) -> Self:
+        """Where the node chunks, rows without the number of a chunk are whole documents."""
+        if "chunking.text" not in self.properties or self.key[-1] in columns or not self.key[1:]:
+            return self
+        rows = self.of_documents()
+        offsets = [self.properties.get(each) for each in ("chunking.start", "chunking.end")]
+        vector = self.properties.get("chunking.vector", next(iter(self.vectors)))
+        rows.types = {name: each for name, each in rows.types.items() if name not in offsets}
+        rows.required = [name for name in self.required if name in rows.types and name != vector]
+        # Without its text, an upsert would remove a document's chunks.
+        rows.required.append(self.properties["chunking.text"])
+        rows.text_keys = {**self.text_keys, "documents": True}
+        return rows
+
+    def of_documents(self) -> Self:
+        """Without the column that numbers the chunks."""
+        *key, number = self.key
+        if self.types[number] not in ("int32", "int64") or self.partition_key not in key:
+            raise InvalidInputError(
+                f"Cannot keep documents under the key {self.key} with the partition key"
+                f" {self.partition_key!r}; expected one that ends in an integer which numbers the"
+                " chunks, as with key=['doc', 'chunk'], partition_key='doc'"
+            )
+        rows = copy.copy(self)
+        rows.key = key
+        rows.types = {name: each for name, each in self.types.items() if name != number}
+        return rows
 
     def only_vector(self, remedy: str) -> str:
         if len(self.vectors) > 1:

@@ -82,6 +82,10 @@ class Declaration:
         self.metric = metric
         self.types = {**dict.fromkeys(self.vectors, VECTOR), **type_names(types)}
 
+    def add_vector(self, name: str, field: Vector) -> None:
+        self.vectors[name] = field
+        self.types[name] = VECTOR
+
     def complete(self, table: pa.Table) -> dict[str, Any]:
         """The keys of a definition that describe the columns."""
         vectors = self.vectors or dict.fromkeys(self._find_vectors(table), Vector())

@@ -5,6 +5,7 @@ carry them all.
 """
 
 from collections.abc import Iterator
+from typing import Any
 
 import numpy as np
 import pyarrow as pa
@@ -39,6 +40,18 @@ def batches(table: pa.Table, max_rows: int, max_bytes: int) -> Iterator[pa.Recor
             yield from batches(part, (part.num_rows + 1) // 2, max_bytes)
         else:
             yield from part.combine_chunks().to_batches()
+
+
+def batches_at(
+    table: pa.Table, starts: np.ndarray[Any, Any], max_rows: int, max_bytes: int
+) -> Iterator[pa.RecordBatch]:
+    """As `batches`, where each begins at one of some rows, of which the first is 0."""
+    if len(starts) == 1 or (table.num_rows <= max_rows and table.nbytes <= max_bytes):
+        yield from table.combine_chunks().to_batches()
+        return
+    left, right = np.array_split(starts, 2)
+    yield from batches_at(table.slice(0, right[0]), left, max_rows, max_bytes)
+    yield from batches_at(table.slice(right[0]), right - right[0], max_rows, max_bytes)
 
 
 def _is_shared(kind: pa.DataType) -> bool:

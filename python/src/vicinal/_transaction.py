@@ -1,18 +1,18 @@
 """Atomic writes, by two-phase commit."""
 
 import uuid
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable, Mapping
 from datetime import timedelta
 from typing import Any
 
 import pyarrow as pa
 from pyarrow import flight
 
-from vicinal import _changes, _frames, _json
+from vicinal import _changes, _frames, _json, _replacements
 from vicinal._changes import Ids
 from vicinal._compat import Self
 from vicinal._connection import Connection, Effect, cleaning_up
-from vicinal._definition import Definition
+from vicinal._definition import Definition, Embed
 from vicinal._frames import Data
 from vicinal._retry import RANDOM, Retry
 from vicinal._upload import Upload, WriteResult
@@ -56,21 +56,29 @@ class Transaction:
         self._open = True
         self.result: WriteResult | None = None
 
-    def upsert(self, data: Data, *, ids: Ids = None) -> None:
+    def upsert(self, data: Data, *, ids: Ids = None, embed: Embed = None) -> None:
         """Stages what `Collection.upsert` would write."""
-        self._stage(_changes.upserts(self._definition, data, ids), _frames.row_count(data))
+        self._stage(lambda to: _changes.upserts(to, data, ids), _frames.row_count(data), embed)
 
-    def patch(self, data: Data) -> None:
+    def patch(self, data: Data, *, embed: Embed = None) -> None:
         """Stages what `Collection.patch` would write."""
-        self._stage(_changes.patches(self._definition, data), _frames.row_count(data))
+        self._stage(lambda to: _changes.patches(to, data), _frames.row_count(data), embed)
 
-    def merge(self, data: Data) -> None:
+    def merge(self, data: Data, *, embed: Embed = None) -> None:
         """Stages what `Collection.merge` would write."""
-        self._stage(_changes.merges(self._definition, data), _frames.row_count(data))
+        self._stage(lambda to: _changes.merges(to, data), _frames.row_count(data), embed)
 
     def delete(self, ids: Ids, *, version: Any = None) -> None:
         """Stages what `Collection.delete` would write for these keys."""
-        self._stage(_changes.deletes(self._definition, ids, version), None)
+        self._stage(lambda to: _changes.deletes(to, ids, version), None)
+
+    def replace_documents(self, chunks: Data, *, embed: Embed = None) -> None:
+        """Stages what `Collection.replace_documents` would write."""
+        self._stage(lambda to: _replacements.replacements(to, chunks), None, embed)
+
+    def delete_documents(self, ids: Ids, *, version: Any = None) -> None:
+        """Stages what `Collection.delete_documents` would write."""
+        self._stage(lambda to: _replacements.removals(to, ids, version), None)
 
     def commit(self) -> WriteResult:
         """Applies all changes or none. Only `UnknownOutcomeError` leaves open which."""
@@ -104,7 +112,12 @@ class Transaction:
         if not self._open:
             raise InvalidInputError("the transaction has ended; begin another with transaction()")
 
-    def _stage(self, tables: Iterable[pa.Table], total: int | None) -> None:
+    def _stage(
+        self,
+        changes: Callable[[Definition], Iterable[pa.Table]],
+        total: int | None,
+        embed: Embed = None,
+    ) -> None:
         self._require_open()
         command = {
             "stage": "changes",
@@ -112,9 +125,13 @@ class Transaction:
             "keepFor": self._keep_for,
             "owner": self._owner,
         }
-        descriptor = flight.FlightDescriptor.for_command(_json.dumps(command))
-        upload = Upload(self._connection, self._definition, descriptor, Effect.NONE)
-        self._parts += [each["part"] for each in upload.send(tables, total)]
+
+        def descriptor(text_keys: Mapping[str, Any]) -> flight.FlightDescriptor:
+            return flight.FlightDescriptor.for_command(_json.dumps({**command, **text_keys}))
+
+        definition = self._definition.embedding(embed)
+        upload = Upload(self._connection, definition, descriptor, Effect.NONE)
+        self._parts += [each["part"] for each in upload.send(changes(definition), total)]
 
     def _commit(self, claim: dict[str, Any]) -> WriteResult:
         return WriteResult._of(

@@ -4,15 +4,16 @@ import json
 import logging
 import re
 import uuid
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, TypeAlias
 
+import numpy as np
 import pyarrow as pa
 import pyarrow.compute as pc
 from pyarrow import flight
 
-from vicinal import _cancellation, _layouts
+from vicinal import _cancellation, _json, _layouts, _replacements
 from vicinal._compat import Self
 from vicinal._connection import Connection, Effect
 from vicinal._definition import Definition
@@ -20,10 +21,17 @@ from vicinal._progress import Progress
 from vicinal._warnings import warn
 from vicinal.errors import InvalidInputError, VicinalError
 
+Target: TypeAlias = Callable[[Mapping[str, Any]], flight.FlightDescriptor]
+"""Makes the descriptor of a stream, of its `Definition.text_keys`."""
+
 MAX_BATCH_ROWS = 8192
 MAX_BATCH_BYTES = 4 << 20
 _LOG = logging.getLogger("vicinal")
 _IN_FLIGHT = 8
+# A node embeds so much in seconds, and a cancelled call waits for the batches in flight.
+_TEXT_ROWS = 128
+_TEXT_BYTES = 64 << 10
+_TEXTS_IN_FLIGHT = 2
 _BATCH = re.compile(r"^batch (\d+): ")
 _ROW = re.compile(r"\brow (\d+)(?=[,:])")
 
@@ -33,7 +41,7 @@ class WriteResult:
     """What a write did.
 
     Attributes:
-        upserted: Records inserted, replaced, patched or merged.
+        upserted: Records inserted, replaced, patched or merged. Of documents, their chunks count.
         deleted: Records removed. After a retry, it lacks those that the first attempt removed.
         replayed: Whether this transaction had been committed before.
     """
@@ -55,21 +63,19 @@ class Upload:
     """The batches of one call."""
 
     def __init__(
-        self,
-        connection: Connection,
-        definition: Definition,
-        descriptor: flight.FlightDescriptor,
-        effect: Effect,
+        self, connection: Connection, definition: Definition, target: Target, effect: Effect
     ) -> None:
         self._connection = connection
-        self._key = definition.key
+        self._definition = definition
         self._schema_key = definition.schema_key
-        self._descriptor = descriptor
+        self._target = target
         self._effect = effect
         self._retry = connection.retry(effect)
         # The node allocates every vector of a row, also those that a patch leaves out.
         width = sum(4 * field["dimension"] for field in definition.vectors.values())
         self._batch_rows = max(1, min(MAX_BATCH_ROWS, MAX_BATCH_BYTES // 2 // width))
+        self._text_rows = min(self._batch_rows, _TEXT_ROWS)
+        self._origin: np.ndarray[Any, Any] | None = None
         self._acknowledgements: list[dict[str, Any]] = []
         self.rows = 0
         self._streams = 0
@@ -80,15 +86,36 @@ class Upload:
         """Returns an acknowledgement for each batch."""
         with self._connection.progress("writing", "rows", total) as progress:
             for table in tables:
-                self._check_key(table)
-                first = self.rows
-                while self.rows < first + table.num_rows:
-                    try:
-                        self._stream(table.slice(self.rows - first), progress)
-                    except VicinalError as error:
-                        self._locate(error)
-                        self._retry.after(error)
+                if _replacements.ORIGIN in table.column_names:
+                    self._origin = table[_replacements.ORIGIN].to_numpy()
+                    table = table.drop_columns(_replacements.ORIGIN)
+                self._send(self._definition.of_rows(table.column_names), table, progress)
         return self._acknowledgements
+
+    @property
+    def written(self) -> int:
+        """How many of the first rows of the caller's data are written."""
+        if self._origin is None:
+            return self.rows
+        return int(self._origin[self.rows :].min(initial=self._origin.max() + 1))
+
+    def _send(self, rows: Definition, table: pa.Table, progress: Progress) -> None:
+        self._check_key(rows.key, table)
+        first = self.rows
+        while self.rows < first + table.num_rows:
+            try:
+                self._stream(rows, table.slice(self.rows - first), progress)
+            except VicinalError as error:
+                self._locate(error)
+                # Only the node knows how large the chunks of some documents are.
+                if error.code == "TOO_LARGE" and rows.text_keys and self._may_shrink():
+                    self._text_rows = max(1, self._text_rows // 16)
+                else:
+                    self._retry.after(error)
+
+    def _may_shrink(self) -> bool:
+        """Whether the first unacknowledged batch could have been smaller."""
+        return self._text_rows > 1 and self.rows + 1 not in self._bounds
 
     def warn_if_split(self, name: str) -> None:
         """Each stream finds its collection by name, which may have passed to another."""
@@ -105,9 +132,9 @@ class Upload:
                 " may be in the former one; write them again, or use a transaction"
             )
 
-    def _check_key(self, table: pa.Table) -> None:
+    def _check_key(self, key: list[str], table: pa.Table) -> None:
         """The node would name neither column nor row. Parts of a composite key may be empty."""
-        name, *others = self._key
+        name, *others = key
         is_text = table[name].type in (pa.string(), pa.large_string())
         if is_text and not others and (row := pc.index(table[name], "").as_py()) >= 0:
             raise InvalidInputError(
@@ -116,24 +143,34 @@ class Upload:
                 "INVALID_RECORD",
             )
 
-    def _stream(self, table: pa.Table, progress: Progress) -> None:
+    def _stream(self, rows: Definition, table: pa.Table, progress: Progress) -> None:
         bounds = self._bounds = [self.rows]
+        in_flight = _TEXTS_IN_FLIGHT if rows.text_keys else _IN_FLIGHT
         self._streams += 1
         with self._connection.call(self._effect) as client:
             options = self._connection.options_in(self._schema_key)
-            writer, reader = client.do_put(self._descriptor, table.schema, options)
+            writer, reader = client.do_put(self._target(rows.text_keys), table.schema, options)
             # Closing raises the node's error, in place of any that it has caused here.
             with writer:
-                for batch in _layouts.batches(table, self._batch_rows, MAX_BATCH_BYTES):
+                for batch in self._batches(rows, table):
                     if _cancellation.is_requested():
                         break  # The next call raises, once the batches in flight are counted.
                     bounds.append(bounds[-1] + batch.num_rows)
                     writer.write_batch(batch)
-                    if len(bounds) > _IN_FLIGHT:
+                    if len(bounds) > in_flight:
                         self._receive(reader, progress)
                 writer.done_writing()
                 while self.rows < bounds[-1]:
                     self._receive(reader, progress)
+
+    def _batches(self, rows: Definition, table: pa.Table) -> Iterator[pa.RecordBatch]:
+        limits = self._batch_rows, MAX_BATCH_BYTES
+        if rows.text_keys:
+            limits = self._text_rows, _TEXT_BYTES
+        starts = _replacements.starts(rows, table)
+        if starts is None:
+            return _layouts.batches(table, *limits)
+        return _layouts.batches_at(table, starts, *limits)
 
     def _receive(self, reader: flight.FlightMetadataReader, progress: Progress) -> None:
         message = reader.read()
@@ -153,12 +190,23 @@ class Upload:
             return
         first = self._bounds[int(batch[1])]
         message = str(error)[batch.end() :]
-        error.args = (_ROW.sub(lambda row: f"row {first + int(row[1])}", message),)
+        error.args = (_ROW.sub(lambda row: f"row {self._source(first + int(row[1]))}", message),)
         if isinstance(error, InvalidInputError):
             # pyarrow drops the acknowledgements that are unread when a send fails.
             self.rows = first
 
+    def _source(self, row: int) -> int:
+        return row if self._origin is None else int(self._origin[row])
 
-def fenced(collection: str) -> flight.FlightDescriptor:
+
+def fenced(collection: str) -> Target:
     """Names a new writer, so that no batch of a broken stream can overtake the retry."""
-    return flight.FlightDescriptor.for_path(collection, f"python-{uuid.uuid4().hex}")
+    writer = f"python-{uuid.uuid4().hex}"
+
+    def descriptor(text_keys: Mapping[str, Any]) -> flight.FlightDescriptor:
+        if not text_keys:
+            return flight.FlightDescriptor.for_path(collection, writer)
+        command = {"collection": collection, "writer": writer, **text_keys}
+        return flight.FlightDescriptor.for_command(_json.dumps(command))
+
+    return descriptor

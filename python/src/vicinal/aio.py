@@ -100,6 +100,8 @@ class AsyncTransaction(_Facade[Transaction]):
     patch = _awaited(write, Transaction.patch)
     merge = _awaited(write, Transaction.merge)
     delete = _awaited(write, Transaction.delete)
+    replace_documents = _awaited(write, Transaction.replace_documents)
+    delete_documents = _awaited(write, Transaction.delete_documents)
     commit = _awaited(finish, Transaction.commit)
     rollback = _awaited(finish, Transaction.rollback)
 
@@ -131,6 +133,8 @@ class AsyncCollection(_Facade[Collection]):
     merge = _awaited(write, Collection.merge)
     update = _awaited(write, Collection.update)
     delete = _awaited(write, Collection.delete)
+    replace_documents = _awaited(write, Collection.replace_documents)
+    delete_documents = _awaited(write, Collection.delete_documents)
     transaction = _wrapped(write, Collection.transaction, AsyncTransaction)
     add_columns = _awaited(write, Collection.add_columns)
     drop_columns = _awaited(write, Collection.drop_columns)
