@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -95,7 +96,12 @@ final class AttributeValues {
   }
 
   private List<?> list(List<String> at, AttributeType.Array type, @Nullable Object value) {
-    List<?> elements = PlainValues.elements(value);
+    // A database keeps a list of objects as JSON, which Debezium sends as text.
+    List<?> elements =
+        PlainValues.elements(
+            value instanceof String text && type.element() instanceof AttributeType.Struct
+                ? Objects.requireNonNullElse(JsonValues.embedded(text), text)
+                : value);
     if (elements == null) {
       throw Refusal.of(value, "an array");
     }

@@ -1,5 +1,6 @@
 package io.vicinal.kafka;
 
+import io.vicinal.api.VicinalException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -12,6 +13,11 @@ public record Arrival<M>(TopicPartition partition, long offset, long timestamp, 
   /** As errors name it: {@code topic docs, partition 2, offset 17}. */
   public String place() {
     return place(partition) + ", offset " + offset;
+  }
+
+  /** The same error, with this place. */
+  VicinalException blamed(VicinalException error) {
+    return new VicinalException(error.code(), place() + ": " + error.getMessage(), error);
   }
 
   static String place(TopicPartition partition) {

@@ -3,9 +3,9 @@ package io.vicinal.kafka;
 import io.vicinal.api.Mutation;
 import io.vicinal.client.RemoteCollection;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -14,14 +14,9 @@ import org.jspecify.annotations.Nullable;
  * not change: a commit that is repeated must say what the first one may have said.
  */
 final class Batch {
-  private final List<Mutation> changes = new ArrayList<>();
-
-  /** The changes behind those, until {@link #embed} is called. */
-  private final List<Unembedded> unembedded = new ArrayList<>();
-
   private final long from;
   private long next;
-  private long bytes;
+  private int messages;
   private int deadLetters;
   private long begun;
   private OptionalLong firstSkipped = OptionalLong.empty();
@@ -31,6 +26,11 @@ final class Batch {
   /** That of all its changes; none while it has only deletes, which fit every schema. */
   private @Nullable KnownSchema schema;
 
+  /** What has made {@link #changes}; both are null until a message stands for a change. */
+  private @Nullable Supplier<Changes> kind;
+
+  private @Nullable Changes changes;
+
   Batch(long from) {
     this.from = from;
     this.next = from;
@@ -38,7 +38,8 @@ final class Batch {
 
   /** Whether a change can join those that it has. */
   boolean takes(SchemaChoice.Choice change) {
-    return schema == null || isDelete(change) || schema.hasIdOf(change.schema());
+    return (kind == null || kind.equals(change.kind()))
+        && (schema == null || isDelete(change) || schema.hasIdOf(change.schema()));
   }
 
   private static boolean isDelete(SchemaChoice.Choice change) {
@@ -50,10 +51,14 @@ final class Batch {
     return schema == null ? current : schema.in(current);
   }
 
+  /** Fails as {@link Changes#add} does. */
   void add(Arrival<?> arrival, SchemaChoice.Choice change, long now) {
+    Changes grown = changes == null ? change.kind().get() : changes;
+    grown.add(change.decoded());
+    changes = grown;
+    kind = change.kind();
+    messages++;
     cover(arrival, now);
-    unembedded.add(change.decoded().change());
-    bytes += change.decoded().bytes();
     if (!isDelete(change)) {
       schema = change.schema();
     }
@@ -84,13 +89,9 @@ final class Batch {
     next = offset;
   }
 
-  /** Gives the changes the vectors that they lack. A failure keeps those that it has by then. */
-  void embed(Embedding embedding) {
-    while (!unembedded.isEmpty()) {
-      List<Unembedded> some = unembedded.subList(0, embedding.changesPerCall(unembedded.size()));
-      changes.addAll(embedding.complete(some));
-      some.clear();
-    }
+  /** See {@link Changes#complete}. */
+  boolean complete(Turn turn) {
+    return changes == null || changes.complete(turn);
   }
 
   void seal() {
@@ -106,8 +107,8 @@ final class Batch {
   }
 
   boolean isFull(BatchLimits limits) {
-    return changes.size() + unembedded.size() + deadLetters >= limits.rows()
-        || bytes >= limits.bytes();
+    return messages + deadLetters >= limits.rows()
+        || (changes != null && changes.isFull(limits.bytes()));
   }
 
   boolean isAsOldAs(Duration age, long now) {
@@ -124,10 +125,12 @@ final class Batch {
   }
 
   List<Mutation> changes() {
-    return changes;
+    return changes == null ? List.of() : changes.mutations();
   }
 
   Committed summary(TopicPartition partition) {
-    return new Committed(partition, changes.size(), deadLetters, oldestTimestamp);
+    Changes.ChunkCounts chunks = changes == null ? Changes.ChunkCounts.NONE : changes.chunkCounts();
+    return new Committed(
+        partition, messages, deadLetters, chunks.embedded(), chunks.reused(), oldestTimestamp);
   }
 }

@@ -47,9 +47,6 @@ public record EmbedOptions(Map<String, String> texts, String model, int threads)
       @Nullable String model,
       int threads,
       Map<String, String> formatOptions) {
-    if (pairs.isEmpty() && model != null) {
-      throw refused("the model '%s' has no effect; expected it with %s".formatted(model, option));
-    }
     Map<String, String> texts = new HashMap<>();
     for (String pair : pairs) {
       int sign = pair.lastIndexOf('=');

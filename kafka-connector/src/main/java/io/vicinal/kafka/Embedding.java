@@ -1,19 +1,25 @@
 package io.vicinal.kafka;
 
+import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.Printable;
+import io.vicinal.api.internal.document.TokenCounter;
 import io.vicinal.embedding.FieldEmbedder;
+import io.vicinal.embedding.SentenceEmbedder;
 import io.vicinal.embedding.SharedEmbedder;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +29,9 @@ import org.slf4j.LoggerFactory;
 /** The model of a collection, which is loaded when it is first needed, and never if it is not. */
 final class Embedding implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Embedding.class);
+
+  /** So many chunks go to a local model at once; the consumer can poll between two calls. */
+  private static final int CHUNKS_PER_CALL = 64;
 
   private record Input(FieldEmbedder embedder, String text) {}
 
@@ -37,8 +46,14 @@ final class Embedding implements AutoCloseable {
     this.options = options;
   }
 
+  /** Whether the options name texts to embed. */
   boolean isWanted() {
     return !options.texts().isEmpty();
+  }
+
+  /** Whether they name texts or a model, either of which a collection may not suit. */
+  boolean isConfigured() {
+    return isWanted() || !options.model().equals(SentenceEmbedder.BUILT_IN);
   }
 
   /** Whether a schema has all vector fields that are computed. */
@@ -56,6 +71,62 @@ final class Embedding implements AutoCloseable {
     return new TextFields(options.texts(), schema);
   }
 
+  /**
+   * Refuses a schema of chunks that does not suit the model or the options.
+   *
+   * @return the texts to embed once for each document, by their vector fields
+   */
+  Map<String, String> textsBesideChunks(CollectionSchema schema) {
+    Map<String, String> others = new TreeMap<>(options.texts());
+    computedFields(schema).forEach(field -> byField.put(field, embedder().forField(schema, field)));
+    Optional<Chunking> chunking = Chunking.in(schema);
+    if (chunking.isPresent()) {
+      String text = others.remove(chunking.get().vector());
+      if (text != null && !text.equalsIgnoreCase(chunking.get().text())) {
+        throw EmbedOptions.refused(
+            ("Cannot embed '%s' into '%s', which gets the chunks of '%s'; expected no such option,"
+                    + " and the format option rename.%s=%s if that field has the text")
+                .formatted(
+                    text,
+                    chunking.get().vector(),
+                    chunking.get().text(),
+                    text,
+                    chunking.get().text()));
+      }
+    }
+    return others;
+  }
+
+  private Set<String> computedFields(CollectionSchema schema) {
+    Set<String> fields = new TreeSet<>(options.texts().keySet());
+    Chunking.in(schema).ifPresent(chunking -> fields.add(chunking.vector()));
+    return fields;
+  }
+
+  /** Refuses a model that was named, and that has nothing to embed. */
+  void requireUse(CollectionSchema schema) {
+    if (isConfigured() && computedFields(schema).isEmpty()) {
+      throw EmbedOptions.refused(
+          ("the model '%s' has no effect; expected it with --embed or vicinal.embed, or a"
+                  + " collection with the property chunking.text")
+              .formatted(options.model()));
+    }
+  }
+
+  TokenCounter tokenCounter(String field) {
+    return of(field).tokenCounter();
+  }
+
+  /** As {@link #changesPerCall}, of the texts of chunks. */
+  int chunksPerCall() {
+    return embedder().textsPerRequest().orElse(CHUNKS_PER_CALL);
+  }
+
+  /** Only a chunk that a producer has cut can be too long for the model. */
+  List<float[]> embedChunks(String field, List<String> texts) {
+    return of(field).embedDocuments(texts, index -> noteTruncation("a listed chunk"));
+  }
+
   int dimension() {
     return embedder().forNewField().model().dimension();
   }
@@ -63,7 +134,7 @@ final class Embedding implements AutoCloseable {
   /** Names the model in the collection wherever it is not yet named. Returns whether it did. */
   boolean register(CollectionSchema schema, Destination destination) {
     List<String> unnamed =
-        options.texts().keySet().stream()
+        computedFields(schema).stream()
             .filter(field -> EmbeddingModel.nameIn(schema, field).isEmpty())
             .toList();
     unnamed.forEach(field -> destination.register(of(field).model(), field));
@@ -104,7 +175,7 @@ final class Embedding implements AutoCloseable {
     for (Unembedded change : changes) {
       change.texts().entrySet().stream()
           .filter(text -> truncated.contains(new Input(of(text.getKey()), text.getValue())))
-          .forEach(text -> noteTruncation(change));
+          .forEach(text -> noteTruncation("record " + change.change().id()));
     }
     BiFunction<String, String, DenseVector> vectorOf =
         (field, text) -> Objects.requireNonNull(vectors.get(new Input(of(field), text)));
@@ -115,13 +186,13 @@ final class Embedding implements AutoCloseable {
     return Objects.requireNonNull(byField.get(field), "fields() comes first");
   }
 
-  private void noteTruncation(Unembedded change) {
+  private void noteTruncation(String owner) {
     onTruncation.run();
     if (!warned) {
       LOG.warn(
-          "record {} is the first whose text was truncated to what the model reads; the metrics"
+          "{} is the first whose text was truncated to what the model reads; the metrics"
               + " count such texts",
-          Printable.of(change.change().id().toString()));
+          Printable.of(owner));
       warned = true;
     }
   }

@@ -3,6 +3,7 @@ package io.vicinal.kafka;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCategory;
 import io.vicinal.api.Mutation;
+import io.vicinal.formats.ColumnAliases;
 import io.vicinal.formats.KeyEvidence;
 import io.vicinal.formats.deadletter.DeadLetters;
 import java.util.Collection;
@@ -22,7 +23,8 @@ public interface Feed<M> extends DeadLetters.Transport<Arrival<M>> {
    * place; one of category {@link ErrorCategory#USER} says that the message is bad, unless it is
    * about the configuration.
    */
-  Function<Arrival<M>, Optional<Mutation>> decoder(CollectionSchema schema, KeyEvidence keys);
+  Function<Arrival<M>, Optional<Mutation>> decoder(
+      CollectionSchema schema, KeyEvidence keys, ColumnAliases aliases);
 
   /** The next message of a partition is to be the first at or behind that offset. */
   void seek(TopicPartition partition, long offset);

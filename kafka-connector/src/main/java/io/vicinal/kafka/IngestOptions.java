@@ -2,6 +2,7 @@ package io.vicinal.kafka;
 
 import io.vicinal.client.ConnectionOptions;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Where an {@link Ingestion} writes, and how.
@@ -10,6 +11,7 @@ import java.time.Duration;
  * @param collection the name of one that exists, or a pattern for {@link #collectionOf}
  * @param group the consumer group, under whose name the collection keeps the offsets
  * @param retryTimeout for how long node, brokers or schema registry may be away
+ * @param chunks where messages list the chunks of their documents, if they do
  */
 public record IngestOptions(
     ConnectionOptions node,
@@ -18,6 +20,7 @@ public record IngestOptions(
     BatchLimits batch,
     Duration retryTimeout,
     EmbedOptions embed,
+    Optional<ChunkList> chunks,
     StartPosition start) {
   /** Long, since Kafka keeps the messages meanwhile. */
   public static final Duration DEFAULT_RETRY_TIMEOUT = Duration.ofHours(1);
@@ -34,6 +37,6 @@ public record IngestOptions(
 
   /** The same, for one of the collections that a pattern gives. */
   public IngestOptions withCollection(String name) {
-    return new IngestOptions(node, name, group, batch, retryTimeout, embed, start);
+    return new IngestOptions(node, name, group, batch, retryTimeout, embed, chunks, start);
   }
 }

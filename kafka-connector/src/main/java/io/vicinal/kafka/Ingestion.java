@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A partition is paused until its writer is claimed, and then read from the offset that the
  * collection has. No call waits for what is away: it returns after the first failure, partitions
- * are paused as their messages pile up, and a later call tries again. So the consumer goes on
- * polling, and stays in its group.
+ * are paused as their messages pile up, and a later call tries again. Long work is spread over
+ * several calls too. So the consumer goes on polling, and stays in its group.
  *
  * <p>After an exception it is of no use but to be closed. What it had not committed is read again
  * by the next owner.
@@ -44,6 +44,12 @@ public final class Ingestion<M> implements AutoCloseable {
 
   /** How often collections and topics are checked, even if no message comes. */
   static final Duration WATCH_INTERVAL = Duration.ofSeconds(3);
+
+  /** After so long a call begins no further step, and leaves the rest to the next. */
+  static final Duration TURN = Duration.ofSeconds(3);
+
+  /** The same for the last call, within the 30 seconds that Kubernetes gives a stopping pod. */
+  private static final Duration LAST_TURN = Duration.ofSeconds(10);
 
   private static final Logger LOG = LoggerFactory.getLogger(Ingestion.class);
 
@@ -147,7 +153,7 @@ public final class Ingestion<M> implements AutoCloseable {
     attempt(
         () -> {
           claim();
-          write(options.batch().interval());
+          write(options.batch().interval(), new Turn(nanoTime, TURN));
         });
     List<TopicPartition> blocked = new ArrayList<>(unclaimed.keySet());
     List<TopicPartition> free = new ArrayList<>();
@@ -160,12 +166,12 @@ public final class Ingestion<M> implements AutoCloseable {
   }
 
   /**
-   * Commits all that has come, unless something is away.
+   * Commits all that has come, unless something is away or takes long to embed.
    *
    * @throws VicinalException as {@link #work} does
    */
   public void flush() {
-    attempt(() -> write(Duration.ZERO));
+    attempt(() -> write(Duration.ZERO, new Turn(nanoTime, LAST_TURN)));
   }
 
   /** For each claimed partition, the offset of the first message that the collection lacks. */
@@ -287,34 +293,36 @@ public final class Ingestion<M> implements AutoCloseable {
     pipelines.put(
         partition,
         new PartitionPipeline<>(
-            partition,
-            writer,
-            target.destination(),
-            feed,
-            target.embedding(),
-            options.batch(),
-            refusals));
+            partition, writer, target.destination(), feed, options.batch(), refusals));
     unclaimed.remove(partition);
     LOG.info("{}: reading from offset {}", Arrival.place(partition), writer.stored());
   }
 
-  private void write(Duration age) {
+  private void write(Duration age, Turn turn) {
+    rotate();
     Map<Target<M>, SchemaChoice<M>> present = new HashMap<>();
     eachPipeline(
         pipeline -> {
           Target<M> target = target(pipeline.topic());
+          pipeline.finishCommit(turn);
           // A model that does not suit shows before the first message.
           if (pipeline.hasWaiting() || target.hasUncheckedModel()) {
             // Asked after the messages came: one may fill an attribute that was just added.
-            pipeline.decode(
-                present.computeIfAbsent(target, Target::presentDecoding), nanoTime.getAsLong());
+            pipeline.decode(present.computeIfAbsent(target, Target::presentDecoding), turn);
           }
         });
-    eachPipeline(pipeline -> pipeline.commitIfDue(age, nanoTime.getAsLong()));
-    survey();
+    eachPipeline(pipeline -> pipeline.commitIfDue(age, turn));
+    survey(turn);
   }
 
-  private void survey() {
+  /** The first pipeline may take a whole turn, so each is the first once. */
+  private void rotate() {
+    pipelines.keySet().stream()
+        .findFirst()
+        .ifPresent(first -> pipelines.put(first, pipelines.remove(first)));
+  }
+
+  private void survey(Turn turn) {
     for (PartitionPipeline<M> pipeline : pipelines.values()) {
       pipeline
           .undecided()
@@ -323,7 +331,7 @@ public final class Ingestion<M> implements AutoCloseable {
     eachPipeline(
         pipeline -> {
           if (surveys.containsKey(pipeline.topic())) {
-            pipeline.beginStudy();
+            pipeline.beginStudy(turn);
           }
         });
     for (Map.Entry<String, Survey> survey : Map.copyOf(surveys).entrySet()) {
@@ -331,7 +339,8 @@ public final class Ingestion<M> implements AutoCloseable {
           pipelines.values().stream()
               .filter(pipeline -> pipeline.topic().equals(survey.getKey()))
               .toList();
-      if (survey.getValue().goOn(ofTopic, nanoTime.getAsLong())) {
+      if (ofTopic.stream().noneMatch(PartitionPipeline::isCommitting)
+          && survey.getValue().goOn(ofTopic, nanoTime.getAsLong())) {
         ofTopic.forEach(PartitionPipeline::endStudy);
         surveys.remove(survey.getKey());
       }
@@ -340,7 +349,18 @@ public final class Ingestion<M> implements AutoCloseable {
 
   private void eachPipeline(Consumer<PartitionPipeline<M>> step) {
     new LinkedHashMap<>(pipelines)
-        .forEach((partition, pipeline) -> unlessFenced(partition, () -> step.accept(pipeline)));
+        .forEach(
+            (partition, pipeline) ->
+                unlessFenced(partition, () -> rewindIfAltered(pipeline, step)));
+  }
+
+  private void rewindIfAltered(PartitionPipeline<M> pipeline, Consumer<PartitionPipeline<M>> step) {
+    try {
+      step.accept(pipeline);
+    } catch (ChunkReader.ColumnsChanged e) {
+      LOG.info("the columns changed under documents of {}; reading them again", pipeline.topic());
+      pipeline.rewind();
+    }
   }
 
   private void unlessFenced(TopicPartition partition, Runnable step) {

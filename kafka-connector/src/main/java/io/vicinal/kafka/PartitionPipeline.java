@@ -24,7 +24,6 @@ final class PartitionPipeline<M> {
   private final PartitionWriter writer;
   private final Destination destination;
   private final Feed<M> feed;
-  private final Embedding embedding;
   private final BatchLimits limits;
   private final Queue<Arrival<M>> waiting = new ArrayDeque<>();
   private final DeadLetters<Arrival<M>> deadLetters;
@@ -33,7 +32,7 @@ final class PartitionPipeline<M> {
   /** All messages below this offset have come. */
   private long received;
 
-  /** During a {@link Survey}, messages are dropped, and the batch is empty. */
+  /** During a {@link Survey}, messages are dropped, and the batch takes none. */
   private boolean studying;
 
   /** The message at the stored offset, if it is the reason for the survey. */
@@ -44,14 +43,12 @@ final class PartitionPipeline<M> {
       PartitionWriter writer,
       Destination destination,
       Feed<M> feed,
-      Embedding embedding,
       BatchLimits limits,
       RefusalLog log) {
     this.partition = partition;
     this.writer = writer;
     this.destination = destination;
     this.feed = feed;
-    this.embedding = embedding;
     this.limits = limits;
     this.deadLetters = new DeadLetters<>(feed, log::refused);
     this.batch = new Batch(writer.stored());
@@ -94,37 +91,50 @@ final class PartitionPipeline<M> {
     return hasWaiting() || batch.isSealed();
   }
 
-  /** Decodes all that waits, and commits the batches that fill up. */
-  void decode(SchemaChoice<M> decoding, long now) {
-    while (hasWaiting()) {
-      if (batch.isSealed() || batch.isFull(limits)) {
-        commit();
+  /** Goes on with a commit that a failure or the end of a turn has left. */
+  void finishCommit(Turn turn) {
+    if (batch.isSealed()) {
+      commit(turn);
+    }
+  }
+
+  /** Decodes what waits, and commits the batches that fill up, until the turn ends. */
+  void decode(SchemaChoice<M> decoding, Turn turn) {
+    while (hasWaiting() && turn.hasTime()) {
+      if ((batch.isSealed() || batch.isFull(limits)) && !commit(turn)) {
+        return;
       }
       if (studying) {
         decoding.study(waiting.element());
-      } else {
-        take(waiting.element(), decoding, now);
+      } else if (!take(waiting.element(), decoding, turn)) {
+        return;
       }
       waiting.remove();
     }
-    // Not left to the commit: the time between two polls then depends on one poll alone.
-    batch.embed(embedding);
   }
 
-  /** Commits the batch if it is full or of that age. Nothing must wait. */
-  void commitIfDue(Duration age, long now) {
-    if (batch.isSealed()) {
-      commit();
-    }
-    if (studying) {
+  /** Embeds what was decoded, and commits the batch if nothing waits and it is full or so old. */
+  void commitIfDue(Duration age, Turn turn) {
+    if (studying || isBlocked()) {
       return;
     }
-    // Retries what an endpoint has failed, or this attempt would pass for the end of the outage.
-    batch.embed(embedding);
-    batch.skipTo(received, now);
-    if (batch.isFull(limits) || batch.isAsOldAs(age, now)) {
-      commit();
+    // Not left to the commit: an attempt that skipped the endpoint would pass for the end of its
+    // outage.
+    if (!batch.complete(turn)) {
+      batch.seal();
+      return;
     }
+    batch.skipTo(received, turn.now());
+    if (batch.isFull(limits) || batch.isAsOldAs(age, turn.now())) {
+      commit(turn);
+    }
+  }
+
+  /** Drops all that is not committed, and reads it again. The batch must not have been staged. */
+  void rewind() {
+    waiting.clear();
+    batch = new Batch(stored());
+    seek(stored());
   }
 
   String topic() {
@@ -145,11 +155,16 @@ final class PartitionPipeline<M> {
   }
 
   /** Commits what it has decoded, and decodes further messages only for their evidence. */
-  void beginStudy() {
+  void beginStudy(Turn turn) {
     if (!batch.isEmpty()) {
-      commit();
+      commit(turn);
     }
     studying = true;
+  }
+
+  /** Whether the stored offset has yet to reach what it has decoded. */
+  boolean isCommitting() {
+    return batch.isSealed();
   }
 
   /** Goes on at the stored offset. */
@@ -164,48 +179,67 @@ final class PartitionPipeline<M> {
     received = offset;
   }
 
-  private void take(Arrival<M> arrival, SchemaChoice<M> decoding, long now) {
+  /** Returns false if the message has to wait for a commit that the turn has no time for. */
+  private boolean take(Arrival<M> arrival, SchemaChoice<M> decoding, Turn turn) {
     Optional<SchemaChoice.Choice> change;
     try {
       change = decoding.decode(arrival);
     } catch (UndecidedTombstone e) {
-      batch.skipTo(arrival.offset(), now);
-      beginStudy();
+      batch.skipTo(arrival.offset(), turn.now());
+      beginStudy(turn);
       LOG.info("{}: looking for rows that show whether keys are ids", arrival.place());
       undecided = e;
-      return;
+      return true;
     } catch (VicinalException e) {
       if (!Decoding.blamesMessage(e)) {
         throw e;
       }
-      setAside(arrival, e);
-      batch.addDeadLetter(arrival, now);
-      return;
+      setAside(arrival, e, turn);
+      return true;
     }
-    if (change.isPresent() && !batch.takes(change.get())) {
-      commit();
+    if (change.isEmpty()) {
+      batch.cover(arrival, turn.now());
+    } else if (batch.takes(change.get()) || commit(turn)) {
+      addToBatch(arrival, change.get(), turn);
+    } else {
+      return false;
     }
-    change.ifPresentOrElse(
-        found -> batch.add(arrival, found, now), () -> batch.cover(arrival, now));
+    return true;
+  }
+
+  private void addToBatch(Arrival<M> arrival, SchemaChoice.Choice change, Turn turn) {
+    try {
+      batch.add(arrival, change, turn.now());
+    } catch (VicinalException e) {
+      if (!Decoding.blamesMessage(e)) {
+        throw e;
+      }
+      setAside(arrival, arrival.blamed(e), turn);
+    }
   }
 
   /** If the message stops the partition, it stops right there: all before it are stored. */
-  private void setAside(Arrival<M> arrival, VicinalException reason) {
+  private void setAside(Arrival<M> arrival, VicinalException reason, Turn turn) {
     try {
       deadLetters.send(arrival, arrival.place(), reason);
     } catch (RuntimeException refusal) {
       if (!batch.isEmpty()) {
-        commit();
+        commit(turn.unlimited());
       }
       throw refusal;
     }
+    batch.addDeadLetter(arrival, turn.now());
   }
 
-  private void commit() {
-    batch.embed(embedding);
+  /** Returns false if the turn ends before the batch has its vectors. It is sealed either way. */
+  private boolean commit(Turn turn) {
     batch.seal();
+    if (!batch.complete(turn)) {
+      return false;
+    }
     writer.commit(destination.collection(), batch, deadLetters);
     feed.progress().committed(batch.summary(partition));
     batch = new Batch(batch.next());
+    return true;
   }
 }

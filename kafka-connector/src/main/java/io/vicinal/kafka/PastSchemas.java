@@ -10,7 +10,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -91,5 +93,15 @@ final class PastSchemas {
   /** The attributes that an alteration removed, which left all the others as they were. */
   Set<String> dropped() {
     return Set.copyOf(dropped);
+  }
+
+  /** The same attributes, each with its last type. */
+  List<Attribute> droppedAttributes() {
+    Map<String, Attribute> last = new TreeMap<>();
+    columns().stream()
+        .flatMap(schema -> schema.attributes().stream())
+        .filter(attribute -> dropped.contains(attribute.name()))
+        .forEach(each -> last.put(each.name(), new Attribute(each.name(), each.type())));
+    return List.copyOf(last.values());
   }
 }

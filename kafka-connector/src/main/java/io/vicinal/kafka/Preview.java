@@ -3,6 +3,7 @@ package io.vicinal.kafka;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Metric;
+import io.vicinal.api.Mutation;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
 import io.vicinal.formats.KeyEvidence;
@@ -72,23 +73,41 @@ public final class Preview implements AutoCloseable {
    * @throws VicinalException if the collection does not suit the model
    */
   public CollectionSchema messageSchema(CollectionSchema collection) {
-    return embedding.fields(collection).messageSchema();
+    embedding.requireUse(collection);
+    return documents(collection)
+        .map(DocumentMessages::messageSchema)
+        .orElseGet(() -> embedding.fields(collection).messageSchema());
   }
 
-  /** Decodes and checks messages as an ingestion does, by a decoder for the message schema. */
+  private Optional<DocumentMessages> documents(CollectionSchema collection) {
+    return DocumentMessages.of(collection, options.chunks(), embedding);
+  }
+
+  /**
+   * Decodes and checks messages as an ingestion does, by a decoder for the message schema. A whole
+   * document becomes the replacement of its chunks.
+   */
   public Function<Message, Optional<Unembedded>> reader(
       CollectionSchema collection, MessageDecoder decoder) {
+    Function<Arrival<Message>, Optional<Mutation>> read =
+        arrival -> decoder.read(arrival.message());
+    Optional<DocumentMessages> documents = documents(collection);
     Decoding<Message> decoding =
-        new Decoding<>(
-            collection,
-            embedding.fields(collection),
-            arrival -> decoder.read(arrival.message()),
-            options.batch().bytes());
+        documents
+            .map(each -> each.decoding(read))
+            .orElseGet(
+                () ->
+                    new Decoding<>(
+                        collection, embedding.fields(collection), read, options.batch().bytes()));
     return message -> {
       TopicPartition partition = new TopicPartition(message.topic(), message.partition());
       return decoding
           .decode(new Arrival<>(partition, message.offset(), -1, message))
-          .map(Decoding.Decoded::change);
+          .map(
+              decoded ->
+                  documents
+                      .map(each -> each.preview(options.collection(), decoded))
+                      .orElse(decoded.change()));
     };
   }
 

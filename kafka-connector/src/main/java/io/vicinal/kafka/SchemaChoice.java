@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Decodes each message for the newest schema of its collection that has all its fields.
@@ -16,8 +17,8 @@ import java.util.function.Predicate;
  * renamed column, and the value of a dropped one is left out, while producers are being updated.
  */
 final class SchemaChoice<M> {
-  /** A change, and the schema in which it is to be written. */
-  record Choice(KnownSchema schema, Decoding.Decoded decoded) {}
+  /** A change, the schema in which it is to be written, and what makes a batch for it. */
+  record Choice(KnownSchema schema, Decoding.Decoded decoded, Supplier<Changes> kind) {}
 
   /**
    * One way to read a message.
@@ -27,9 +28,11 @@ final class SchemaChoice<M> {
   record Candidate<M>(KnownSchema schema, Decoding<M> decoding, Predicate<Mutation> applies) {}
 
   private final List<Candidate<M>> candidates;
+  private final Supplier<Changes> kind;
 
   /** Tries candidates in their order; there is at least one. */
-  SchemaChoice(List<Candidate<M>> candidates) {
+  SchemaChoice(List<Candidate<M>> candidates, Supplier<Changes> kind) {
+    this.kind = kind;
     this.candidates = List.copyOf(candidates);
   }
 
@@ -47,7 +50,8 @@ final class SchemaChoice<M> {
             || decoded
                 .filter(found -> candidate.applies().test(found.change().change()))
                 .isPresent()) {
-          return decoded.map(found -> withVersion(arrival, new Choice(candidate.schema(), found)));
+          return decoded.map(
+              found -> withVersion(arrival, new Choice(candidate.schema(), found, kind)));
         }
       } catch (VicinalException e) {
         if (e instanceof UndecidedTombstone || !Decoding.blamesMessage(e)) {
@@ -70,7 +74,7 @@ final class SchemaChoice<M> {
         Optional<Decoding.Decoded> found =
             attempt(other, arrival).filter(each -> !lacksVersion(each));
         if (found.isPresent()) {
-          return new Choice(other.schema(), found.get());
+          return new Choice(other.schema(), found.get(), kind);
         }
       }
     }

@@ -5,6 +5,8 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteCollection;
+import io.vicinal.client.internal.NameHistory;
+import io.vicinal.formats.ColumnAliases;
 import io.vicinal.formats.KeyEvidence;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +28,8 @@ final class Target<M> implements AutoCloseable {
   private final Destination destination;
   private final Feed<M> feed;
   private final Embedding embedding;
+  private final Optional<ChunkList> chunks;
+  private final Supplier<Changes> records;
   private final int maxBytes;
   private final KeyEvidence keys;
   private final boolean namedByPattern;
@@ -39,15 +44,13 @@ final class Target<M> implements AutoCloseable {
     this.feed = feed;
     this.namedByPattern = !destination.name().equals(options.collection());
     this.embedding = new Embedding(options.embed(), feed.progress()::truncated);
+    this.chunks = options.chunks();
+    this.records = () -> new RecordChanges(embedding);
     this.maxBytes = options.batch().bytes();
     this.keys =
         KeyEvidence.in(
             destination::call,
             topic -> StoredOffsets.isUpgraded(destination.collection(), options.group(), topic));
-  }
-
-  Embedding embedding() {
-    return embedding;
   }
 
   Destination destination() {
@@ -89,7 +92,7 @@ final class Target<M> implements AutoCloseable {
   }
 
   boolean hasUncheckedModel() {
-    return decoding == null && embedding.isWanted();
+    return decoding == null && embedding.isConfigured();
   }
 
   /** Asks the node for the schema. To be called for each batch. */
@@ -99,13 +102,31 @@ final class Target<M> implements AutoCloseable {
     keys.refresh();
     if (decoding == null || !present.equals(decodedFor)) {
       past.follow(collection);
-      decoding = new SchemaChoice<>(candidates(present));
+      if (!namedByPattern) {
+        embedding.requireUse(present.columns());
+      }
+      decoding =
+          DocumentMessages.of(present.columns(), chunks, embedding)
+              .map(documents -> ofDocuments(documents, collection))
+              .orElseGet(() -> new SchemaChoice<>(candidates(present), records));
       decodedFor = present;
     }
     boolean altered =
         embedding.hasFieldsIn(present.columns())
             && embedding.register(present.columns(), destination);
     return altered ? presentDecoding() : decoding;
+  }
+
+  private SchemaChoice<M> ofDocuments(DocumentMessages documents, RemoteCollection collection) {
+    KnownSchema present = KnownSchema.of(collection);
+    NameHistory names = new NameHistory();
+    names.follow(collection);
+    Decoding<M> only =
+        documents.decoding(
+            feed, keys, names.aliasesOf(collection.columnIds()), past.droppedAttributes());
+    return new SchemaChoice<>(
+        List.of(new SchemaChoice.Candidate<>(present, only, change -> true)),
+        () -> documents.changes(destination.name(), new ChunkReader(destination, present)));
   }
 
   /**
@@ -152,7 +173,8 @@ final class Target<M> implements AutoCloseable {
     TextFields texts = embedding.fields(schema);
     ForeignFields foreign = new ForeignFields(schema, past.columns());
     CollectionSchema messages = foreign.addedTo(texts.messageSchema());
-    Function<Arrival<M>, Optional<Mutation>> decoder = feed.decoder(messages, keys);
+    Function<Arrival<M>, Optional<Mutation>> decoder =
+        feed.decoder(messages, keys, ColumnAliases.NONE);
     Set<String> unread =
         leftOut.stream().filter(name -> !texts.isText(name)).collect(Collectors.toSet());
     Optional<String> renamedText =

@@ -90,19 +90,24 @@ final class TextFields {
 
   /** What messages are decoded for: with all texts, and with no need of the computed vectors. */
   CollectionSchema messageSchema() {
-    List<VectorField> vectors =
-        schema.vectorFields().stream()
-            .map(field -> columns.containsKey(field.name()) ? field.asNullable() : field)
-            .toList();
-    return new CollectionSchema(
-            schema.idType(),
-            vectors,
-            schema.sparseFields(),
-            schema.attributes(),
-            schema.versionField(),
-            schema.layout())
+    return withNullable(schema, columns.keySet())
         .withAttributes(
             unstored.stream().map(name -> new Attribute(name, ScalarType.STRING)).toList());
+  }
+
+  /** The same schema, in which a record may lack some vectors. */
+  static CollectionSchema withNullable(CollectionSchema schema, Set<String> vectorFields) {
+    List<VectorField> vectors =
+        schema.vectorFields().stream()
+            .map(field -> vectorFields.contains(field.name()) ? field.asNullable() : field)
+            .toList();
+    return new CollectionSchema(
+        schema.idType(),
+        vectors,
+        schema.sparseFields(),
+        schema.attributes(),
+        schema.versionField(),
+        schema.layout());
   }
 
   /**

@@ -153,9 +153,12 @@ public final class Platform implements AutoCloseable {
     return new RestApi(worker.rest().serverUrl());
   }
 
+  RestApi rest() {
+    return new RestApi(URI.create(node.restUri()));
+  }
+
   void setAlias(String alias, String collection) {
-    new RestApi(URI.create(node.restUri()))
-        .call("POST", "/v1/aliases", Map.of("alias", alias, "collection", collection));
+    rest().call("POST", "/v1/aliases", Map.of("alias", alias, "collection", collection));
   }
 
   /** A new topic, and a new collection of the same name. */

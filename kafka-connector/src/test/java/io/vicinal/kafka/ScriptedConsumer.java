@@ -8,6 +8,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.ConnectionOptions;
+import io.vicinal.formats.ColumnAliases;
 import io.vicinal.formats.KeyEvidence;
 import io.vicinal.formats.Letter;
 import java.time.Duration;
@@ -53,7 +54,14 @@ final class ScriptedConsumer implements Feed<Supplier<Mutation>>, AutoCloseable 
     ConnectionOptions node = ConnectionOptions.of(books.platform().uri());
     IngestOptions options =
         new IngestOptions(
-            node, books.name(), GROUP, limits, RETRY_TIMEOUT, EmbedOptions.NONE, start);
+            node,
+            books.name(),
+            GROUP,
+            limits,
+            RETRY_TIMEOUT,
+            EmbedOptions.NONE,
+            Optional.empty(),
+            start);
     this.partition = books.partition(0);
     this.brokers = Brokers.open(books.platform().client());
     this.ingestion = new Ingestion<>(options, brokers, this, () -> nanos);
@@ -93,7 +101,7 @@ final class ScriptedConsumer implements Feed<Supplier<Mutation>>, AutoCloseable 
 
   @Override
   public Function<Arrival<Supplier<Mutation>>, Optional<Mutation>> decoder(
-      CollectionSchema schema, KeyEvidence keys) {
+      CollectionSchema schema, KeyEvidence keys, ColumnAliases aliases) {
     return arrival -> Optional.of(arrival.message().get());
   }
 

@@ -3,6 +3,7 @@ package io.vicinal.kafka.cli;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
+import io.vicinal.formats.ColumnAliases;
 import io.vicinal.formats.KeyEvidence;
 import io.vicinal.formats.Letter;
 import io.vicinal.formats.Message;
@@ -36,8 +37,8 @@ record ConsumerFeed(
 
   @Override
   public Function<Arrival<ConsumerRecord<byte[], byte[]>>, Optional<Mutation>> decoder(
-      CollectionSchema schema, KeyEvidence keys) {
-    MessageDecoder decoder = format.decoder(schema, keys);
+      CollectionSchema schema, KeyEvidence keys, ColumnAliases aliases) {
+    MessageDecoder decoder = format.decoder(schema, keys, aliases);
     return arrival -> decoder.read(ConsumedMessages.of(arrival.message()));
   }
 

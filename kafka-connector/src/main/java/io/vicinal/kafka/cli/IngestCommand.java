@@ -142,13 +142,7 @@ public final class IngestCommand implements Callable<Integer> {
     List<String> warnings =
         new ArrayList<>(ClientProperties.warnings("", flags.kafka().client().keySet()));
     ParseResult given = spec.commandLine().getParseResult();
-    Map.of(
-            "--embed-threads",
-            "--embed",
-            "--metrics-host",
-            "--metrics-port",
-            "--start",
-            "--collection")
+    Map.of("--metrics-host", "--metrics-port", "--start", "--collection")
         .forEach(
             (option, needed) -> {
               if (given.hasMatchedOption(option) && !given.hasMatchedOption(needed)) {

@@ -6,6 +6,7 @@ import io.vicinal.client.ConnectionOptions;
 import io.vicinal.embedding.SentenceEmbedder;
 import io.vicinal.formats.MessageFormat;
 import io.vicinal.kafka.BatchLimits;
+import io.vicinal.kafka.ChunkList;
 import io.vicinal.kafka.EmbedOptions;
 import io.vicinal.kafka.IngestOptions;
 import io.vicinal.kafka.StartPosition;
@@ -140,6 +141,19 @@ final class IngestFlags {
   private int embedThreads = Runtime.getRuntime().availableProcessors();
 
   @Option(
+      names = "--chunk-texts",
+      paramLabel = "FIELD",
+      description =
+          "A field that lists the texts of a document's chunks, which replace its former ones.")
+  private @Nullable String chunkTexts;
+
+  @Option(
+      names = "--chunk-objects",
+      paramLabel = "FIELD",
+      description = "The same for a list of objects, each with the columns of a chunk.")
+  private @Nullable String chunkObjects;
+
+  @Option(
       names = "--dead-letter-topic",
       paramLabel = "TOPIC",
       description = "Existing topic for invalid messages. Default: stop at the first one.")
@@ -168,7 +182,7 @@ final class IngestFlags {
       names = "--batch-bytes",
       paramLabel = "N",
       description =
-          "Maximum bytes per commit; a larger message is invalid. Default: ${DEFAULT-VALUE}.")
+          "Maximum bytes per commit; a larger record is invalid. Default: ${DEFAULT-VALUE}.")
   private int batchBytes = BatchLimits.DEFAULT.bytes();
 
   @Option(
@@ -236,6 +250,7 @@ final class IngestFlags {
         new BatchLimits(batchRows, batchBytes, Durations.parse("--batch-interval", batchInterval)),
         Durations.parse("--retry-timeout", retryTimeout),
         embedding(),
+        ChunkList.parse(chunkTexts, chunkObjects),
         start == null ? StartPosition.DEFAULT : StartPosition.parse("--start", start));
   }
 

@@ -29,6 +29,10 @@ final class IngestMetrics implements Progress {
   private final Counter records = counter("records", "Messages whose changes are committed.");
   private final Counter deadLetters =
       counter("dead_letters", "Messages sent to the dead-letter topic.");
+  private final Counter embeddedChunks =
+      counter("embedded_chunks", "Committed chunks whose vector the model computed.");
+  private final Counter reusedChunks =
+      counter("reused_chunks", "Committed chunks that got the vector of an equal text.");
   private final Counter truncatedTexts =
       Counter.builder()
           .name("vicinal_ingest_truncated_texts_total")
@@ -64,6 +68,8 @@ final class IngestMetrics implements Progress {
     String[] labels = labels(transaction.partition());
     records.labelValues(labels).inc(transaction.changes());
     deadLetters.labelValues(labels).inc(transaction.deadLetters());
+    embeddedChunks.labelValues(labels).inc(transaction.embeddedChunks());
+    reusedChunks.labelValues(labels).inc(transaction.reusedChunks());
     transaction
         .oldestTimestamp()
         .ifPresent(oldest -> freshness.observe(Math.max(0, clock.millis() - oldest) / 1e3));
@@ -82,7 +88,12 @@ final class IngestMetrics implements Progress {
   /** The changes and dead letters that are committed, for people. */
   String totals() {
     long truncated = sum(truncatedTexts);
+    long embedded = sum(embeddedChunks);
+    long reused = sum(reusedChunks);
     return "committed %d changes and %d dead letters".formatted(sum(records), sum(deadLetters))
+        + (embedded + reused == 0
+            ? ""
+            : "; embedded %d chunks and reused %d".formatted(embedded, reused))
         + (truncated == 0 ? "" : "; truncated %d texts to embed them".formatted(truncated));
   }
 

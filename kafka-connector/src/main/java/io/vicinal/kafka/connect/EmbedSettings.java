@@ -1,18 +1,22 @@
 package io.vicinal.kafka.connect;
 
 import io.vicinal.embedding.SentenceEmbedder;
+import io.vicinal.kafka.ChunkList;
 import io.vicinal.kafka.EmbedOptions;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
-/** The properties of a connector that have it compute vectors from text. */
+/** The properties of a connector that have it compute vectors from text, and find chunks. */
 final class EmbedSettings {
   private static final String EMBED = "vicinal.embed";
   private static final String MODEL = EMBED + ".model";
   private static final String THREADS = EMBED + ".threads";
+  private static final String CHUNK_TEXTS = "vicinal.chunk.texts";
+  private static final String CHUNK_OBJECTS = "vicinal.chunk.objects";
 
   private EmbedSettings() {}
 
@@ -38,7 +42,19 @@ final class EmbedSettings {
             1,
             Range.between(1, SentenceEmbedder.MAX_THREADS),
             Importance.LOW,
-            "Threads that run the model for a task.");
+            "Threads that run the model for a task.")
+        .define(
+            CHUNK_TEXTS,
+            ConfigDef.Type.STRING,
+            null,
+            Importance.MEDIUM,
+            "A field that lists the texts of a document's chunks, which replace its former ones.")
+        .define(
+            CHUNK_OBJECTS,
+            ConfigDef.Type.STRING,
+            null,
+            Importance.MEDIUM,
+            "The same for a list of objects, each with the columns of a chunk.");
   }
 
   static EmbedOptions of(AbstractConfig config, Map<String, String> formatOptions) {
@@ -48,5 +64,9 @@ final class EmbedSettings {
         config.getString(MODEL),
         config.getInt(THREADS),
         formatOptions);
+  }
+
+  static Optional<ChunkList> chunks(AbstractConfig config) {
+    return ChunkList.parse(config.getString(CHUNK_TEXTS), config.getString(CHUNK_OBJECTS));
   }
 }

@@ -46,10 +46,7 @@ final class IneffectiveProperties {
       warnings.add(
           OffsetSettings.AUTO_OFFSET_RESET + " has no effect beside " + OffsetSettings.START);
     }
-    if (properties.containsKey("vicinal.embed.threads")
-        && settings.ingestion().embed().texts().isEmpty()) {
-      warnings.add("vicinal.embed.threads has no effect without vicinal.embed");
-    }
+
     return warnings;
   }
 

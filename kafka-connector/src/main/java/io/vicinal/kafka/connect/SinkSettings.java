@@ -212,6 +212,7 @@ record SinkSettings(
             Duration.ofMillis(config.getLong(BATCH_INTERVAL))),
         Duration.ofMillis(config.getLong(RETRY_TIMEOUT)),
         EmbedSettings.of(config, formatOptions(config)),
+        EmbedSettings.chunks(config),
         OffsetSettings.start(properties, Clock.systemUTC()));
   }
 

@@ -17,6 +17,8 @@ final class TaskMetrics implements Progress {
 
   private final AtomicLong records = new AtomicLong();
   private final AtomicLong deadLetters = new AtomicLong();
+  private final AtomicLong embeddedChunks = new AtomicLong();
+  private final AtomicLong reusedChunks = new AtomicLong();
   private final AtomicLong truncatedTexts = new AtomicLong();
   private final AtomicLong stalledMillis = new AtomicLong();
 
@@ -26,6 +28,8 @@ final class TaskMetrics implements Progress {
       PluginMetrics metrics = context.pluginMetrics();
       add(metrics, "records-total", "Messages whose changes are committed.", records);
       add(metrics, "dead-letters-total", "Messages that were refused and passed.", deadLetters);
+      add(metrics, "embedded-chunks-total", "Chunks that the model embedded.", embeddedChunks);
+      add(metrics, "reused-chunks-total", "Chunks with the vector of an equal text.", reusedChunks);
       add(metrics, "truncated-texts-total", "Texts longer than the model reads.", truncatedTexts);
       add(metrics, "stalled-ms", "For how long a service has been unavailable.", stalledMillis);
     } catch (NoSuchMethodError | NoClassDefFoundError e) {
@@ -42,6 +46,8 @@ final class TaskMetrics implements Progress {
   public void committed(Committed transaction) {
     records.addAndGet(transaction.changes());
     deadLetters.addAndGet(transaction.deadLetters());
+    embeddedChunks.addAndGet(transaction.embeddedChunks());
+    reusedChunks.addAndGet(transaction.reusedChunks());
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.vicinal.kafka.connect;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
+import io.vicinal.formats.ColumnAliases;
 import io.vicinal.formats.KeyEvidence;
 import io.vicinal.formats.Letter;
 import io.vicinal.formats.MessageDecoder;
@@ -48,8 +49,8 @@ final class WorkerFeed implements Feed<SinkRecord>, AutoCloseable {
 
   @Override
   public Function<Arrival<SinkRecord>, Optional<Mutation>> decoder(
-      CollectionSchema schema, KeyEvidence keys) {
-    MessageDecoder decoder = settings.format().decoder(schema, keys);
+      CollectionSchema schema, KeyEvidence keys, ColumnAliases aliases) {
+    MessageDecoder decoder = settings.format().decoder(schema, keys, aliases);
     return arrival -> {
       warnIfRouted(arrival.message());
       return ConnectRecords.change(arrival, decoder);

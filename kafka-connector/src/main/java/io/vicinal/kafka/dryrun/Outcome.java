@@ -40,7 +40,17 @@ record Outcome(
   }
 
   boolean isUpsert() {
-    return change.filter(each -> each.change() instanceof Mutation.Upsert).isPresent();
+    return change.flatMap(each -> written(each.change())).isPresent();
+  }
+
+  /** The record of an upsert, or the first chunk of a document. */
+  private static Optional<VectorRecord> written(Mutation mutation) {
+    if (mutation instanceof Mutation.Replace replace) {
+      return replace.chunks().stream().findFirst();
+    }
+    return mutation instanceof Mutation.Upsert upsert
+        ? Optional.of(upsert.record())
+        : Optional.empty();
   }
 
   /**
@@ -74,6 +84,14 @@ record Outcome(
       return "passed over";
     }
     Mutation mutation = change.get().change();
+    if (mutation instanceof Mutation.Replace replace) {
+      return written(replace)
+          .map(
+              first ->
+                  "replace a document by %d chunks, the first %s"
+                      .formatted(replace.chunks().size(), first.id()))
+          .orElse("remove the document of " + replace.id());
+    }
     return kind(mutation) + " " + mutation.id();
   }
 
@@ -88,9 +106,8 @@ record Outcome(
   Map<String, String> values() {
     Map<String, String> values = new LinkedHashMap<>();
     Mutation mutation = change.map(Unembedded::change).orElse(null);
-    if (mutation instanceof Mutation.Upsert upsert) {
-      add(upsert.record(), values);
-    } else if (mutation instanceof Mutation.Partial patch) {
+    change.flatMap(each -> written(each.change())).ifPresent(record -> add(record, values));
+    if (mutation instanceof Mutation.Partial patch) {
       add(patch.changes(), values);
       new TreeSet<>(patch.removed()).forEach(column -> values.put(column, "null"));
     }

@@ -55,10 +55,10 @@ class IngestCommandTest {
 
     try (var dry =
         RunningCommand.on(
-            topic, "--collection=${table}", start, "--dry-run", "--embed-threads=2")) {
+            topic, "--collection=${table}", start, "--dry-run", "--metrics-host=127.0.0.1")) {
       assertThat(dry.status()).as(dry.err()).isZero();
       assertThat(dry.out()).contains("from offset 1");
-      assertThat(dry.err()).containsOnlyOnce("warning").contains("--embed-threads has no effect");
+      assertThat(dry.err()).containsOnlyOnce("warning").contains("--metrics-host has no effect");
     }
     try (var command = RunningCommand.on(topic, "--collection=${table}", start, "--until-end")) {
       assertThat(command.status()).as(command.err()).isZero();

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.metrics.Metrics;
@@ -28,6 +29,9 @@ final class FakeWorker implements SinkTaskContext, AutoCloseable {
   final Map<Long, String> reported = new HashMap<>();
 
   boolean hasReporter = true;
+
+  /** The time that passes beside that of {@link #putsAfter}, in nanoseconds. */
+  LongSupplier elapsed = () -> 0;
 
   private final TopicPartition partition;
   private final Map<String, String> properties;
@@ -49,7 +53,7 @@ final class FakeWorker implements SinkTaskContext, AutoCloseable {
     this.position = position;
     this.properties = properties(books);
     properties.putAll(more);
-    this.task = new VicinalSinkTask(() -> nanos);
+    this.task = new VicinalSinkTask(() -> nanos + elapsed.getAsLong());
     task.initialize(this);
     task.start(properties);
     task.open(List.of(partition));
@@ -105,6 +109,12 @@ final class FakeWorker implements SinkTaskContext, AutoCloseable {
     commits();
     puts();
     return commits();
+  }
+
+  /** The offset of the next record that it reads. */
+  int position() {
+    seek();
+    return (int) position;
   }
 
   boolean isPaused() {

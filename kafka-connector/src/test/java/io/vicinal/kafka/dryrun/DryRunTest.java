@@ -69,7 +69,14 @@ class DryRunTest {
     ConnectionOptions unused = ConnectionOptions.of("grpc://127.0.0.1:1");
     var options =
         new IngestOptions(
-            unused, "shop", "g", BatchLimits.DEFAULT, Duration.ZERO, embed, StartPosition.EARLIEST);
+            unused,
+            "shop",
+            "g",
+            BatchLimits.DEFAULT,
+            Duration.ZERO,
+            embed,
+            Optional.empty(),
+            StartPosition.EARLIEST);
     Sample sample = new Sample(new TopicPartition("shop", 0), 0, 0, messages.size(), messages);
     try (DryRun run = new DryRun(options, format, new PrintWriter(out))) {
       boolean fit = run.show(List.of(sample), schema, KeyEvidence::inMemory);

@@ -1,0 +1,49 @@
+package io.vicinal.kafka;
+
+import io.vicinal.api.Mutation;
+import io.vicinal.api.VicinalException;
+import java.util.List;
+
+/** Collects the changes of one batch, and makes of them what the collection is sent. */
+interface Changes {
+  /**
+   * A batch of documents is full at so many bytes, since the next one may add 60 MiB, and a node
+   * receives 64 MiB at once.
+   */
+  int MAX_BYTES_BEFORE_DOCUMENT = 2 << 20;
+
+  /**
+   * How many chunks got a vector.
+   *
+   * @param embedded from the model
+   * @param reused from a chunk with the same text
+   */
+  record ChunkCounts(int embedded, int reused) {
+    static final ChunkCounts NONE = new ChunkCounts(0, 0);
+  }
+
+  /**
+   * Takes a change, or else stays as it was.
+   *
+   * @throws VicinalException which may {@linkplain Decoding#blamesMessage blame the message}
+   */
+  void add(Decoding.Decoded change);
+
+  /** Whether it has so many bytes, or as many as it can take. */
+  boolean isFull(int bytes);
+
+  /**
+   * Computes the vectors that the changes lack. It keeps those that it has when it fails.
+   *
+   * @return false if the turn ended first
+   */
+  boolean complete(Turn turn);
+
+  /** What is written, once it is complete. */
+  List<Mutation> mutations();
+
+  /** Of the {@link #mutations}. */
+  default ChunkCounts chunkCounts() {
+    return ChunkCounts.NONE;
+  }
+}
