@@ -7,12 +7,10 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.MutationSize;
 import io.vicinal.flink.batch.DirectConverter;
-import io.vicinal.flink.connection.Patience;
-import io.vicinal.flink.connection.Retries;
+import io.vicinal.flink.documents.DocumentBuffer;
+import io.vicinal.formats.KeyEvidence;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Makes elements into changes that a collection takes. For the task's thread. */
@@ -23,17 +21,40 @@ final class Conversion<IN> {
   private final MutationConverter<IN> converter;
   private final @Nullable DirectConverter<IN> direct;
   private final CollectionSchema schema;
-  private final Patience patience;
-
-  /** When the present element began to wait for a service, by {@link System#nanoTime}. */
-  private volatile OptionalLong stalledSince = OptionalLong.empty();
+  private final DocumentBuffer documents;
+  private final boolean ofDocuments;
+  private final long vectorBytes;
 
   @SuppressWarnings("unchecked") // A converter that is also a direct one is so of its elements.
-  Conversion(MutationConverter<IN> converter, CollectionSchema schema, Patience patience) {
+  Conversion(MutationConverter<IN> converter, CollectionSchema schema, DocumentBuffer documents) {
     this.converter = converter;
-    this.direct = converter instanceof DirectConverter<?> ? (DirectConverter<IN>) converter : null;
+    this.ofDocuments = converter.writesDocuments(schema);
+    this.direct =
+        !ofDocuments && converter instanceof DirectConverter<?>
+            ? (DirectConverter<IN>) converter
+            : null;
     this.schema = schema;
-    this.patience = patience;
+    this.documents = documents;
+    this.vectorBytes = MutationSize.ofVectors(schema);
+  }
+
+  /** Prepares the converter for records or for documents. */
+  void open(KeyEvidence keys) {
+    converter.open(ofDocuments ? documents.documentSchema() : schema, keys);
+  }
+
+  /** Whether a change goes through the {@link DocumentBuffer}, which also checks it. */
+  boolean isForBuffer(Mutation change) {
+    return change instanceof Mutation.Replace chunks ? documents.embeds(chunks) : ofDocuments;
+  }
+
+  /** The bytes of a change in a batch, where each row takes the room of the vectors it lacks. */
+  long bytes(Mutation change) {
+    if (change instanceof Mutation.Replace replace) {
+      return vectorBytes
+          + replace.chunks().stream().mapToLong(each -> bytes(new Mutation.Upsert(each))).sum();
+    }
+    return Math.max(MutationSize.of(change), vectorBytes);
   }
 
   /** The bytes of an element that {@link #direct} can write, or {@code NOT_DIRECT}. */
@@ -47,37 +68,12 @@ final class Conversion<IN> {
   }
 
   /**
-   * The change of an element, if it stands for one. Waits for a service that the converter depends
-   * on, such as a schema registry, as for a node.
+   * The change of an element, if it stands for one.
    *
-   * @throws VicinalException why the element cannot be written
+   * @throws VicinalException why the element cannot be written, or not now
    */
-  Optional<Mutation> convert(IN element) throws InterruptedException {
-    try {
-      return attempt(element);
-    } catch (VicinalException e) {
-      if (!Retries.isRetryable(e)) {
-        throw e;
-      }
-      stalledSince = OptionalLong.of(System.nanoTime());
-      try {
-        return new Retries(patience.retryTimeout(), System::nanoTime).run(() -> attempt(element));
-      } finally {
-        stalledSince = OptionalLong.empty();
-      }
-    }
-  }
-
-  /** For how long the converter has been waiting for a service; 0 if it is not. For any thread. */
-  long stalledMillis() {
-    OptionalLong since = stalledSince;
-    return since.isEmpty()
-        ? 0
-        : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since.getAsLong());
-  }
-
-  private Optional<Mutation> attempt(IN element) {
-    return ask(element).map(change -> checked(element, change));
+  Optional<Mutation> convert(IN element) {
+    return ask(element).map(change -> isForBuffer(change) ? change : checked(element, change));
   }
 
   private Optional<Mutation> ask(IN element) {
@@ -100,7 +96,7 @@ final class Conversion<IN> {
               .formatted(mutation.id()));
     }
     mutation.check(schema);
-    long size = MutationSize.of(mutation);
+    long size = bytes(mutation);
     if (size > MAX_CHANGE_BYTES) {
       throw new VicinalException(
           ErrorCode.TOO_LARGE,
@@ -108,6 +104,14 @@ final class Conversion<IN> {
               .formatted(origin(element), mutation.id(), size, MAX_CHANGE_BYTES));
     }
     return mutation;
+  }
+
+  /** An error about an element, which begins with where that came from. */
+  VicinalException located(IN element, VicinalException error) {
+    String origin = origin(element);
+    return origin.isEmpty()
+        ? error
+        : new VicinalException(error.code(), origin + error.getMessage(), error.getCause());
   }
 
   private String origin(IN element) {

@@ -4,6 +4,7 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.PartOwner;
 import io.vicinal.api.VicinalException;
 import io.vicinal.flink.connection.CollectionWatch;
+import io.vicinal.flink.documents.DocumentOptions;
 import io.vicinal.flink.transaction.Ownership;
 import io.vicinal.flink.transaction.Sequencer;
 import io.vicinal.flink.transaction.StagedBatch;
@@ -38,11 +39,12 @@ final class ExactlyOnceSink<IN> extends VicinalSink<IN>
 
   ExactlyOnceSink(
       SinkOptions options,
+      String model,
       Resumption resumption,
       TransactionOptions transactions,
       MutationConverter<IN> converter,
       InvalidRecordHandler<IN> invalidRecords) {
-    super(options, resumption, converter, invalidRecords);
+    super(options, new DocumentOptions(model, true), resumption, converter, invalidRecords);
     this.options = options;
     this.transactions = transactions;
   }
@@ -53,6 +55,7 @@ final class ExactlyOnceSink<IN> extends VicinalSink<IN>
     MutationWriter<IN> writer =
         open(
             TaskServices.of(context),
+            watch,
             allocator ->
                 new StagingTransport(options, transactions.timeout(), owner, watch, allocator));
     return new StagingWriter<>(writer, watch, context.getTaskInfo(), options());

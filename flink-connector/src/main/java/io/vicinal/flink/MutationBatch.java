@@ -65,20 +65,20 @@ final class MutationBatch implements AutoCloseable {
    */
   void add(Mutation mutation, long size, long nowMillis) {
     layout.write(root, rows, mutation);
-    count(size, nowMillis);
+    count(WriteBatches.rows(mutation), size, nowMillis);
   }
 
   /** As {@link #add(Mutation, long, long)}, of an element that a direct converter has measured. */
   <T> void add(T element, DirectConverter<T> converter, long size, long nowMillis) {
     converter.write(element, root, rows);
-    count(size, nowMillis);
+    count(1, size, nowMillis);
   }
 
-  private void count(long size, long nowMillis) {
+  private void count(int added, long size, long nowMillis) {
     if (rows == 0) {
       firstMillis = nowMillis;
     }
-    rows++;
+    rows += added;
     bytes += size;
   }
 

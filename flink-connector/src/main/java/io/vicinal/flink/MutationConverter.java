@@ -1,8 +1,10 @@
 package io.vicinal.flink;
 
+import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.ChunkingProperties;
 import io.vicinal.formats.ColumnAliases;
 import io.vicinal.formats.KeyEvidence;
 import java.io.Serializable;
@@ -18,7 +20,16 @@ import java.util.Optional;
 @FunctionalInterface
 public interface MutationConverter<T> extends Serializable {
   /**
-   * Prepares for a collection; called in each subtask before anything else.
+   * Whether the changes are those of whole documents, which the sink chunks and embeds; by default,
+   * if the collection has a {@link Chunking}. The converter is then opened with the schema {@link
+   * Chunking#documents}. Either way, a {@link Mutation.Replace} is in the collection's own schema.
+   */
+  default boolean writesDocuments(CollectionSchema collection) {
+    return collection.layout().properties().containsKey(ChunkingProperties.TEXT);
+  }
+
+  /**
+   * Prepares for a collection; called in each subtask before the first element.
    *
    * @throws VicinalException if elements do not fit the collection at all, which fails the job
    */
@@ -44,7 +55,8 @@ public interface MutationConverter<T> extends Serializable {
 
   /**
    * The change that an element stands for. It is written before the next call, so that the element
-   * may be reused afterwards.
+   * may be reused afterwards. But changes whose chunks the sink embeds are kept for longer, so the
+   * lists, maps and buffers in them must not change.
    *
    * <p>An exception marks the element as one that cannot be written, and goes to the sink's {@link
    * InvalidRecordHandler}; but after a {@link VicinalException} of category {@code UNAVAILABLE} the

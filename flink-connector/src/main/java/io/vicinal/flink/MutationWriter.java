@@ -9,6 +9,7 @@ import io.vicinal.client.MutationSize;
 import io.vicinal.flink.batch.Batching;
 import io.vicinal.flink.batch.DirectConverter;
 import io.vicinal.flink.connection.Retries;
+import io.vicinal.flink.documents.DocumentBuffer;
 import io.vicinal.flink.transaction.StagedBatch;
 import io.vicinal.formats.UndecidedTombstone;
 import java.io.IOException;
@@ -37,11 +38,16 @@ import org.slf4j.LoggerFactory;
  * <p>Everything here runs in the task's thread: calls by Flink, timers, and the mail that the
  * delivery's progress posts. Where the writer waits, it yields to that mail; {@link #onTimer} may
  * hence run inside of {@link #write}, and never waits itself.
+ *
+ * <p>Changes whose chunks need vectors first gather in a {@link DocumentBuffer}. That is emptied
+ * before any other change joins a batch, so all keep their order.
  */
 final class MutationWriter<IN> implements SinkWriter<IN> {
   private static final Logger LOG = LoggerFactory.getLogger(MutationWriter.class);
 
   private final Conversion<IN> conversion;
+  private final DocumentBuffer documents;
+  private final Stall stall;
   private final InvalidRecordHandler<IN> invalidRecords;
   private final SinkOptions options;
   private final BufferAllocator allocator;
@@ -59,6 +65,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
   private @Nullable MutationBatch current;
   private boolean patches;
   private boolean flushTimerSet;
+  private boolean documentTimerSet;
   private boolean yielding;
   private boolean closed;
 
@@ -69,6 +76,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     this.allocator = parts.allocator();
     this.mailbox = task.mailbox();
     this.timers = task.timers();
+    this.stall = new Stall(options.patience());
     this.keys = new SubtaskKeys(options, task);
     this.delivery =
         Delivery.start(
@@ -78,11 +86,11 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
             options.target().collection() + " " + task.writer().member(),
             this::postMail);
     try {
-      this.conversion = new Conversion<>(parts.converter(), delivery.schema(), options.patience());
+      this.documents = parts.documents().apply(delivery.schema());
+      this.conversion = new Conversion<>(parts.converter(), delivery.schema(), documents);
       this.vectorBytes = MutationSize.ofVectors(delivery.schema());
       this.metrics =
-          new SinkMetrics(
-              task.metrics(), delivery::inFlight, delivery::resends, conversion::stalledMillis);
+          new SinkMetrics(task.metrics(), delivery::inFlight, delivery::resends, stall::millis);
     } catch (RuntimeException | Error e) {
       delivery.close();
       throw e;
@@ -104,7 +112,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
       throw e;
     }
     try {
-      parts.converter().open(writer.delivery.schema(), writer.keys.evidence());
+      writer.conversion.open(writer.keys.evidence());
       writer.invalidRecords.open();
       return writer;
     } catch (Error e) {
@@ -124,7 +132,9 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     try {
       directSize = conversion.directSize(element);
       mutation =
-          directSize == DirectConverter.NOT_DIRECT ? conversion.convert(element) : Optional.empty();
+          directSize == DirectConverter.NOT_DIRECT
+              ? stall.call(() -> conversion.convert(element))
+              : Optional.empty();
     } catch (UndecidedTombstone e) {
       hold(e);
       return;
@@ -140,12 +150,73 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     }
     if (directSize != DirectConverter.NOT_DIRECT) {
       openBatch().add(element, conversion.direct(), directSize, timers.getCurrentProcessingTime());
+      submitIfFull(openBatch());
+    } else if (mutation.filter(conversion::isForBuffer).isPresent()) {
+      buffer(element, mutation.get());
     } else if (mutation.isPresent()) {
+      writeDocuments();
       add(mutation.get());
-    } else {
+    }
+  }
+
+  private void buffer(IN element, Mutation change) throws IOException, InterruptedException {
+    if (change instanceof Mutation.Partial) {
+      // It builds on the chunks that the collection has.
+      awaitAcknowledged();
+    }
+    try {
+      stall.run(() -> documents.add(change));
+    } catch (VicinalException e) {
+      refuse(element, conversion.located(element, e));
+    }
+    writeDocumentsIfFull();
+  }
+
+  private void writeDocumentsIfFull() throws InterruptedException {
+    if (documents.isFull(options.batching())) {
+      writeDocuments();
+    } else if (!documentTimerSet) {
+      setDocumentTimer();
+    }
+  }
+
+  private void setDocumentTimer() {
+    documentTimerSet = true;
+    long dueMillis = timers.getCurrentProcessingTime() + options.batching().interval().toMillis();
+    ScheduledFuture<?> unused = timers.registerTimer(dueMillis, now -> onDocumentTimer());
+  }
+
+  /** It may wait, so it does not run inside of another wait. */
+  private void onDocumentTimer() throws InterruptedException {
+    documentTimerSet = false;
+    if (closed || documents.isEmpty()) {
       return;
     }
-    submitIfFull(openBatch());
+    if (yielding) {
+      setDocumentTimer();
+    } else {
+      writeDocuments();
+    }
+  }
+
+  /** Embeds the buffer's chunks, and sends them at once, as they have waited already. */
+  private void writeDocuments() throws InterruptedException {
+    if (documents.isEmpty()) {
+      return;
+    }
+    int embedded;
+    do {
+      // Flink cancels a task by an interrupt, of which a local model takes no notice.
+      if (Thread.interrupted()) {
+        throw new InterruptedException("interrupted while embedding chunks");
+      }
+      embedded = stall.call(documents::embedSome);
+      metrics.embedded(embedded);
+    } while (embedded > 0);
+    for (Mutation.Replace replacement : documents.take()) {
+      add(replacement);
+    }
+    submitWhenRoom();
   }
 
   /** Until the next checkpoint; in a job that has none, for the retry timeout. */
@@ -183,8 +254,12 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
   private void release(Supplier<List<Mutation>> taking) throws InterruptedException {
     Retries retries = new Retries(options.patience().retryTimeout(), System::nanoTime);
     for (Mutation delete : retries.run(taking)) {
-      add(delete);
-      submitIfFull(openBatch());
+      if (conversion.isForBuffer(delete)) {
+        stall.run(() -> documents.add(delete));
+        writeDocumentsIfFull();
+      } else {
+        add(delete);
+      }
     }
   }
 
@@ -192,9 +267,15 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     if (!patches && !WriteBatches.isPlain(mutation)) {
       changeToBatchesForPatches();
     }
-    // A deletion or a patch takes the room of the vectors that it lacks.
-    long size = Math.max(MutationSize.of(mutation), vectorBytes);
+    long size = conversion.bytes(mutation);
+    if (mutation instanceof Mutation.Replace
+        && current != null
+        && current.bytes() + size > options.batching().bytes()) {
+      // A document is never divided, and a large one fills a message by itself.
+      submitWhenRoom();
+    }
     openBatch().add(mutation, size, timers.getCurrentProcessingTime());
+    submitIfFull(openBatch());
   }
 
   private void refuse(IN element, VicinalException error) throws IOException {
@@ -211,8 +292,8 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
   }
 
   /**
-   * Once, at the first patch, merge or delete with a version: streams without any keep the batches
-   * that cost a node least.
+   * Once, at the first patch, merge, replacement or delete with a version: streams without any keep
+   * the batches that cost a node least.
    */
   private void changeToBatchesForPatches() throws InterruptedException {
     awaitAcknowledged();
@@ -225,8 +306,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
   private void submitIfFull(MutationBatch batch) throws InterruptedException {
     Batching limits = options.batching();
     if (batch.rows() >= limits.rows() || batch.bytes() >= limits.bytes()) {
-      awaitRoom();
-      submit();
+      submitWhenRoom();
     } else if (!flushTimerSet) {
       setFlushTimer(batch.firstMillis() + limits.interval().toMillis());
     }
@@ -236,6 +316,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
   @Override
   public void flush(boolean endOfInput) throws IOException, InterruptedException {
     release(held::takeAll);
+    writeDocuments();
     keys.beforeCheckpoint();
     awaitAcknowledged();
     try {
@@ -271,6 +352,7 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     }
     closed = true;
     keys.close();
+    documents.close();
     delivery.close();
     all.forEach(batch -> batch.staged().ifPresent(staged::add));
     all.forEach(MutationBatch::close);
@@ -325,10 +407,11 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
     return (int) Math.min(options.batching().rows(), fitting);
   }
 
-  private void awaitRoom() throws InterruptedException {
-    while (!hasRoom()) {
+  private void submitWhenRoom() throws InterruptedException {
+    while (current != null && !hasRoom()) {
       awaitMail();
     }
+    submit();
   }
 
   private void awaitMail() throws InterruptedException {
@@ -401,6 +484,16 @@ final class MutationWriter<IN> implements SinkWriter<IN> {
           TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - batch.sentNanos()),
           timers.getCurrentProcessingTime() - batch.firstMillis());
       batch.staged().ifPresent(staged::add);
+      recycle(batch);
+    }
+  }
+
+  /** A batch that one large document has grown gives its memory back. */
+  private void recycle(MutationBatch batch) {
+    if (batch.bytes() / 2 > Math.max(options.batching().bytes(), Batching.DEFAULT.bytes())) {
+      all.remove(batch);
+      batch.close();
+    } else {
       batch.clear();
       free.add(batch);
     }

@@ -13,6 +13,7 @@ final class SinkMetrics {
   private final Counter bytesSent;
   private final Counter sendErrors;
   private final Counter invalidRecords;
+  private final Counter chunksEmbedded;
   private volatile long sendTimeMillis;
   private volatile long freshnessMillis;
 
@@ -25,11 +26,17 @@ final class SinkMetrics {
     bytesSent = group.getNumBytesSendCounter();
     sendErrors = group.getNumRecordsSendErrorsCounter();
     invalidRecords = group.counter("numInvalidRecords");
+    chunksEmbedded = group.counter("numChunksEmbedded");
     group.setCurrentSendTimeGauge(() -> sendTimeMillis);
     group.gauge("freshness", () -> freshnessMillis);
     group.gauge("inFlightBatches", inFlight::getAsLong);
     group.gauge("numBatchesResent", resends::getAsLong);
     group.gauge("converterStallTime", stalledMillis::getAsLong);
+  }
+
+  /** The model has embedded so many chunks. */
+  void embedded(int chunks) {
+    chunksEmbedded.inc(chunks);
   }
 
   /** A record was left out. */

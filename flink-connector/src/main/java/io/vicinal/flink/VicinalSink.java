@@ -1,5 +1,6 @@
 package io.vicinal.flink;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.arrow.ArrowMemory;
 import io.vicinal.flink.compat.FlinkRelease;
 import io.vicinal.flink.compat.WriterSink;
@@ -7,6 +8,9 @@ import io.vicinal.flink.connection.CollectionWatch;
 import io.vicinal.flink.connection.KnownCollection;
 import io.vicinal.flink.connection.RenameWatch;
 import io.vicinal.flink.connection.Target;
+import io.vicinal.flink.documents.ChunkStore;
+import io.vicinal.flink.documents.DocumentBuffer;
+import io.vicinal.flink.documents.DocumentOptions;
 import io.vicinal.flink.functions.RetractionCheck;
 import java.io.IOException;
 import java.util.Collection;
@@ -25,7 +29,7 @@ import org.apache.flink.streaming.api.connector.sink2.SupportsPreWriteTopology;
 import org.apache.flink.streaming.api.datastream.DataStream;
 
 /**
- * Writes a stream to a collection: upserts, patches, merges and deletes.
+ * Writes a stream to a collection: upserts, patches, merges, deletes and replacements of documents.
  *
  * <p><b>At least once</b>, the default. A checkpoint completes only when the node has acknowledged,
  * and hence made durable, every record before it. After a failure the job writes records again from
@@ -39,6 +43,10 @@ import org.apache.flink.streaming.api.datastream.DataStream;
  * <p><b>Order.</b> The records of one subtask are applied in the order in which they came, through
  * every retry. Where changes of one key must keep their order, give the sink a stream partitioned
  * by that key ({@code keyBy}), or the same partitioning as the source.
+ *
+ * <p><b>Documents.</b> If the collection has a {@link io.vicinal.api.Chunking}, changes are those
+ * of {@linkplain MutationConverter#writesDocuments whole documents}. The sink chunks them, embeds
+ * the chunks that the collection lacks, and replaces each document in one step.
  *
  * <p><b>Errors.</b> While the node is away, overloaded, or leaves the outcome of a write unknown,
  * the sink keeps its batches and tries again with growing pauses, up to the retry timeout; the
@@ -60,16 +68,19 @@ public sealed class VicinalSink<IN>
   private static final long serialVersionUID = 1L;
 
   private final SinkOptions options;
+  private final DocumentOptions documents;
   private final Resumption resumption;
   private final MutationConverter<IN> converter;
   private final InvalidRecordHandler<IN> invalidRecords;
 
   VicinalSink(
       SinkOptions options,
+      DocumentOptions documents,
       Resumption resumption,
       MutationConverter<IN> converter,
       InvalidRecordHandler<IN> invalidRecords) {
     this.options = options;
+    this.documents = documents;
     this.resumption = resumption;
     this.converter = converter;
     this.invalidRecords = invalidRecords;
@@ -122,21 +133,34 @@ public sealed class VicinalSink<IN>
   WatchedWriter<IN> writer(WriterInitContext context, CollectionWatch watch) throws IOException {
     TaskServices task = TaskServices.of(context);
     return new WatchedWriter<>(
-        open(task, allocator -> new FlightTransport(options, task.writer(), watch, allocator)),
+        open(
+            task,
+            watch,
+            allocator -> new FlightTransport(options, task.writer(), watch, allocator)),
         watch,
         context.getTaskInfo(),
         options);
   }
 
-  final MutationWriter<IN> open(TaskServices task, Function<BufferAllocator, Transport> transport)
+  final MutationWriter<IN> open(
+      TaskServices task, CollectionWatch watch, Function<BufferAllocator, Transport> transport)
       throws IOException {
     RootAllocator allocator = ArrowMemory.newRoot();
-    WriterParts<IN> parts = new WriterParts<>(options, converter, invalidRecords, allocator);
+    WriterParts<IN> parts =
+        new WriterParts<>(
+            options, converter, invalidRecords, schema -> buffer(schema, watch), allocator);
     try {
       return MutationWriter.open(parts, task, transport.apply(allocator));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while connecting to " + options.target(), e);
     }
+  }
+
+  private DocumentBuffer buffer(CollectionSchema schema, CollectionWatch watch) {
+    return new DocumentBuffer(
+        documents,
+        schema,
+        () -> new ChunkStore(target(), options.patience(), schema, watch.writerColumns()));
   }
 }

@@ -7,6 +7,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.flink.batch.Batching;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.Target;
+import io.vicinal.flink.documents.DocumentOptions;
 import io.vicinal.flink.transaction.TransactionOptions;
 import io.vicinal.protocol.collection.SchemaKey;
 import java.time.Duration;
@@ -26,6 +27,7 @@ public final class VicinalSinkBuilder<IN> {
   private @Nullable String collection;
   private @Nullable MutationConverter<IN> converter;
   private InvalidRecordHandler<IN> invalidRecords = InvalidRecordHandler.fail();
+  private String model = DocumentOptions.BUILT_IN_MODEL;
   private int batchRows = Batching.DEFAULT.rows();
   private long batchBytes = Batching.DEFAULT.bytes();
   private Duration flushInterval = Batching.DEFAULT.interval();
@@ -72,6 +74,15 @@ public final class VicinalSinkBuilder<IN> {
    */
   public VicinalSinkBuilder<IN> setInvalidRecordHandler(InvalidRecordHandler<IN> value) {
     invalidRecords = value;
+    return this;
+  }
+
+  /**
+   * The model that embeds the chunks of {@linkplain MutationConverter#writesDocuments documents}:
+   * the folder of a model or of an endpoint, on each TaskManager. The built-in one unless set.
+   */
+  public VicinalSinkBuilder<IN> setEmbeddingModel(String value) {
+    model = value;
     return this;
   }
 
@@ -213,11 +224,13 @@ public final class VicinalSinkBuilder<IN> {
     MutationConverter<IN> changes = required(converter, "setConverter");
     Resumption resumption = new Resumption(onReplaced, schemaTag, schemaKey);
     if (guarantee != DeliveryGuarantee.EXACTLY_ONCE) {
-      return new VicinalSink<>(options, resumption, changes, invalidRecords);
+      return new VicinalSink<>(
+          options, new DocumentOptions(model, false), resumption, changes, invalidRecords);
     }
     String id = required(transactionalId, "setTransactionalId");
     return new ExactlyOnceSink<>(
         options,
+        model,
         resumption,
         new TransactionOptions(id, transactionTimeout, transactionBytes),
         changes,

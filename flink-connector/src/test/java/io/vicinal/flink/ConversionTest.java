@@ -41,7 +41,11 @@ final class ConversionTest {
       VectorRecord.of(RecordId.of(7), "v", DenseVector.of(1, 1));
 
   private static Mutation convert(MutationConverter<Long> converter) throws InterruptedException {
-    return new Conversion<>(converter, SCHEMA, Patience.DEFAULT).convert(1L).orElseThrow();
+    return new Stall(Patience.DEFAULT).call(() -> conversion(converter).convert(1L)).orElseThrow();
+  }
+
+  private static <T> Conversion<T> conversion(MutationConverter<T> converter) {
+    return new Conversion<>(converter, SCHEMA, FakeNode.noDocuments(SCHEMA));
   }
 
   @Test
@@ -51,7 +55,7 @@ final class ConversionTest {
     String value = "{\"id\": 7, \"v\": [1, 1], \"text\": \"" + "x".repeat(32 << 20) + "\"}";
     Message huge = new Message("docs", 2, 17, null, value.getBytes(StandardCharsets.UTF_8));
 
-    assertThatThrownBy(() -> new Conversion<>(converter, SCHEMA, Patience.DEFAULT).convert(huge))
+    assertThatThrownBy(() -> conversion(converter).convert(huge))
         .hasMessageStartingWith("topic docs, partition 2, offset 17: ");
   }
 
@@ -65,15 +69,16 @@ final class ConversionTest {
           }
           return new Mutation.Upsert(RECORD);
         };
-    Conversion<Long> conversion = new Conversion<>(converter, SCHEMA, Patience.DEFAULT);
-    FutureTask<?> converted = new FutureTask<>(() -> conversion.convert(1L));
+    Stall stall = new Stall(Patience.DEFAULT);
+    FutureTask<?> converted =
+        new FutureTask<>(() -> stall.call(() -> conversion(converter).convert(1L)));
     new Thread(converted).start();
 
-    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> conversion.stalledMillis() > 0);
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> stall.millis() > 0);
     away.set(false);
     converted.get();
 
-    assertThat(conversion.stalledMillis()).isZero();
+    assertThat(stall.millis()).isZero();
   }
 
   @Test

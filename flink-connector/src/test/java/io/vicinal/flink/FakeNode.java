@@ -5,6 +5,8 @@ import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
 import io.vicinal.arrow.WriteBatches;
+import io.vicinal.flink.documents.DocumentBuffer;
+import io.vicinal.flink.documents.DocumentOptions;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -179,5 +181,15 @@ final class FakeNode implements Transport {
       }
       closeOne();
     }
+  }
+
+  /** The buffer of a writer to a fake node, which has no chunks to read. */
+  static DocumentBuffer noDocuments(CollectionSchema schema) {
+    return new DocumentBuffer(
+        new DocumentOptions(DocumentOptions.BUILT_IN_MODEL, false),
+        schema,
+        () -> {
+          throw new AssertionError("a writer of plain records reads chunks");
+        });
   }
 }

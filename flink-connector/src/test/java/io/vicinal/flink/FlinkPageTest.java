@@ -44,6 +44,7 @@ final class FlinkPageTest {
           Map.entry("sink.invalid-records", "setInvalidRecordHandler"),
           Map.entry("sink.create-collection", "setCreateCollection"),
           Map.entry("sink.on-replaced-collection", "setOnReplacedCollection"),
+          Map.entry("sink.embedding-model", "setEmbeddingModel"),
           Map.entry("sink.schema-tag", "setSchemaTag"),
           Map.entry("sink.delivery-guarantee", "setDeliveryGuarantee"),
           Map.entry("sink.transactional-id", "setTransactionalId"),
@@ -89,6 +90,9 @@ final class FlinkPageTest {
     Object value = option.hasDefaultValue() ? option.defaultValue() : null;
     if (value instanceof Duration duration) {
       return duration.toDays() > 1 ? duration.toDays() + " d" : duration.toSeconds() + " s";
+    }
+    if (value instanceof String text) {
+      return text;
     }
     return value == null ? "none" : value.toString().toLowerCase(Locale.ROOT);
   }
@@ -145,7 +149,7 @@ final class FlinkPageTest {
     FakeTask task = new FakeTask();
     SinkMetrics unused = new SinkMetrics(task.metrics, () -> 0L, () -> 0L, () -> 0L);
     Set<String> names = task.metrics.names();
-    assertThat(names).hasSize(9);
+    assertThat(names).hasSize(10);
     assertThat(Files.readString(REFERENCE))
         .contains(names.stream().map(n -> "`" + n + "`").toList());
   }

@@ -176,7 +176,12 @@ final class HeldTombstonesTest {
               new Batching(1_000, 1 << 20, Duration.ofSeconds(1), 2),
               new Patience(RETRY_TIMEOUT, RETRY_TIMEOUT));
       WriterParts<Message> parts =
-          new WriterParts<>(options, new BySku(), InvalidRecordHandler.fail(), new RootAllocator());
+          new WriterParts<>(
+              options,
+              new BySku(),
+              InvalidRecordHandler.fail(),
+              FakeNode::noDocuments,
+              new RootAllocator());
       this.task = task;
       this.writer = MutationWriter.open(parts, task.services(), written);
       subtasks.add(this);

@@ -39,7 +39,7 @@ final class MutationWriterOpeningTest {
             new Target("grpc://node:1", null, "docs", null), Batching.DEFAULT, Patience.DEFAULT);
     MutationWriter<Long> unused =
         MutationWriter.open(
-            new WriterParts<>(options, converter, invalidRecords, allocator),
+            new WriterParts<>(options, converter, invalidRecords, FakeNode::noDocuments, allocator),
             task.services(),
             node);
   }

@@ -319,7 +319,10 @@ final class VicinalSinkTest {
         new CollectionWatch(sink.target(), List.of(), CollectionWatch.Reaction.WARN, "");
     try (Warnings warnings = Warnings.of(CollectionWatch.class.getName());
         MutationWriter<Long> writer =
-            sink.open(task, memory -> new FlightTransport(options, task.writer(), watch, memory))) {
+            sink.open(
+                task,
+                watch,
+                memory -> new FlightTransport(options, task.writer(), watch, memory))) {
       writer.write(1L, MutationWriterTest.CONTEXT);
       writer.flush(false);
       node.setAlias("current", "new");
@@ -344,7 +347,8 @@ final class VicinalSinkTest {
     CollectionWatch watch =
         new CollectionWatch(sink.target(), List.of(), CollectionWatch.Reaction.WARN, "");
     try (MutationWriter<Long> writer =
-        sink.open(task, memory -> new FlightTransport(options, task.writer(), watch, memory))) {
+        sink.open(
+            task, watch, memory -> new FlightTransport(options, task.writer(), watch, memory))) {
       node.setAlias("current", "same");
       watch.check(node.collection("current"));
       writer.write(1L, MutationWriterTest.CONTEXT);
@@ -405,7 +409,9 @@ final class VicinalSinkTest {
     TaskServices services = task.services();
     try (MutationWriter<Long> writer =
         sink.open(
-            services, memory -> new FlightTransport(options, services.writer(), watch, memory))) {
+            services,
+            watch,
+            memory -> new FlightTransport(options, services.writer(), watch, memory))) {
       List<Runnable> events =
           List.of(
               () -> node.database().addAttributes("points", List.of(LATER)),

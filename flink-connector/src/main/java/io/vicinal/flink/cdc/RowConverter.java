@@ -80,6 +80,11 @@ final class RowConverter implements MutationConverter<RowConverter.Change> {
   }
 
   @Override
+  public boolean writesDocuments(CollectionSchema collection) {
+    return table.isOfDocuments(collection);
+  }
+
+  @Override
   public void open(CollectionSchema schema) {
     table.requireFits(schema);
     Destination destination = table.destination();

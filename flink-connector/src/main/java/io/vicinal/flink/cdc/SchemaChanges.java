@@ -114,7 +114,7 @@ record SchemaChanges(
   }
 
   private void begin(String name, TableShape table) throws InterruptedException {
-    CollectionSchema schema = findOrCreate(name, table);
+    CollectionSchema schema = table.rowSchema(findOrCreate(name, table));
     List<Attribute> lacking = new Placement(schema, destination).lacking(table.values());
     table.requireFits(new ColumnChanges(schema, destination).extended(lacking));
     try (PatientCalls calls = destination.calls(name, null)) {

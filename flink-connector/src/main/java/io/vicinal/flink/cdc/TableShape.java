@@ -8,6 +8,7 @@ import io.vicinal.api.ScalarType;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.flink.columns.DocumentTables;
 import io.vicinal.flink.columns.KeyNames;
 import io.vicinal.flink.columns.Misfits;
 import io.vicinal.flink.columns.TableBinding;
@@ -45,6 +46,16 @@ record TableShape(Schema table, Destination destination) implements Serializable
           "a table without a primary key or a column id; name its 'primary-keys' in a transform",
           e);
     }
+  }
+
+  /** Whether the rows are documents, of which a collection keeps the chunks. */
+  boolean isOfDocuments(CollectionSchema collection) {
+    return DocumentTables.isOfDocuments(keyNames(table), collection);
+  }
+
+  /** The schema that the rows must fit. */
+  CollectionSchema rowSchema(CollectionSchema collection) {
+    return DocumentTables.rowSchema(keyNames(table), collection);
   }
 
   /** The columns of the key. */

@@ -20,6 +20,11 @@ public final class RowDeletes implements MutationConverter<RowData> {
   }
 
   @Override
+  public boolean writesDocuments(CollectionSchema collection) {
+    return false;
+  }
+
+  @Override
   public void open(CollectionSchema schema) {
     key = new RowKey(TableBinding.of(table, schema), table.columns());
   }

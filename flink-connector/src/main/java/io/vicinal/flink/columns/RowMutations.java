@@ -112,8 +112,13 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
     return new RowMutations(table, mode, unlisted, true);
   }
 
+  @Override
+  public boolean writesDocuments(CollectionSchema collection) {
+    return DocumentTables.isOfDocuments(table.key(), collection);
+  }
+
   /**
-   * Matches the table with a collection.
+   * Matches the table with a collection, or with its documents.
    *
    * @throws ValidationException if the rows do not fit
    */

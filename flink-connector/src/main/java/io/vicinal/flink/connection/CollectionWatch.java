@@ -34,6 +34,7 @@ public final class CollectionWatch implements AutoCloseable {
   private final WriterSchema schema;
   private final Optional<RenameWatch> renames;
   private volatile @Nullable UUID known;
+  private volatile @Nullable WriterColumns columns;
   private final CountDownLatch closed = new CountDownLatch(1);
   private @Nullable Thread poller;
 
@@ -132,7 +133,15 @@ public final class CollectionWatch implements AutoCloseable {
   public RemoteCollection inWriterSchema(RemoteCollection current) {
     RemoteCollection selected = schema.select(current);
     renames.ifPresent(watch -> watch.begin(selected, current));
+    if (columns == null) {
+      columns = new WriterColumns(selected);
+    }
     return selected;
+  }
+
+  /** The columns that the writer, which has connected, began with. */
+  public WriterColumns writerColumns() {
+    return Objects.requireNonNull(columns, "the writer has not connected");
   }
 
   /** Fails if a row so far has lost the value of a renamed column. */

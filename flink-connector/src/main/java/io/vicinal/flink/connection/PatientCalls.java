@@ -60,6 +60,11 @@ public final class PatientCalls implements AutoCloseable {
     }
   }
 
+  /** As {@link #attempt}, of a step that needs the collection's database. */
+  public <T> T attemptDatabase(Function<RemoteDatabase, T> step) {
+    return attempt(collection -> step.apply(link().database()));
+  }
+
   private Link link() {
     if (link == null) {
       ConnectionOptions options = target.connection(patience.requestTimeout(), 1);

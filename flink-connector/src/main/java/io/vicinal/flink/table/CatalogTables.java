@@ -2,22 +2,55 @@ package io.vicinal.flink.table;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
+import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ListType;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.flink.columns.ColumnTypes;
+import io.vicinal.flink.columns.DocumentTables;
 import io.vicinal.flink.columns.SparseRows;
 import io.vicinal.flink.columns.VectorOptions;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.flink.table.api.Schema;
+import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.catalog.CatalogTable;
+import org.apache.flink.table.catalog.ObjectPath;
 import org.apache.flink.table.types.DataType;
 
 /** Collections as the tables that were declared; the inverse of {@link NewCollection}. */
 final class CatalogTables {
+  /** After the name of a collection of chunks, it names the table that takes its documents. */
+  private static final String DOCUMENTS = "$documents";
+
   private CatalogTables() {}
+
+  /** The table of the chunks, if a path names that of their documents. */
+  static Optional<ObjectPath> chunksOf(ObjectPath path) {
+    String name = path.getObjectName();
+    int end = name.length() - DOCUMENTS.length();
+    return end > 0 && name.endsWith(DOCUMENTS)
+        ? Optional.of(new ObjectPath(path.getDatabaseName(), name.substring(0, end)))
+        : Optional.empty();
+  }
+
+  /** The table that writes the documents of a collection. It lacks what only chunks have. */
+  static CatalogTable describeDocuments(
+      CollectionSchema schema, Map<String, String> address, SparseColumns sparse) {
+    Chunking chunking =
+        DocumentTables.chunking(schema)
+            .orElseThrow(
+                () ->
+                    new ValidationException(
+                        "Cannot write documents; expected a table with the option 'chunking.text'"));
+    return describe(
+        chunking.documents(schema),
+        address,
+        column -> sparse.shows(column) && !column.name().equals(chunking.vector()));
+  }
 
   /**
    * The table of a collection.
@@ -26,9 +59,14 @@ final class CatalogTables {
    */
   static CatalogTable describe(
       CollectionSchema schema, Map<String, String> address, SparseColumns sparse) {
+    return describe(schema, address, sparse::shows);
+  }
+
+  private static CatalogTable describe(
+      CollectionSchema schema, Map<String, String> address, Predicate<TableColumn> shown) {
     Schema.Builder table = Schema.newBuilder();
     for (TableColumn column : schema.columns()) {
-      if (sparse.shows(column)) {
+      if (shown.test(column)) {
         table
             .column(column.name(), type(column, schema))
             .withComment(schema.layout().comments().get(column.name()));
@@ -38,9 +76,11 @@ final class CatalogTables {
     String comment = properties.remove(TableProperties.COMMENT);
     Map<String, String> options = new HashMap<>(address);
     properties.forEach((name, value) -> options.put(TableProperties.option(name), value));
-    schema.vectorFields().forEach(field -> options.putAll(VectorOptions.describe(field)));
+    schema.vectorFields().stream()
+        .filter(shown)
+        .forEach(field -> options.putAll(VectorOptions.describe(field)));
     schema.sparseFields().stream()
-        .filter(sparse::shows)
+        .filter(shown)
         .forEach(field -> options.putAll(VectorOptions.describe(field)));
     schema
         .versionField()

@@ -1,7 +1,10 @@
 package io.vicinal.flink.table;
 
+import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Printable;
+import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.ChunkingProperties;
 import io.vicinal.api.internal.TableSettings;
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +51,15 @@ final class IdleOptions {
           "the collection's version column is %s, not '%s'. Copy it into a new table"
               .formatted(
                   schema.versionField().map(name -> "'" + name + "'").orElse("none"), version));
+    }
+  }
+
+  /** Checks the chunking of a new collection, which stores wrong settings too. */
+  static void checkChunking(CollectionSchema schema) {
+    try {
+      Optional<Chunking> unused = Chunking.in(schema);
+    } catch (VicinalException e) {
+      warn(ChunkingProperties.TEXT, String.valueOf(e.getMessage()));
     }
   }
 

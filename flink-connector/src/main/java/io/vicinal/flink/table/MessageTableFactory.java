@@ -2,7 +2,9 @@ package io.vicinal.flink.table;
 
 import io.vicinal.api.VicinalException;
 import io.vicinal.flink.InvalidRecordHandler;
+import io.vicinal.flink.MutationConverter;
 import io.vicinal.flink.VicinalSink;
+import io.vicinal.flink.connection.ConnectorClassLoader;
 import io.vicinal.flink.kafka.KafkaMessages;
 import io.vicinal.formats.Message;
 import io.vicinal.formats.MessageFormat;
@@ -14,6 +16,7 @@ import java.util.TreeMap;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.configuration.ReadableConfig;
+import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.connector.sink.DynamicTableSink;
@@ -90,10 +93,16 @@ public final class MessageTableFactory implements DynamicTableSinkFactory {
     Map<String, String> format = below(FORMAT_PREFIX, all);
     format.put(FORMAT.key(), options.get(FORMAT));
     try {
+      MutationConverter<Message> messages = KafkaMessages.converter(MessageFormat.of(format));
+      if (options.get(VicinalTableOptions.DELIVERY_GUARANTEE) == DeliveryGuarantee.EXACTLY_ONCE
+          && !format.getOrDefault("write-mode", "upsert").equalsIgnoreCase("upsert")) {
+        ConnectorClassLoader.call(
+                () -> PlannedCollection.find(VicinalTableFactory.target(options, null)))
+            .ifPresent(collection -> collection.requirePatchable(options, messages));
+      }
       return new MessageSink(
           VicinalTableOptions.tableSinkBuilder(options, columnOptions(format))
-              .setConverter(
-                  new MessageRows.Converter(KafkaMessages.converter(MessageFormat.of(format))))
+              .setConverter(new MessageRows.Converter(messages))
               .setInvalidRecordHandler(new MessageRows.Handler(invalidMessages(options, all)))
               .build());
     } catch (VicinalException e) {

@@ -48,9 +48,12 @@ final class NewCollection {
     if (!table.getComment().isEmpty()) {
       properties.put(TableProperties.COMMENT, table.getComment());
     }
-    return partitioned(
-        schema.withLayout(schema.layout().withComments(comments).withProperties(properties)),
-        table.getPartitionKeys());
+    CollectionSchema created =
+        partitioned(
+            schema.withLayout(schema.layout().withComments(comments).withProperties(properties)),
+            table.getPartitionKeys());
+    IdleOptions.checkChunking(created);
+    return created;
   }
 
   private static CollectionSchema versioned(CollectionSchema schema, Map<String, String> options) {

@@ -6,14 +6,18 @@ import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
+import io.vicinal.flink.MutationConverter;
 import io.vicinal.flink.VicinalSinkBuilder;
-import io.vicinal.flink.columns.RowMutations;
 import io.vicinal.flink.connection.ConnectorClassLoader;
 import io.vicinal.flink.connection.Target;
+import io.vicinal.flink.documents.DocumentOptions;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.apache.flink.configuration.ReadableConfig;
+import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.table.api.ValidationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +47,14 @@ record PlannedCollection(
     return Optional.empty();
   }
 
+  /** Refuses patches and merges of documents, if the options ask for exactly-once delivery. */
+  void requirePatchable(ReadableConfig options, MutationConverter<?> converter) {
+    if (options.get(VicinalTableOptions.DELIVERY_GUARANTEE) == DeliveryGuarantee.EXACTLY_ONCE
+        && converter.writesDocuments(schema)) {
+      throw new ValidationException(DocumentOptions.noPatches(target.collection()).getMessage());
+    }
+  }
+
   /** Tells a sink that its names are those of this schema. */
   void declareTo(VicinalSinkBuilder<?> sink) {
     uuid.ifPresent(known -> sink.setSchema(known, schemaId));
@@ -52,11 +64,11 @@ record PlannedCollection(
    * Refuses rows that fit no schema of the collection. Those of an earlier one may belong to a job
    * that is restored, which the planner cannot see; otherwise the job fails at its start.
    */
-  void requireWritable(RowMutations rows) {
+  void requireWritable(Consumer<CollectionSchema> check) {
     try {
-      rows.bind(schema);
+      check.accept(schema);
     } catch (ValidationException misfit) {
-      if (schemaId == 0 || !ConnectorClassLoader.call(() -> fitsEarlierSchema(rows))) {
+      if (schemaId == 0 || !ConnectorClassLoader.call(() -> fitsEarlierSchema(check))) {
         throw misfit;
       }
       LOG.warn(
@@ -66,17 +78,17 @@ record PlannedCollection(
     }
   }
 
-  private boolean fitsEarlierSchema(RowMutations rows) {
+  private boolean fitsEarlierSchema(Consumer<CollectionSchema> check) {
     try (RemoteDatabase database = RemoteDatabase.connect(target.connection(TIMEOUT, 1))) {
       RemoteCollection collection = database.collection(target.collection());
       return IntStream.iterate(schemaId - 1, id -> id >= 0, id -> id - 1)
-          .anyMatch(id -> fits(rows, collection.atSchema(id).schema()));
+          .anyMatch(id -> fits(check, collection.atSchema(id).schema()));
     }
   }
 
-  private static boolean fits(RowMutations rows, CollectionSchema earlier) {
+  private static boolean fits(Consumer<CollectionSchema> check, CollectionSchema earlier) {
     try {
-      rows.bind(earlier);
+      check.accept(earlier);
       return true;
     } catch (ValidationException misfit) {
       return false;

@@ -127,7 +127,12 @@ public final class VicinalCatalog implements Catalog {
 
   @Override
   public CatalogBaseTable getTable(ObjectPath path) throws TableNotExistException {
-    return ask(path, this::table);
+    Optional<ObjectPath> chunks = CatalogTables.chunksOf(path);
+    return chunks.isPresent()
+        ? ask(
+            chunks.get(),
+            found -> CatalogTables.describeDocuments(found.schema(), address(found), sparse))
+        : ask(path, found -> CatalogTables.describe(found.schema(), address(found), sparse));
   }
 
   /**
@@ -148,14 +153,17 @@ public final class VicinalCatalog implements Catalog {
                 Instant.ofEpochMilli(epochMillis)));
   }
 
-  private CatalogTable table(RemoteCollection collection) {
+  private Map<String, String> address(RemoteCollection collection) {
     Map<String, String> options = new HashMap<>(tableOptions);
     options.put(VicinalTableOptions.COLLECTION.key(), collection.name());
-    return CatalogTables.describe(collection.schema(), options, sparse);
+    return options;
   }
 
   @Override
   public CatalogTableStatistics getTableStatistics(ObjectPath path) throws TableNotExistException {
+    if (CatalogTables.chunksOf(path).isPresent()) {
+      return CatalogTableStatistics.UNKNOWN;
+    }
     CollectionStatistics statistics = ask(path, RemoteCollection::statistics);
     int unknown = -1;
     return new CatalogTableStatistics(statistics.records(), unknown, statistics.bytes(), unknown);

@@ -5,6 +5,7 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.RemoteDatabase;
+import io.vicinal.flink.columns.DocumentTables;
 import io.vicinal.flink.columns.KeyNames;
 import io.vicinal.flink.columns.Misfits;
 import io.vicinal.flink.columns.TableBinding;
@@ -82,6 +83,12 @@ public final class VicinalTableFactory
         ConnectorClassLoader.call(() -> PlannedCollection.find(target))
             .map(PlannedCollection::schema);
     checkProperties(context, schema);
+    if (schema.filter(found -> DocumentTables.isOfDocuments(table.key(), found)).isPresent()) {
+      throw new ValidationException(
+          ("Cannot read documents with the key %s, as collection '%s' keeps only their chunks;"
+                  + " expected a table with the primary key %s")
+              .formatted(table.key(), target.collection(), schema.get().key().names()));
+    }
     Optional<CollectionSchema> read =
         schema.map(found -> snapshotSchema(target, options).orElse(found));
     read.ifPresent(found -> TableBinding.of(table, found));

@@ -7,6 +7,7 @@ import io.vicinal.flink.VicinalSinkBuilder;
 import io.vicinal.flink.batch.Batching;
 import io.vicinal.flink.columns.WriteMode;
 import io.vicinal.flink.connection.Patience;
+import io.vicinal.flink.documents.DocumentOptions;
 import io.vicinal.flink.transaction.TransactionOptions;
 import java.net.URI;
 import java.time.Duration;
@@ -170,6 +171,21 @@ public final class VicinalTableOptions {
           .defaultValue(false)
           .withDescription("Whether a deleted row can come back only with a higher version.");
 
+  /** The model of a sink of documents. */
+  public static final ConfigOption<String> EMBEDDING_MODEL =
+      ConfigOptions.key("sink.embedding-model")
+          .stringType()
+          .defaultValue(DocumentOptions.BUILT_IN_MODEL)
+          .withDescription("Folder of the model or endpoint that embeds the chunks of documents.");
+
+  /** The column of a table whose rows are documents that are cut already. */
+  public static final ConfigOption<String> CHUNKS_COLUMN =
+      ConfigOptions.key("sink.chunks-column")
+          .stringType()
+          .noDefaultValue()
+          .withDescription(
+              "Array column with the chunks that replace those of the row's document.");
+
   /** Where rows go that cannot be written. */
   public static final ConfigOption<String> DEAD_LETTER_PATH =
       ConfigOptions.key("sink.dead-letter.path")
@@ -189,7 +205,10 @@ public final class VicinalTableOptions {
 
   static final List<ConfigOption<?>> REQUIRED = List.of(URI, COLLECTION);
 
-  /** Those that every sink may be given: how it connects, batches and treats invalid records. */
+  /**
+   * Those that every sink may be given: how it connects, batches, embeds and treats invalid
+   * records.
+   */
   public static final List<ConfigOption<?>> OF_EVERY_SINK =
       List.of(
           API_KEY,
@@ -200,7 +219,8 @@ public final class VicinalTableOptions {
           RETRY_TIMEOUT,
           REQUEST_TIMEOUT,
           INVALID_RECORDS,
-          ON_REPLACED_COLLECTION);
+          ON_REPLACED_COLLECTION,
+          EMBEDDING_MODEL);
 
   static final Set<ConfigOption<?>> OPTIONAL =
       ofTableSink(
@@ -208,6 +228,7 @@ public final class VicinalTableOptions {
           VERSION_FIELD,
           CREATE_COLLECTION,
           WRITE_MODE,
+          CHUNKS_COLUMN,
           VERSIONED_DELETES,
           DEAD_LETTER_PATH,
           PARALLELISM);
@@ -235,6 +256,7 @@ public final class VicinalTableOptions {
         VicinalSink.<T>builder()
             .setUri(options.get(URI))
             .setOnReplacedCollection(options.get(ON_REPLACED_COLLECTION))
+            .setEmbeddingModel(options.get(EMBEDDING_MODEL))
             .setBatchRows(options.get(MAX_ROWS))
             .setBatchBytes(options.get(MAX_BYTES).getBytes())
             .setFlushInterval(options.get(INTERVAL))

@@ -4,8 +4,11 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
 import io.vicinal.flink.InvalidRecordHandler;
+import io.vicinal.flink.MutationConverter;
 import io.vicinal.flink.VicinalSink;
 import io.vicinal.flink.VicinalSinkBuilder;
+import io.vicinal.flink.columns.ChunkRows;
+import io.vicinal.flink.columns.DocumentTables;
 import io.vicinal.flink.columns.Misfits;
 import io.vicinal.flink.columns.PlainRows;
 import io.vicinal.flink.columns.RowDeletes;
@@ -200,13 +203,11 @@ final class VicinalTableSink
   }
 
   private VicinalSinkBuilder<RowData> inserts() {
-    Set<String> unwritten = new HashSet<>(unlisted);
-    unwritten.removeAll(staticColumns);
-    RowMutations plain =
-        new RowMutations(table, options.get(VicinalTableOptions.WRITE_MODE), unwritten);
-    RowMutations rows =
-        options.get(VicinalTableOptions.VERSIONED_DELETES) ? plain.withVersionedDeletes() : plain;
-    present.ifPresent(collection -> collection.requireWritable(rows));
+    MutationConverter<RowData> rows =
+        options
+            .getOptional(VicinalTableOptions.CHUNKS_COLUMN)
+            .map(this::chunkRows)
+            .orElseGet(this::rows);
     VicinalSinkBuilder<RowData> builder =
         VicinalTableOptions.tableSinkBuilder(options, table.columns().toString())
             .setConverter(rows)
@@ -217,6 +218,40 @@ final class VicinalTableSink
       builder.setCreateCollection(absent);
     }
     return builder;
+  }
+
+  private MutationConverter<RowData> rows() {
+    Set<String> unwritten = new HashSet<>(unlisted);
+    unwritten.removeAll(staticColumns);
+    WriteMode mode = options.get(VicinalTableOptions.WRITE_MODE);
+    RowMutations plain = new RowMutations(table, mode, unwritten);
+    RowMutations rows =
+        options.get(VicinalTableOptions.VERSIONED_DELETES) ? plain.withVersionedDeletes() : plain;
+    if (present.isPresent()) {
+      present
+          .get()
+          .requireWritable(found -> rows.bind(DocumentTables.rowSchema(table.key(), found)));
+      if (mode != WriteMode.UPSERT) {
+        present.get().requirePatchable(options, rows);
+      }
+    }
+    return rows;
+  }
+
+  private MutationConverter<RowData> chunkRows(String column) {
+    if (options.get(VicinalTableOptions.WRITE_MODE) != WriteMode.UPSERT
+        || absent != null
+        || unlisted.contains(column)) {
+      throw new ValidationException(
+          ("Cannot replace documents by the chunks in '%s'; expected a statement that writes this"
+                  + " column, 'sink.write-mode' = 'upsert', and no 'sink.create-collection'")
+              .formatted(column));
+    }
+    ChunkRows plain = ChunkRows.of(table, column);
+    ChunkRows rows =
+        options.get(VicinalTableOptions.VERSIONED_DELETES) ? plain.withVersionedDeletes() : plain;
+    present.ifPresent(collection -> collection.requireWritable(rows::requireFits));
+    return rows;
   }
 
   private static VicinalSink<RowData> build(VicinalSinkBuilder<RowData> builder) {

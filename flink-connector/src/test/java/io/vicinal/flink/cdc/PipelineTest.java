@@ -15,8 +15,10 @@ import io.vicinal.api.TableLayout;
 import io.vicinal.api.TypeText;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.flink.Manuals;
 import io.vicinal.flink.SmallCluster;
 import io.vicinal.flink.TestNode;
+import io.vicinal.testkit.MockEndpoint;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
@@ -27,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.apache.flink.cdc.common.event.AddColumnEvent;
 import org.apache.flink.cdc.common.event.AlterColumnTypeEvent;
 import org.apache.flink.cdc.common.event.CreateTableEvent;
@@ -93,6 +96,49 @@ final class PipelineTest {
     return VectorRecord.of(
             RecordId.of(id), "embedding", DenseVector.of(vector.get(0), vector.get(1)))
         .withAttributes(attributes);
+  }
+
+  @Test
+  void chunksTheRowsOfATableOfDocumentsWhileItsColumnsChange(@TempDir Path model) throws Exception {
+    node.create(CollectionSpec.of("manuals", Manuals.SCHEMA));
+    Rows before =
+        new Rows(
+            TableId.tableId("shop", "manuals"),
+            Schema.newBuilder()
+                .physicalColumn("doc", DataTypes.STRING().notNull())
+                .physicalColumn("body", DataTypes.STRING())
+                .primaryKey("doc")
+                .build());
+    AddColumnEvent add = before.add("lang", DataTypes.STRING());
+    RenameColumnEvent rename = new RenameColumnEvent(before.table(), Map.of("body", "content"));
+    Rows after = before.after(add).after(rename);
+    String two = Manuals.text(IntStream.of(1, 2));
+    List<Event> events =
+        List.of(
+            before.create(),
+            before.insert("a", two),
+            before.insert("b", two),
+            before.insert("c", two),
+            add,
+            rename,
+            after.update(after.row("a", two, null), "a", Manuals.paragraph(2), "de"),
+            after.update(after.row("b", two, null), "moved", "new", "fr"),
+            after.delete("c", two, null));
+
+    try (MockEndpoint endpoint = MockEndpoint.start()) {
+      DataSink sink = sink(Map.of("sink.embedding-model", endpoint.folder(model).toString()));
+      Pipeline.run(sink, SchemaChangeBehavior.EVOLVE, events);
+
+      assertThat(endpoint.inputs().stream().flatMap(List::stream))
+          .containsExactly(Manuals.paragraph(1), Manuals.paragraph(2), "new");
+    }
+    assertThat(node.records("manuals").values())
+        .map(
+            chunk ->
+                List.of(chunk.id().toString(), chunk.only(Set.of("content", "lang")).attributes()))
+        .containsExactly(
+            List.of("[\"a\",0]", Map.of("content", Manuals.paragraph(2), "lang", "de")),
+            List.of("[\"moved\",0]", Map.of("content", "new", "lang", "fr")));
   }
 
   @Test
