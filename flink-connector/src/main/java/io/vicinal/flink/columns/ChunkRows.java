@@ -155,7 +155,7 @@ public final class ChunkRows implements MutationConverter<RowData> {
     }
     if (chunking.isEmpty()) {
       throw Misfits.of(
-          "chunks that are only texts in %s; expected a collection with the property 'chunking.text'"
+          "chunks as texts in %s; expected a collection with the property 'chunking.text'"
               .formatted(table.columns().get(position)));
     }
     return List.of(new Column(chunking.get().text(), element));

@@ -45,7 +45,7 @@ final class CatalogTables {
             .orElseThrow(
                 () ->
                     new ValidationException(
-                        "Cannot write documents; expected a table with the option 'chunking.text'"));
+                        "Cannot write documents; expected the table option 'chunking.text'"));
     return describe(
         chunking.documents(schema),
         address,

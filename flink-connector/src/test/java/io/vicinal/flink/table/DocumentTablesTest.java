@@ -103,7 +103,6 @@ final class DocumentTablesTest {
   }
 
   @Test
-  @Tag("layer")
   void theGuidesTableTakesDocumentsAndShowsChunks() throws Exception {
     String page = Files.readString(Path.of("../docs/flink/documents.md"));
     int start = page.indexOf("CREATE TABLE");
@@ -111,7 +110,8 @@ final class DocumentTablesTest {
     sql.executeSql(
         """
         CREATE TEMPORARY VIEW pages AS SELECT * FROM (VALUES
-          ('m-7', 'Pumps', 'A man is eating food.'), ('m-8', 'Empty', '')) AS t(id, title, body)""");
+          ('m-7', 'Pumps', 'A man is eating food.'), ('m-8', 'Empty', ''))
+          AS t(id, title, body)""");
 
     sql.executeSql(guide[0]);
     sql.executeSql(guide[1]).await();
@@ -241,7 +241,7 @@ final class DocumentTablesTest {
                   .hasStackTraceContaining(error);
             });
     assertThatThrownBy(() -> sql.explainSql("INSERT INTO vectors$documents VALUES ('a', '', '')"))
-        .hasStackTraceContaining("expected a table with the option 'chunking.text'");
+        .hasStackTraceContaining("expected the table option 'chunking.text'");
   }
 
   @Test
