@@ -12,7 +12,7 @@ import pyarrow as pa
 import pytest
 import vicinal
 import vicinal.aio
-from client_node import example
+from client_node import QUICK_JVM, Node, example
 
 WORDS = ["pump", "valve", "seal", "rotor", "shaft", "motor", "gauge", "größe", "水泵", "🦆"]
 SMALL = {"chunking.tokens": "32"}
@@ -215,14 +215,20 @@ def test_own_chunks_replace_their_documents_in_any_order_and_beyond_a_batch(db, 
     assert refusal.value.written == own.count("version = 3") == 20
 
 
-@pytest.mark.slow  # Tokenizes 10 MB twice.
-def test_a_document_of_ten_megabytes(db, name):
+@pytest.mark.slow  # Starts a node with a larger heap twice, and tokenizes 10 MB twice.
+def test_a_document_of_ten_megabytes_keeps_its_vectors_through_a_kill(tmp_path, monkeypatch):
+    monkeypatch.setattr("client_node.QUICK_JVM", QUICK_JVM.replace("512m", "1g"))
     source = random.Random(3)
-    pool = [" ".join(paragraph(source) for _ in range(8)) for _ in range(20)]
-    text = "\n\n".join(source.choices(pool, k=10_000_000 // len(pool[0])))
+    pool = [" ".join(paragraph(source) for _ in range(12)) for _ in range(20)]
+    text = "\n\n".join(source.choices(pool, k=10_000_000 // len(pool[0].encode())))
+    edited = text + "\n\nThe end."
 
-    manuals = db.create_collection(name, {"id": 1, "body": text}, chunk="body")
-    manuals.upsert({"id": 1, "body": text + "\n\nThe end."})
+    with Node(tmp_path) as node, vicinal.connect(node.uri, timeout=120, retry_for=120) as db:
+        manuals = db.create_collection("manuals", {"id": 1, "body": text}, chunk="body")
+        node.kill()
+        node.start()
+        manuals.upsert({"id": 1, "body": edited})
 
-    ends = manuals.scan(columns=["chunk_end"]).to_arrow()["chunk_end"].to_pylist()
-    assert max(ends) == len(text) + len("\n\nThe end.")
+        assert 1 <= embedded(node) <= 3
+        ends = manuals.scan(columns=["chunk_end"]).to_arrow()["chunk_end"].to_pylist()
+        assert max(ends) == len(edited)

@@ -34,10 +34,10 @@ def replacements(definition: Definition, chunks: Data) -> Iterator[pa.Table]:
             "INVALID_RECORD",
         )
     documents = _groups(table, key)
-    version = definition.version_field
-    if version in table.column_names and len(_groups(table, [*key, version])) > len(documents):
+    version = [name for name in table.column_names if name == definition.version_field]
+    if version and len(_groups(table, [*key, *version])) > len(documents):
         raise InvalidInputError(
-            f"chunks of one document differ in {version!r}; expected one version for all",
+            f"chunks of one document differ in {version[0]!r}; expected one version for all",
             "INVALID_RECORD",
         )
     # A copy of its first chunk announces each document.

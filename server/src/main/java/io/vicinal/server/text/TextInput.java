@@ -94,9 +94,9 @@ public record TextInput(boolean documents, Map<String, String> embed, Set<String
         .orElseThrow(
             () ->
                 invalid(
-                    "Cannot write documents to a collection without the property '%s'; set it to the"
+                    "Cannot write documents to a collection without the property '%s'"
                             .formatted(ChunkingProperties.TEXT)
-                        + " column of their text, or write records"));
+                        + "; set it to the column of their text, or write records"));
   }
 
   private static VicinalException invalid(String message) {

@@ -154,7 +154,7 @@ public final class TextIntake {
     if (batch.bytes() > mostBytes) {
       throw new VicinalException(
           ErrorCode.TOO_LARGE,
-          "Cannot write documents whose chunks have more than %d bytes at once; send fewer at a time"
+          "Cannot write documents whose chunks have more than %d bytes; send fewer at a time"
               .formatted(mostBytes));
     }
   }

@@ -291,7 +291,8 @@ class AccessMatrixTest {
       case DO_PUT ->
           each(
               Stream.concat(
-                  Stream.of("path"), Stream.of(StageCommand.Content.values()).map(Enum::name)),
+                  Stream.of("path", "text"),
+                  Stream.of(StageCommand.Content.values()).map(Enum::name)),
               kind ->
                   (body, key) ->
                       put(body.length == 0 ? books : FlightDescriptor.command(body), key));

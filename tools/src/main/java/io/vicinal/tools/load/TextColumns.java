@@ -97,9 +97,9 @@ record TextColumns(TextInput input, Map<String, String> sources, Set<String> fie
     if (text.chunkTokens().isPresent()
         && !text.chunkTokens().equals(chunking.map(Chunking::tokens))) {
       throw invalid(
-          "--chunk-tokens, but '%s' exists with another size; leave the flag out, or set its property"
+          "--chunk-tokens, but '%s' exists with another size; leave the flag out"
                   .formatted(spec.name())
-              + " 'chunking.tokens'");
+              + ", or set its property 'chunking.tokens'");
     }
   }
 
