@@ -198,6 +198,7 @@ def sync(spark: SparkSession, source: str, collection: str | os.PathLike[str],
     counts `upserted`, `deleted`, `embedded` and `skipped`. With `every`, as in "1 minute", it syncs
     once and returns a streaming query that goes on. Keywords are `options` with underscores for
     hyphens: `primary_key`, `columns`, `embed`, `embed_into`, `embed_model`, `reload` and so on.
+    With an option such as {"chunking.tokens": 200}, each row is stored as the chunks of its text.
     """
     if every is not None and not isinstance(every, str):
         raise TypeError(f"every is {every!r}; expected a text with a unit, as '1 minute'")

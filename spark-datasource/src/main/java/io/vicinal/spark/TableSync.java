@@ -3,6 +3,7 @@ package io.vicinal.spark;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.TableSettings;
 import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.sync.CollectionSync;
@@ -181,8 +182,8 @@ public final class TableSync {
 
   /**
    * With an option: {@code columns}, {@code embed}, {@code embed-into}, {@code embed-model}, {@code
-   * reload}, a table property such as {@code primary-key}, or an option of writes such as {@code
-   * on-error}.
+   * reload}, a table property such as {@code primary-key} or {@code chunking.tokens}, or an option
+   * of writes such as {@code on-error}.
    */
   public TableSync option(String name, String value) {
     Map<String, String> more = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -248,7 +249,10 @@ public final class TableSync {
     lasting
         .keySet()
         .removeIf(
-            name -> name.equalsIgnoreCase(SyncOptions.RELOAD) || TableProperties.isDefining(name));
+            name ->
+                name.equalsIgnoreCase(SyncOptions.RELOAD)
+                    || TableProperties.isDefining(name)
+                    || TableSettings.isSetting(name));
     TableSync later = new TableSync(session, source, target, lasting);
     VoidFunction2<Dataset<Row>, Long> tick = (ticks, epoch) -> later.runOrPostpone();
     try {

@@ -34,7 +34,11 @@ final class MemoryLake {
 
   /** Adds a version, as in {@code commit("id, n", "(1, 2), (3, 4)")}. */
   void commit(String columns, String values) {
-    versions.add(session.sql("SELECT * FROM VALUES " + values + " AS t(" + columns + ")"));
+    commit(session.sql("SELECT * FROM VALUES " + values + " AS t(" + columns + ")"));
+  }
+
+  void commit(Dataset<Row> rows) {
+    versions.add(rows);
   }
 
   /** Renames a column in all versions, as they are read in the present schema. */

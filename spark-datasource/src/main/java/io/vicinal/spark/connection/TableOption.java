@@ -56,6 +56,9 @@ public enum TableOption {
   OVERWRITE_SCHEMA("overwrite-schema", null),
   /** The condition, in SQL, of the records that an overwrite replaces. */
   REPLACE_WHERE("replace-where", null),
+
+  /** Whether an append of chunks also deletes the other chunks of their documents. */
+  REPLACE_DOCUMENTS("replace-documents", "false"),
   /** Whether the rows of a write are shuffled, so that each task has those of one shard. */
   DISTRIBUTION_MODE("distribution-mode", "none"),
   /** How many tasks the rows of a write are shuffled to; as many as can run at once unless set. */

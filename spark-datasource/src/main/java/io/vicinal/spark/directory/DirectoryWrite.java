@@ -127,6 +127,13 @@ public final class DirectoryWrite {
   private static void checkOptions(CaseInsensitiveStringMap options, String path) {
     new ForeignOptions("directory " + path).warn(options);
     ForeignOptions.refuseInWrite(options);
+    ForeignOptions.refuseExpiry(options);
+    if (TableOption.REPLACE_DOCUMENTS.isTrue(options)) {
+      throw ForeignOptions.refusal(
+          TableOption.REPLACE_DOCUMENTS.key(),
+          "true",
+          "an append to a directory replaces single chunks: sync it, or overwrite it");
+    }
 
     Optional<String> condition = TableOption.REPLACE_WHERE.find(options);
     if (condition.isPresent()) {

@@ -4,6 +4,7 @@ import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.ModelLoader;
+import io.vicinal.api.internal.document.TokenCounter;
 import io.vicinal.client.RetryPolicy;
 import java.io.Serializable;
 import java.time.Duration;
@@ -23,6 +24,9 @@ import org.slf4j.LoggerFactory;
  * task: each process reads the folder, and so the endpoint's key, once it needs the model.
  */
 public record FolderModel(String folder) implements Serializable {
+  /** The model that needs no folder. */
+  public static final FolderModel BUILT_IN = new FolderModel("all-MiniLM-L6-v2");
+
   private static final long serialVersionUID = 1L;
   private static final Logger LOG = LoggerFactory.getLogger(FolderModel.class);
   private static final Map<String, ModelLoader.Loaded> LOADED = new ConcurrentHashMap<>();
@@ -35,6 +39,11 @@ public record FolderModel(String folder) implements Serializable {
   /** Name and dimension of the vectors of {@link #embedDocuments}. Asks no endpoint. */
   public EmbeddingModel model() {
     return loaded().model();
+  }
+
+  /** Measures the texts of {@link #embedDocuments}. */
+  public TokenCounter tokenCounter() {
+    return loaded().tokenCounter();
   }
 
   float[] embed(String text) {

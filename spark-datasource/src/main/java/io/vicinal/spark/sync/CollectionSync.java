@@ -142,7 +142,7 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
       }
       return new SyncOutcome(isSame ? "none" : "update", null, since, 0, 0, 0, 0);
     }
-    if (!(options.write().onError() instanceof OnError.Fail)) {
+    if (!(options.write().onError() instanceof OnError.Fail) || source.mayVanishIn(schema)) {
       // The collection cannot reveal the duplicate of a row that was left out.
       source.requireUniqueKeys();
     }
@@ -153,7 +153,7 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
         claim(target, schema)
             .run(
                 changes,
-                output -> new NetChanges(new RecordBatches(tasks, output)),
+                output -> new NetChanges(tasks.open(output)),
                 next.number(),
                 next.properties(),
                 CommitMode.APPEND,
@@ -192,7 +192,8 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
     RecordBatches.Settings tasks = tasks(hasEmbeddings(target, spec.schema()) ? collection : null);
     if (spec.equals(kept)
         && spec.schema().isIdenticalTo(kept.schema())
-        && !target.position().isExhausted()) {
+        && !target.position().isExhausted()
+        && !source.changesModelOfChunks()) {
       return run.loaded(reason, loadInPlace(target, kept.schema(), tasks).upserted());
     }
     List<String> snapshots = target.warnOfSnapshots();
@@ -217,7 +218,7 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
       return load(claim(target, schema), Optional.of(target), next, tasks);
     }
     // A takeover names its source only once it has succeeded.
-    CollectionSchema meanwhile = SyncState.invalidBefore(commit + 1, columns);
+    CollectionSchema meanwhile = SyncState.invalidBefore(commit + 1, source.withChunking(columns));
     WriteResult result = load(claim(target, meanwhile), Optional.of(target), next, tasks);
     claim(target.after(meanwhile, next), schema);
     return result;
@@ -281,7 +282,7 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
       RecordBatches.Settings tasks) {
     return job.run(
         job.distribute(source.all()),
-        output -> new RecordBatches(tasks, output),
+        tasks::open,
         next.number(),
         next.properties(),
         CommitMode.REPLACE,

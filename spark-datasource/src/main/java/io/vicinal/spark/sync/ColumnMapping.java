@@ -25,18 +25,21 @@ import org.apache.spark.sql.types.StructType;
  * @param text the column that is embedded, or empty
  * @param vector the column of the collection that has those embeddings
  * @param model see {@link SyncModel#identity}
+ * @param chunking how texts are {@linkplain ChunkColumns#cuts cut}; empty if a row is one record
  */
-record ColumnMapping(String columns, String text, String vector, String model)
+record ColumnMapping(String columns, String text, String vector, String model, String chunking)
     implements Serializable {
   private static final long serialVersionUID = 1L;
   private static final String MODEL = "sync.model";
+  private static final String CHUNKING = "sync.chunking";
 
   static ColumnMapping in(Map<String, String> properties) {
     return new ColumnMapping(
         properties.getOrDefault(ColumnProperties.SYNC_COLUMNS, ""),
         properties.getOrDefault(ColumnProperties.SYNC_TEXT, ""),
         properties.getOrDefault(ColumnProperties.SYNC_VECTOR, "embedding"),
-        properties.getOrDefault(MODEL, ""));
+        properties.getOrDefault(MODEL, ""),
+        properties.getOrDefault(CHUNKING, ""));
   }
 
   Map<String, String> properties() {
@@ -48,7 +51,9 @@ record ColumnMapping(String columns, String text, String vector, String model)
         ColumnProperties.SYNC_VECTOR,
         vector,
         MODEL,
-        model);
+        model,
+        CHUNKING,
+        chunking);
   }
 
   /**
@@ -67,7 +72,8 @@ record ColumnMapping(String columns, String text, String vector, String model)
         chosen.isEmpty() ? columns : String.join(",", chosen).strip(),
         renamed(text, sourceNames),
         vector,
-        model);
+        model,
+        chunking);
   }
 
   /** A name that still fits keeps the user's spelling. */
@@ -93,11 +99,32 @@ record ColumnMapping(String columns, String text, String vector, String model)
         options.given().getOrDefault(SyncOptions.COLUMNS, columns).strip(),
         embedded,
         options.given().getOrDefault(SyncOptions.EMBED_INTO, vector),
-        embedded.isEmpty() ? "" : embedder.identity(model));
+        embedded.isEmpty() ? "" : embedder.identity(model),
+        "");
+  }
+
+  /** The same for rows that become chunks. */
+  ColumnMapping with(SyncOptions options, ChunkColumns chunks) {
+    String earlier = model.isEmpty() ? chunks.namedModel().orElse("") : model;
+    SyncModel embedder = SyncModel.of(options);
+    if (!options.reloads()) {
+      embedder.requireFolderFor(earlier);
+    }
+    return new ColumnMapping(
+        options.given().getOrDefault(SyncOptions.COLUMNS, columns).strip(),
+        chunks.text().equalsIgnoreCase(text) ? text : chunks.text(),
+        chunks.vector(),
+        embedder.forChunks().identity(earlier),
+        chunks.cuts());
+  }
+
+  boolean hasChunks() {
+    return !chunking.isEmpty();
   }
 
   boolean embedsLike(ColumnMapping other) {
-    return embeds() && equals(new ColumnMapping(columns, other.text, other.vector, other.model));
+    return embeds()
+        && List.of(text, vector, model).equals(List.of(other.text, other.vector, other.model));
   }
 
   boolean embeds() {

@@ -1,5 +1,6 @@
 package io.vicinal.spark.sync;
 
+import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CommitMode;
@@ -87,17 +88,18 @@ public final class DirectorySync implements SyncRun.Steps<SyncedDirectory> {
       return new SyncOutcome("none", null, since, 0, 0, 0, 0);
     }
     boolean isComplete = options.write().onError() instanceof OnError.Fail && !target.hasSkipped();
-    if (!isComplete) {
+    if (!isComplete || source.mayVanishIn(target.schema())) {
       source.requireUniqueKeys();
     }
     CollectionSpec spec = directory.base().orElseThrow().spec();
-    Dataset<Row> changes = SegmentJob.asStored(source.unsortedChanges(since), spec.schema());
+    Dataset<Row> changes =
+        SegmentJob.asStored(source.unsortedChanges(since), ofRows(spec).schema());
     RecordBatches.Settings tasks = run.tasks(null, growth);
     SegmentJob.run(
         NetChanges.sorted(embeddings(target).forChanges(changes).addTo(changes), source.key()),
         new Translation(
             source.stored(),
-            output -> new NetChanges(new RecordBatches(tasks, output)),
+            output -> new NetChanges(tasks.open(output)),
             CommitMode.APPEND,
             rows -> run.skipInUpdate(rows, target, spec.schema())),
         spec,
@@ -128,23 +130,31 @@ public final class DirectorySync implements SyncRun.Steps<SyncedDirectory> {
   }
 
   private SyncOutcome load(
-      CollectionSpec spec, Optional<SyncedDirectory> replaced, @Nullable String reason) {
+      CollectionSpec wanted, Optional<SyncedDirectory> replaced, @Nullable String reason) {
+    CollectionSpec spec = wanted.withSchema(source.withChunking(wanted.schema()));
     spec.checkNew();
     source.warnOfRounding(directory.toString(), spec.schema());
     source.requireUniqueKeys();
     RecordBatches.Settings tasks = run.tasks(null, growth);
     KeptEmbeddings kept = replaced.map(this::embeddings).orElse(KeptEmbeddings.none(source));
     SegmentJob.run(
-        SegmentJob.sorted(kept.addTo(source.all()), spec, options.write()),
+        SegmentJob.sorted(kept.addTo(source.all()), ofRows(spec), options.write()),
         new Translation(
             source.stored(),
-            output -> new RecordBatches(tasks, output),
+            tasks::open,
             CommitMode.REPLACE,
             rows -> run.skipInLoad(rows, replaced, spec.schema())),
         spec,
         options.write(),
         directory.replacing(spec, () -> SyncedDirectory.stateOf(source, spec, run.hasSkipped())));
     return run.loaded(reason, directory.upserted());
+  }
+
+  /** What the source's rows are shuffled and sorted for: documents have no number yet. */
+  private CollectionSpec ofRows(CollectionSpec spec) {
+    return source.chunks().isEmpty()
+        ? spec
+        : spec.withSchema(Chunking.in(spec.schema()).orElseThrow().documents(spec.schema()));
   }
 
   private KeptEmbeddings embeddings(SyncedDirectory target) {

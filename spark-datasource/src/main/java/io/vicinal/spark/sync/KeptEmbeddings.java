@@ -1,22 +1,32 @@
 package io.vicinal.spark.sync;
 
+import io.vicinal.api.Chunking;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.RecordId;
+import io.vicinal.api.VectorRecord;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.columns.StoredTypes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.util.ArrayData;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataType;
+import org.apache.spark.sql.types.DataTypes;
 
 /**
  * Gives the rows of a source the embeddings that a directory has of their keys and texts. They come
- * as one more column, which is null where a text has to be embedded.
+ * as one more column, which is null where a text has to be embedded. For a document, it lists the
+ * number, text and embedding of each of its stored chunks.
  *
  * @param stored the directory's records; empty if it has no embeddings of this model
  */
@@ -30,10 +40,25 @@ record KeptEmbeddings(SourceRows source, Optional<Dataset<Row>> stored) {
   /** Those of a directory, under the names that its columns have had so far. */
   static KeptEmbeddings in(SyncTarget directory, Dataset<Row> records, SourceRows source) {
     ColumnMapping earlier = directory.mapping();
+    String text = earlier.textColumn(records.schema()).name();
     List<String> had = new ArrayList<>(directory.schema().key().names());
-    had.add(earlier.textColumn(records.schema()).name());
+    Column kept = functions.col(ColumnNames.quoted(earlier.vector())).cast(SparkTypes.VECTOR);
+    Dataset<Row> stored;
+    if (earlier.hasChunks()) {
+      Column number = functions.col(ColumnNames.quoted(had.remove(had.size() - 1)));
+      Column chunk =
+          functions.struct(
+              number.cast(DataTypes.IntegerType).as("number"),
+              functions.col(ColumnNames.quoted(text)).as("text"),
+              kept.as("vector"));
+      stored =
+          records.groupBy(ColumnNames.columns(had)).agg(functions.collect_list(chunk).as(VECTOR));
+    } else {
+      had.add(text);
+      stored = records.withColumn(VECTOR, kept);
+    }
     List<String> wanted = matched(source);
-    if (had.size() != wanted.size()) {
+    if (had.size() != wanted.size() || earlier.hasChunks() != source.mapping().hasChunks()) {
       return none(source);
     }
     List<Column> columns = new ArrayList<>();
@@ -45,22 +70,40 @@ record KeptEmbeddings(SourceRows source, Optional<Dataset<Row>> stored) {
       }
       columns.add(functions.col(ColumnNames.quoted(had.get(i))).cast(type).as(PREFIX + i));
     }
-    columns.add(
-        functions
-            .col(ColumnNames.quoted(earlier.vector()))
-            .cast(SparkTypes.VECTOR.asNullable())
-            .as(VECTOR));
-    return new KeptEmbeddings(source, Optional.of(records.select(columns.toArray(Column[]::new))));
+    columns.add(functions.col(VECTOR));
+    return new KeptEmbeddings(source, Optional.of(stored.select(columns.toArray(Column[]::new))));
   }
 
   static KeptEmbeddings none(SourceRows source) {
     return new KeptEmbeddings(source, Optional.empty());
   }
 
-  /** The key, and then the text. */
+  /** The key, and then the text unless that is cut. */
   private static List<String> matched(SourceRows source) {
+    if (source.mapping().hasChunks()) {
+      return source.key();
+    }
     String text = source.mapping().textColumn(source.copied()).name();
     return Stream.concat(source.key().stream(), Stream.of(text)).toList();
+  }
+
+  /** The chunks in the added column of a document's row, with their texts and embeddings. */
+  static List<VectorRecord> chunksIn(
+      ArrayData column, IntFunction<RecordId> ids, Chunking chunking) {
+    List<VectorRecord> chunks = new ArrayList<>();
+    for (int i = 0; i < column.numElements(); i++) {
+      InternalRow chunk = column.getStruct(i, 3);
+      boolean isEmbedded = !chunk.isNullAt(2);
+      chunks.add(
+          new VectorRecord(
+              ids.apply(chunk.getInt(0)),
+              isEmbedded
+                  ? Map.of(chunking.vector(), DenseVector.of(chunk.getArray(2).toFloatArray()))
+                  : Map.of(),
+              Map.of(),
+              isEmbedded ? Map.of(chunking.text(), chunk.getUTF8String(1).toString()) : Map.of()));
+    }
+    return chunks;
   }
 
   /** The same for some changes alone, which it reads to learn their keys. */
@@ -68,9 +111,11 @@ record KeptEmbeddings(SourceRows source, Optional<Dataset<Row>> stored) {
     if (stored.isEmpty()) {
       return this;
     }
+    // A document that is only removed needs its chunks too, which are deleted by their numbers.
     List<Row> keys =
         changes
-            .where(functions.col(LakeTable.SIGN).gt(0))
+            .where(
+                functions.col(LakeTable.SIGN).gt(0).or(functions.lit(source.mapping().hasChunks())))
             .select(ColumnNames.columns(source.key()))
             .takeAsList(MOST_LISTED_KEYS + 1);
     if (keys.size() > MOST_LISTED_KEYS) {

@@ -20,6 +20,11 @@ final class ModelProbe {
     return vector().length;
   }
 
+  /** Whether a text is one that {@link #identity} makes, and so no model's name. */
+  static boolean isIdentity(String text) {
+    return text.split(",", -1).length == COMPONENTS;
+  }
+
   /** The identity of the model on the class path: an earlier one, if that is of the same model. */
   static String identity(String earlier) {
     float[] now = Arrays.copyOf(vector(), COMPONENTS);

@@ -29,19 +29,20 @@ final class NetChanges implements NumberedJob.Task {
   /** The digest of a row of which only the key was read. */
   private static final long KEY_ONLY = 0;
 
-  private final RecordBatches records;
+  private final SyncTask records;
 
   // The present run of equal rows.
   private Optional<RecordId> id = Optional.empty();
   private long digest;
   private long count;
   private @Nullable InternalRow content;
+  private @Nullable InternalRow removal;
 
   // What the earlier runs of the same key have left.
-  private boolean wasRemoved;
+  private @Nullable InternalRow removed;
   private @Nullable InternalRow added;
 
-  NetChanges(RecordBatches records) {
+  NetChanges(SyncTask records) {
     this.records = records;
   }
 
@@ -119,6 +120,8 @@ final class NetChanges implements NumberedJob.Task {
     count += sign;
     if (sign > 0 && digest != KEY_ONLY) {
       content = row.copy();
+    } else if (sign < 0) {
+      removal = row.copy();
     }
   }
 
@@ -128,8 +131,8 @@ final class NetChanges implements NumberedJob.Task {
       for (long i = 0; i < count && content != null; i++) {
         records.accept(content);
       }
-    } else if (count == -1 && !wasRemoved) {
-      wasRemoved = true;
+    } else if (count == -1 && removed == null) {
+      removed = removal;
     } else if (count == 1 && added == null && content != null) {
       added = content;
     } else if (count != 0) {
@@ -141,15 +144,15 @@ final class NetChanges implements NumberedJob.Task {
 
   private void endKey() throws IOException {
     endRun();
-    if (added != null && wasRemoved) {
+    if (added != null && removed != null) {
       records.update(added);
     } else if (added != null) {
       records.insert(added);
-    } else if (wasRemoved) {
-      records.delete(id.orElseThrow());
+    } else if (removed != null) {
+      records.delete(id.orElseThrow(), removed);
     }
     added = null;
-    wasRemoved = false;
+    removed = null;
   }
 
   @Override

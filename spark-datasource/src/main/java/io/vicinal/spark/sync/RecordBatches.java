@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * collection has is a duplicate, and a text that has not changed keeps its vector. For a directory,
  * {@link KeptEmbeddings} brings those vectors with the rows, and a count finds duplicates.
  */
-final class RecordBatches implements NumberedJob.Task {
+final class RecordBatches implements SyncTask {
   private static final int BATCH_ROWS = 512;
 
   private final Settings settings;
@@ -46,12 +46,14 @@ final class RecordBatches implements NumberedJob.Task {
    *
    * @param earlier the collection in which ids are looked up, if any
    * @param copied the first columns of each row
+   * @param stored the columns of the records
    * @param embedded counts the texts that the model is given
    * @param growth for a directory: counts inserts less deletes
    */
   record Settings(
       @Nullable Earlier earlier,
       StructType copied,
+      StructType stored,
       ColumnMapping mapping,
       SyncModel model,
       LongAccumulator embedded,
@@ -61,6 +63,23 @@ final class RecordBatches implements NumberedJob.Task {
 
     boolean isForDirectory() {
       return growth != null;
+    }
+
+    SyncTask open(NumberedJob.Output output) {
+      return mapping.hasChunks()
+          ? new DocumentBatches(this, output)
+          : new RecordBatches(this, output);
+    }
+
+    Optional<RemoteCollection> openEarlier() {
+      return Optional.ofNullable(earlier)
+          .map(found -> Connections.to(found.connection()).collection(found.collection()));
+    }
+
+    void grow(int records) {
+      if (growth != null) {
+        growth.add(records);
+      }
     }
   }
 
@@ -74,12 +93,11 @@ final class RecordBatches implements NumberedJob.Task {
   RecordBatches(Settings settings, NumberedJob.Output output) {
     this.settings = settings;
     this.output = output;
-    this.earlier =
-        Optional.ofNullable(settings.earlier())
-            .map(found -> Connections.to(found.connection()).collection(found.collection()));
+    this.earlier = settings.openEarlier();
   }
 
-  Optional<RecordId> idOf(InternalRow row) {
+  @Override
+  public Optional<RecordId> idOf(InternalRow row) {
     return output.idOf(row);
   }
 
@@ -93,24 +111,21 @@ final class RecordBatches implements NumberedJob.Task {
     }
   }
 
-  void insert(InternalRow row) throws IOException {
-    grow(1);
+  @Override
+  public void insert(InternalRow row) throws IOException {
+    settings.grow(1);
     add(row, true);
   }
 
-  void update(InternalRow row) throws IOException {
+  @Override
+  public void update(InternalRow row) throws IOException {
     add(row, false);
   }
 
-  void delete(RecordId id) throws IOException {
-    grow(-1);
+  @Override
+  public void delete(RecordId id, InternalRow row) throws IOException {
+    settings.grow(-1);
     output.delete(id);
-  }
-
-  private void grow(int records) {
-    if (settings.growth() != null) {
-      settings.growth().add(records);
-    }
   }
 
   private void add(InternalRow row, boolean isNew) throws IOException {

@@ -1,11 +1,15 @@
 package io.vicinal.spark.sync;
 
+import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ElementType;
+import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Expiry;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.ChunkingProperties;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.StoredTypes;
 import io.vicinal.spark.table.Dimensions;
@@ -20,6 +24,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -35,13 +40,15 @@ import org.slf4j.LoggerFactory;
  * @param copied the columns that are read
  * @param key their primary key
  * @param vectors the columns that are vector fields even if no option names them
+ * @param chunks present if each row is a document
  */
 record SourceRows(
     LakeTable table,
     ColumnMapping mapping,
     StructType copied,
     List<String> key,
-    List<String> vectors) {
+    List<String> vectors,
+    Optional<ChunkColumns> chunks) {
   private static final Logger logger = LoggerFactory.getLogger(SourceRows.class);
 
   /** The key is that of the options, of the collection, of the source, or else {@code id}. */
@@ -49,11 +56,11 @@ record SourceRows(
       LakeTable table, Optional<? extends SyncTarget> target, SyncOptions options) {
     Map<String, String> sourceNames =
         target.map(found -> found.sourceNames(table)).orElse(Map.of());
+    Optional<ChunkColumns> chunks = ChunkColumns.of(table, target, options);
+    ColumnMapping earlier =
+        target.map(found -> found.mappingIn(table)).orElse(ColumnMapping.in(Map.of()));
     ColumnMapping mapping =
-        target
-            .map(found -> found.mappingIn(table))
-            .orElse(ColumnMapping.in(Map.of()))
-            .with(options);
+        chunks.map(cut -> earlier.with(options, cut)).orElseGet(() -> earlier.with(options));
     StructType copied = mapping.copied(table);
     Predicate<String> isCopied = name -> ColumnNames.find(copied, name).isPresent();
     Optional<String> kept =
@@ -61,9 +68,10 @@ record SourceRows(
             .map(
                 found ->
                     found.schema().key().names().stream()
+                        .filter(name -> chunks.filter(cut -> cut.number().equals(name)).isEmpty())
                         .map(name -> sourceNames.getOrDefault(name, name))
                         .toList())
-            .filter(key -> key.stream().allMatch(isCopied))
+            .filter(key -> !key.isEmpty() && key.stream().allMatch(isCopied))
             .map(SourceRows::keyProperty);
     Optional<String> key =
         WantedTable.keyIn(TableProperties.inOptions(options.given()))
@@ -78,7 +86,7 @@ record SourceRows(
               .formatted(table.name(), table.name(), names));
     }
     List<String> vectors = new ArrayList<>();
-    if (mapping.embeds()) {
+    if (mapping.embeds() && chunks.filter(ChunkColumns::hasVectorField).isEmpty()) {
       vectors.add(mapping.vector());
     }
     // Once the embedding is named, a table no longer takes its only array for a vector field.
@@ -89,7 +97,7 @@ record SourceRows(
           .filter(column -> Dimensions.isUniform(table.rows(), column.name()))
           .ifPresent(column -> vectors.add(column.name()));
     }
-    return new SourceRows(table, mapping, copied, PrimaryKey.resolve(key, names), vectors);
+    return new SourceRows(table, mapping, copied, PrimaryKey.resolve(key, names), vectors, chunks);
   }
 
   private static String keyProperty(List<String> key) {
@@ -114,7 +122,19 @@ record SourceRows(
   }
 
   StructType stored() {
-    return mapping.stored(copied);
+    StructType columns = mapping.stored(copied);
+    return chunks.map(cut -> cut.addedTo(columns)).orElse(columns);
+  }
+
+  SyncModel model(SyncOptions options) {
+    SyncModel model = SyncModel.of(options);
+    return chunks.isPresent() ? model.forChunks() : model;
+  }
+
+  /** Whether a valid row may have no record, so that the target cannot reveal its duplicate. */
+  boolean mayVanishIn(CollectionSchema schema) {
+    return schema.layout().properties().containsKey(Expiry.COLUMN)
+        || (chunks.isPresent() && !schema.vectorField(mapping.vector()).nullable());
   }
 
   Dataset<Row> all() {
@@ -157,13 +177,47 @@ record SourceRows(
         column ->
             names().contains(column)
                 ? Dimensions.in(all()).of(column)
-                : OptionalInt.of(SyncModel.of(options).dimension());
-    return new WantedTable(collection, stored(), properties, dimensions);
+                : OptionalInt.of(model(options).dimension());
+    // Other values of these are no conflict, but a reason to reload; see withChunking.
+    properties.keySet().removeIf(ChunkingProperties::isSetting);
+    return new WantedTable(
+        collection,
+        stored(),
+        chunks.map(cut -> ofChunks(cut, properties)).orElse(properties),
+        dimensions);
+  }
+
+  /** The keys that {@link Chunking#chunks} gives, but a target keeps its partition key. */
+  private Map<String, String> ofChunks(ChunkColumns cut, Map<String, String> properties) {
+    List<String> numbered = Stream.concat(key.stream(), Stream.of(cut.number())).toList();
+    // By its place, since it may have been renamed.
+    int place =
+        cut.target()
+            .flatMap(schema -> schema.partitionKey().map(schema.key().names()::indexOf))
+            .filter(found -> found >= 0 && found < key.size())
+            .orElse(key.size() - 1);
+    return WantedTable.keyed(properties, keyProperty(numbered), key.get(place));
+  }
+
+  /** A schema with the properties of the chunks and of their model, if there are chunks. */
+  CollectionSchema withChunking(CollectionSchema schema) {
+    return chunks
+        .map(cut -> cut.declaredIn(schema, mapping.textColumn(copied).name(), mapping.model()))
+        .orElse(schema);
+  }
+
+  /** Whether the target names another model for its chunks, which no alteration can change. */
+  boolean changesModelOfChunks() {
+    EmbeddingModel model = new EmbeddingModel(mapping.model(), 1);
+    return chunks
+        .flatMap(ChunkColumns::namedModel)
+        .filter(name -> !model.isNamed(name))
+        .isPresent();
   }
 
   /** A schema whose properties say that it follows this source from a commit on. */
   CollectionSchema describedIn(CollectionSchema schema, String writer, long firstCommit) {
-    Map<String, String> properties = new HashMap<>(schema.layout().properties());
+    Map<String, String> properties = new HashMap<>(withChunking(schema).layout().properties());
     properties.putAll(SyncState.of(table, writer, firstCommit).properties());
     SyncedColumns.store(table, names(), properties);
     properties.putAll(mapping.properties());

@@ -15,6 +15,8 @@ final class SyncFailures {
   /** Why all rows are to be loaded, if an update has failed for that. */
   static Optional<String> reasonToReload(Exception failure, LakeTable table) {
     return causes(failure)
+        // A row that is too large would fail a reload as well.
+        .filter(cause -> !(cause instanceof RefusedRowException))
         .filter(
             cause ->
                 cause instanceof ReloadException

@@ -1,7 +1,9 @@
 package io.vicinal.spark.sync;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.document.TokenCounter;
 import io.vicinal.spark.functions.Embed;
 import io.vicinal.spark.functions.FolderModel;
 import java.io.Serializable;
@@ -26,6 +28,15 @@ record SyncModel(@Nullable FolderModel folder) implements Serializable {
     return new SyncModel(folder == null ? null : new FolderModel(folder));
   }
 
+  /** The model of chunks, which has to count their tokens as no {@code TextEmbedding} can. */
+  SyncModel forChunks() {
+    return folder == null ? new SyncModel(FolderModel.BUILT_IN) : this;
+  }
+
+  TokenCounter tokenCounter() {
+    return Objects.requireNonNull(folder).tokenCounter();
+  }
+
   int dimension() {
     return folder == null ? ModelProbe.dimension() : folder.model().dimension();
   }
@@ -40,12 +51,16 @@ record SyncModel(@Nullable FolderModel folder) implements Serializable {
 
   /** Keeps a forgotten option from replacing all vectors with those of the default model. */
   void requireFolderFor(String earlier) {
-    if (folder == null && earlier.contains("@")) {
+    boolean isOfDefault =
+        earlier.isEmpty()
+            || ModelProbe.isIdentity(earlier)
+            || earlier.equals(FolderModel.BUILT_IN.folder());
+    if (folder == null && !isOfDefault) {
       throw new VicinalException(
           ErrorCode.INVALID_CONFIGURATION,
           ("the target has vectors of model '%s'; expected its folder in the option '%s', or '%s'"
                   + " to embed all rows with the default model")
-              .formatted(earlier, SyncOptions.EMBED_MODEL, SyncOptions.RELOAD));
+              .formatted(Printable.of(earlier), SyncOptions.EMBED_MODEL, SyncOptions.RELOAD));
     }
   }
 
@@ -54,15 +69,20 @@ record SyncModel(@Nullable FolderModel folder) implements Serializable {
     if (folder == null) {
       return texts.stream().map(text -> Objects.requireNonNull(Embed.invoke(text))).toList();
     }
-    if (!folder.model().isNamed(identity)) {
+    return embedDocuments(texts.stream().map(UTF8String::toString).toList(), identity).stream()
+        .<ArrayData>map(UnsafeArrayData::fromPrimitiveArray)
+        .toList();
+  }
+
+  /** The same with the model of a folder, or of {@link #forChunks}. */
+  List<float[]> embedDocuments(List<String> texts, String identity) {
+    if (!Objects.requireNonNull(folder).model().isNamed(identity)) {
       throw new VicinalException(
           ErrorCode.INVALID_CONFIGURATION,
           ("an executor finds model '%s' in %s; expected '%s', as the driver does. Give all"
                   + " machines the same folder, and restart Spark after changing it")
               .formatted(folder.model().name(), folder.folder(), identity));
     }
-    return folder.embedDocuments(texts.stream().map(UTF8String::toString).toList()).stream()
-        .<ArrayData>map(UnsafeArrayData::fromPrimitiveArray)
-        .toList();
+    return folder.embedDocuments(texts);
   }
 }

@@ -3,7 +3,7 @@ package io.vicinal.spark.sync;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.TextProperties;
+import io.vicinal.api.internal.TableSettings;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.table.ForeignOptions;
 import io.vicinal.spark.table.TableProperties;
@@ -52,6 +52,7 @@ public record SyncOptions(CaseInsensitiveStringMap given, WriteSettings write) {
   /** The same for a directory, which also takes options of its own and of Hadoop. */
   public static SyncOptions ofDirectory(
       Map<String, String> call, CaseInsensitiveStringMap catalog) {
+    ForeignOptions.refuseExpiry(new CaseInsensitiveStringMap(call));
     List<TableOption> known = Stream.concat(OF_WRITES.stream(), OF_DIRECTORIES.stream()).toList();
     return of(call, catalog, known, ForeignOptions::isOfHadoop);
   }
@@ -67,7 +68,7 @@ public record SyncOptions(CaseInsensitiveStringMap given, WriteSettings write) {
           && !isOther.test(name)
           && known.stream().noneMatch(option -> option.isNamed(name))
           && !TableProperties.isDefining(name)
-          && !TextProperties.isSetting(name)) {
+          && !TableSettings.isSetting(name)) {
         throw new VicinalException(
             ErrorCode.INVALID_CONFIGURATION,
             ("option '%s' of sync is unknown; expected one of %s or %s, or a table property such"

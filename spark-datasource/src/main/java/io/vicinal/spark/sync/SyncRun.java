@@ -112,7 +112,13 @@ final class SyncRun {
   RecordBatches.Settings tasks(
       RecordBatches.@Nullable Earlier earlier, @Nullable LongAccumulator growth) {
     return new RecordBatches.Settings(
-        earlier, source.copied(), source.mapping(), SyncModel.of(options), embedded, growth);
+        earlier,
+        source.copied(),
+        source.stored(),
+        source.mapping(),
+        source.model(options),
+        embedded,
+        growth);
   }
 
   /** Takes the number of rows that an update has left out, before it commits. */

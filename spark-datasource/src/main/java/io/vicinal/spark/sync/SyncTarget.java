@@ -49,6 +49,9 @@ interface SyncTarget {
     if (!state().sourceId().equals(table.id())) {
       return Optional.of("the source was replaced by another table");
     }
+    if (!mapping().chunking().equals(source.mapping().chunking())) {
+      return Optional.of("the properties 'chunking.*' have changed");
+    }
     if (!mappingIn(table).equals(source.mapping())) {
       return Optional.of(
           "the model, or the option 'columns', 'embed' or 'embed-into', has changed");

@@ -13,7 +13,7 @@ import io.vicinal.api.SparseField;
 import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.TextProperties;
+import io.vicinal.api.internal.TableSettings;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.columns.StoredTypes;
@@ -358,8 +358,7 @@ public final class Alteration {
     Settings settings = new Settings(Map.of(key, value));
     takeUnchanged(settings);
     return settings.hasFaults()
-        || (TextProperties.isSetting(key)
-            && !value.equals(schema().layout().properties().get(key)));
+        || (TableSettings.isSetting(key) && !value.equals(schema().layout().properties().get(key)));
   }
 
   /** Takes the properties of what the table has already, which may only repeat what they are. */

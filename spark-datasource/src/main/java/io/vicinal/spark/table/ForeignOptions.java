@@ -1,14 +1,16 @@
 package io.vicinal.spark.table;
 
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.Expiry;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.Printable;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.TextProperties;
+import io.vicinal.api.internal.TableSettings;
 import io.vicinal.spark.connection.Spelling;
 import io.vicinal.spark.connection.TableOption;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -104,6 +106,22 @@ public final class ForeignOptions {
             });
   }
 
+  /**
+   * Refuses a time to live for a directory, whose records nothing would delete.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION}
+   */
+  public static void refuseExpiry(CaseInsensitiveStringMap options) {
+    for (String name : List.of(Expiry.COLUMN, Expiry.AFTER)) {
+      if (options.containsKey(name)) {
+        throw refusal(
+            name,
+            Printable.of(options.get(name)),
+            "a directory does not expire: leave the old rows out, or write to a collection");
+      }
+    }
+  }
+
   /** The error for an option that cannot be honoured. */
   public static VicinalException refusal(String name, String value, String remedy) {
     return new VicinalException(
@@ -114,7 +132,7 @@ public final class ForeignOptions {
   private static boolean isKnown(String name) {
     return TableOption.isOption(name)
         || TableProperties.isDefining(name)
-        || TextProperties.isSetting(name)
+        || TableSettings.isSetting(name)
         || REFUSED.containsKey(plain(name))
         || OF_SPARK.matcher(name).matches()
         || OF_HADOOP.matcher(name).matches();

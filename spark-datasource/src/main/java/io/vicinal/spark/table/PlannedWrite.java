@@ -1,6 +1,8 @@
 package io.vicinal.spark.table;
 
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.Printable;
+import io.vicinal.api.internal.TableSettings;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.connection.CollectionHandle;
@@ -23,6 +25,8 @@ import org.apache.spark.sql.connector.write.LogicalWriteInfo;
 import org.apache.spark.sql.connector.write.WriteBuilder;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What {@link WriteRules} have found out about a write that Spark does not tell a table.
@@ -31,6 +35,8 @@ import org.apache.spark.sql.util.CaseInsensitiveStringMap;
  * @param merged its rows, if it adds columns to the table
  */
 record PlannedWrite(Replacement overwritten, Optional<Dataset<Row>> merged) {
+  private static final Logger logger = LoggerFactory.getLogger(PlannedWrite.class);
+
   /** Of a stream, and of a job that needs no rule. */
   static final PlannedWrite NONE = new PlannedWrite(Replacement.ALL, Optional.empty());
 
@@ -52,6 +58,7 @@ record PlannedWrite(Replacement overwritten, Optional<Dataset<Row>> merged) {
     StructType columns =
         merges ? info.schema() : SparkTypes.table(destination.collection().schema());
     Map<String, String> declared = TableProperties.inOptions(info.options());
+    warnOfOtherSettings(destination.collection(), declared);
     return new VicinalWriteBuilder(
         destination,
         info,
@@ -107,5 +114,18 @@ record PlannedWrite(Replacement overwritten, Optional<Dataset<Row>> merged) {
       }
     }
     return new AddedColumns(destination, collection, alteration, merge);
+  }
+
+  private static void warnOfOtherSettings(CollectionHandle table, Map<String, String> declared) {
+    Map<String, String> present = table.schema().layout().properties();
+    declared.forEach(
+        (key, value) -> {
+          if (TableSettings.isSetting(key) && !value.equals(present.get(key))) {
+            logger.warn(
+                "option '{}' has no effect on the existing table {}; set it by ALTER TABLE",
+                Printable.of(key),
+                Printable.of(table.name()));
+          }
+        });
   }
 }

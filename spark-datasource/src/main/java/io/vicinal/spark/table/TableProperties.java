@@ -8,7 +8,7 @@ import io.vicinal.api.LogicalType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.ScalarType;
-import io.vicinal.api.internal.TextProperties;
+import io.vicinal.api.internal.TableSettings;
 import io.vicinal.spark.connection.Spelling;
 import io.vicinal.spark.connection.TableOption;
 import java.util.HashMap;
@@ -99,7 +99,7 @@ public final class TableProperties {
   /** Those options of a write that are properties. No other is ever stored. */
   public static Map<String, String> inOptions(CaseInsensitiveStringMap options) {
     Map<String, String> properties = new HashMap<>(options.asCaseSensitiveMap());
-    properties.keySet().removeIf(key -> !isDefining(key) && !TextProperties.isSetting(key));
+    properties.keySet().removeIf(key -> !isDefining(key) && !TableSettings.isSetting(key));
     return properties;
   }
 

@@ -2,6 +2,8 @@ package io.vicinal.spark.table;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.PrimaryKey;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +18,18 @@ public record WantedTable(
   /** The primary key that some properties declare, however they spell it. */
   public static Optional<String> keyIn(Map<String, String> properties) {
     return TableProperties.takeKey(new Settings(properties));
+  }
+
+  /** Some properties with another primary key, and with a partition key unless they have one. */
+  public static Map<String, String> keyed(
+      Map<String, String> properties, String key, String partitionKey) {
+    Settings settings = new Settings(properties);
+    TableProperties.takeKey(settings);
+    String partitioning = Partitioning.take(settings).orElse(partitionKey);
+    Map<String, String> keyed = new HashMap<>(settings.unread());
+    keyed.put(PrimaryKey.PROPERTY, key);
+    keyed.put(Partitioning.PROPERTY, partitioning);
+    return keyed;
   }
 
   /** A new collection. */

@@ -88,7 +88,7 @@ final class InvalidRowWriter implements DeltaWriter<InternalRow> {
     return refused;
   }
 
-  private void refuse(InternalRow row, RefusedRowException refusal) {
+  void refuse(InternalRow row, RefusedRowException refusal) {
     if (invalidRows.onError() instanceof OnError.Fail) {
       throw refusal;
     }

@@ -56,22 +56,25 @@ public record NumberedJob(
   /** Where a task writes. */
   public static final class Output {
     private final InvalidRowWriter writer;
+    private final CollectionSchema schema;
     private final RowCheck check;
     private final CommitMode mode;
 
-    Output(InvalidRowWriter writer, RowCheck check, CommitMode mode) {
+    Output(InvalidRowWriter writer, CollectionSchema schema, StructType columns, CommitMode mode) {
       this.writer = writer;
-      this.check = check;
+      this.schema = schema;
+      this.check = new RowCheck(schema, columns);
       this.mode = mode;
+    }
+
+    /** That of the records. */
+    public CollectionSchema schema() {
+      return schema;
     }
 
     /** The id of a row, unless its key is invalid. */
     public Optional<RecordId> idOf(InternalRow row) {
-      try {
-        return Optional.of(check.id(row));
-      } catch (RefusedRowException e) {
-        return Optional.empty();
-      }
+      return check.findId(row);
     }
 
     /** Writes a row. If {@link OnError} leaves it out, the outdated record of its id is deleted. */
@@ -81,6 +84,11 @@ public record NumberedJob(
       if (writer.refused() > refused && mode == CommitMode.APPEND && idOf(row).isPresent()) {
         delete(check.id(row));
       }
+    }
+
+    /** Fails the job for a row or leaves it out, as {@link OnError} says. */
+    public void refuse(InternalRow row, RefusedRowException refusal) {
+      writer.refuse(row, refusal);
     }
 
     public void delete(RecordId id) throws IOException {
@@ -154,7 +162,7 @@ public record NumberedJob(
     @Override
     public DataWriterFactory createBatchWriterFactory(PhysicalWriteInfo info) {
       return new StagingWriters(
-          parts, job.settings(), job.columns(), info.numPartitions(), BuildProgress.begin());
+          parts, job.settings(), job.columns(), info.numPartitions(), BuildProgress.begin(), false);
     }
 
     @Override

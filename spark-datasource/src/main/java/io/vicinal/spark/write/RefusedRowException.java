@@ -11,7 +11,8 @@ public final class RefusedRowException extends VicinalException {
   private final String column;
   private final boolean lacksVector;
 
-  RefusedRowException(@Nullable String key, String column, VicinalException reason) {
+  /** For the row of a key, whose column is at fault for a reason. */
+  public RefusedRowException(@Nullable String key, String column, VicinalException reason) {
     this(key, column, reason, false);
   }
 

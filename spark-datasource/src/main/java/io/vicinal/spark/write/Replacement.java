@@ -14,6 +14,9 @@ public sealed interface Replacement {
   /** No other. */
   record None() implements Replacement {}
 
+  /** The other chunks of the documents that the rows are chunks of. */
+  record Documents() implements Replacement {}
+
   /** All that the collection has. */
   record All() implements Replacement {}
 

@@ -2,6 +2,7 @@ package io.vicinal.spark.write;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.DenseVector;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.RecordId;
@@ -9,6 +10,7 @@ import io.vicinal.api.ScalarType;
 import io.vicinal.api.SparseField;
 import io.vicinal.api.SparseVector;
 import io.vicinal.api.VectorField;
+import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.spark.columns.MllibVectors;
 import io.vicinal.spark.columns.SparkValues;
@@ -16,8 +18,11 @@ import io.vicinal.spark.columns.SparseVectors;
 import java.io.CharConversionException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.util.ArrayData;
 import org.apache.spark.sql.types.ArrayType;
@@ -33,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Scalars and lists of scalars, which are most values, stay where they are unless they are null
  * or hold a broken string: Spark's type says all else about them.
  */
-final class RowCheck {
+public final class RowCheck {
   private final PrimaryKey key;
   private final List<VectorField> fields;
   private final List<SparseField> sparseFields;
@@ -66,7 +71,7 @@ final class RowCheck {
   }
 
   /** For rows of these columns; see {@link RowColumns#of}. */
-  RowCheck(CollectionSchema schema, StructType given) {
+  public RowCheck(CollectionSchema schema, StructType given) {
     RowColumns found = RowColumns.of(schema, given);
     this.columns = found;
     this.key = schema.key();
@@ -133,6 +138,45 @@ final class RowCheck {
           admitted.id.toString(), columns.at(ordinal).name(), e, lacksVector);
     } catch (CharConversionException e) {
       throw unreadable(admitted.id.toString(), ordinal, e);
+    }
+  }
+
+  /**
+   * Checks a row, and reads all its values.
+   *
+   * @throws RefusedRowException as {@link #admit} does
+   */
+  public VectorRecord record(InternalRow row) throws CharConversionException {
+    Admitted admitted = admit(row);
+    Map<String, DenseVector> vectors = new HashMap<>();
+    for (int i = 0; i < fields.size(); i++) {
+      if (admitted.vectors[i] != null) {
+        vectors.put(fields.get(i).name(), DenseVector.of(admitted.vectors[i]));
+      }
+    }
+    Map<String, SparseVector> sparse = new HashMap<>();
+    for (int i = 0; i < sparseFields.size(); i++) {
+      SparseVector vector = admitted.sparse[i];
+      if (vector != null) {
+        sparse.put(sparseFields.get(i).name(), vector);
+      }
+    }
+    Map<String, Object> values = new HashMap<>();
+    for (int i = 0; i < attributes.size(); i++) {
+      Object value = SparkValues.read(attributes.get(i).type(), row, attributeOrdinals[i]);
+      if (value != null) {
+        values.put(attributes.get(i).name(), value);
+      }
+    }
+    return new VectorRecord(admitted.id, vectors, sparse, values);
+  }
+
+  /** The id of a row, unless its key is invalid. */
+  public Optional<RecordId> findId(InternalRow row) {
+    try {
+      return Optional.of(id(row));
+    } catch (RefusedRowException e) {
+      return Optional.empty();
     }
   }
 

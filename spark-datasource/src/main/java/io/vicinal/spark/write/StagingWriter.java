@@ -12,8 +12,10 @@ import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteStaging;
 import io.vicinal.spark.columns.KeyColumn;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.spark.TaskContext;
 import org.apache.spark.sql.catalyst.InternalRow;
@@ -41,9 +43,10 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
 
   private final int tasks;
   private final BuildProgress progress;
+  private final boolean replacesDocuments;
   private final int deletionsInBatch;
   private final RowBuffer rows;
-  private final List<Mutation> deletions = new ArrayList<>();
+  private final Set<Mutation> deletions = new LinkedHashSet<>();
   private final List<StagedPart> deletionParts = new ArrayList<>();
   private final List<StagedPart> upsertParts = new ArrayList<>();
   private final Optional<TaskContext> task = Optional.ofNullable(TaskContext.get());
@@ -57,7 +60,8 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
       WriteSettings settings,
       StructType columns,
       int tasks,
-      BuildProgress progress) {
+      BuildProgress progress,
+      boolean replacesDocuments) {
     CollectionSchema schema = collection.schema();
     this.collection = collection;
     this.staging = staging;
@@ -66,6 +70,7 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
 
     this.tasks = tasks;
     this.progress = progress;
+    this.replacesDocuments = replacesDocuments;
     this.rows =
         new RowBuffer(
             () -> RowBatch.create(schema, columns, settings.batchRows(), collection.allocator()));
@@ -84,6 +89,10 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
   private RecordId add(InternalRow row) {
     RecordId id = rows.add(row);
     ids.add(id);
+    if (replacesDocuments) {
+      // The deletions of all tasks are applied first, so any task may have a document's chunks.
+      remove(Mutation.Replace.remove(id));
+    }
     if (rows.isFull(settings.bufferBytes())) {
       stageSegments();
     }
@@ -109,7 +118,11 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
 
   @Override
   public void delete(InternalRow metadata, InternalRow id) {
-    deletions.add(new Mutation.Delete(id(id)));
+    remove(new Mutation.Delete(id(id)));
+  }
+
+  private void remove(Mutation deletion) {
+    deletions.add(deletion);
     if (deletions.size() == deletionsInBatch) {
       stageDeletions();
     }
@@ -148,7 +161,7 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
   }
 
   private void stageDeletions() {
-    stage(deletionParts, () -> staging.stage(deletions, settings.keepFor()));
+    stage(deletionParts, () -> staging.stage(List.copyOf(deletions), settings.keepFor()));
     deletions.clear();
   }
 

@@ -17,9 +17,15 @@ import org.apache.spark.sql.types.StructType;
  * @param columns the columns of the rows that come
  * @param tasks how many the job has
  * @param progress of its segments
+ * @param replacesDocuments see {@link Replacement.Documents}
  */
 record StagingWriters(
-    JobParts parts, WriteSettings settings, StructType columns, int tasks, BuildProgress progress)
+    JobParts parts,
+    WriteSettings settings,
+    StructType columns,
+    int tasks,
+    BuildProgress progress,
+    boolean replacesDocuments)
     implements DeltaWriterFactory, StreamingDataWriterFactory {
   private static final long serialVersionUID = 1L;
 
@@ -44,6 +50,12 @@ record StagingWriters(
   private StagingWriter open() {
     RemoteCollection collection = parts.collection().openToWrite();
     return new StagingWriter(
-        collection, parts.staging(collection), settings, columns, tasks, progress);
+        collection,
+        parts.staging(collection),
+        settings,
+        columns,
+        tasks,
+        progress,
+        replacesDocuments);
   }
 }

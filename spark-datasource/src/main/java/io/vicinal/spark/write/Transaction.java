@@ -1,6 +1,8 @@
 package io.vicinal.spark.write;
 
 import io.vicinal.api.CommitMode;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
 import io.vicinal.spark.connection.CachedReads;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,7 +37,16 @@ record Transaction(AtomicWrite write, JobParts parts) implements BatchWrite, Str
   private StagingWriters writers(int tasks) {
     JobParts evolved = new JobParts(write.collection().pinned(), parts.owner());
     return new StagingWriters(
-        evolved, write.settings(), write.columns(), tasks, BuildProgress.begin());
+        evolved,
+        write.settings(),
+        write.columns(),
+        tasks,
+        BuildProgress.begin(),
+        replacesDocuments());
+  }
+
+  private boolean replacesDocuments() {
+    return write.replacement() instanceof Replacement.Documents;
   }
 
   /** One attempt of a task is let finish; the others are aborted, and discard their parts. */
@@ -56,6 +67,13 @@ record Transaction(AtomicWrite write, JobParts parts) implements BatchWrite, Str
 
   private void commit(WriterCommitMessage[] messages, Consumer<Commit> publication) {
     long replacedRows = ReplacedRows.count(write.collection().name(), messages);
+    if (replacedRows > 0 && replacesDocuments()) {
+      throw new VicinalException(
+          ErrorCode.INVALID_RECORD,
+          ("Cannot replace documents in '%s': %d rows repeat the key of another, so versions would"
+                  + " mix; expected only the latest version of a document in a job or micro-batch")
+              .formatted(write.collection().name(), replacedRows));
+    }
     List<TaskParts> tasks = new ArrayList<>();
     Arrays.stream(messages).map(TaskParts.class::cast).forEach(tasks::add);
     if (write.replacement() instanceof Replacement.Matching matching) {

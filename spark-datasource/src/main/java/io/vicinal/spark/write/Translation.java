@@ -1,5 +1,6 @@
 package io.vicinal.spark.write;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CommitMode;
 import io.vicinal.spark.connection.SerialSpec;
@@ -74,9 +75,10 @@ public record Translation(
 
     @Override
     public DataWriter<InternalRow> createWriter(int partition, long task) {
-      RowCheck check = new RowCheck(spec.read().schema(), columns);
+      CollectionSchema schema = spec.read().schema();
       InvalidRowWriter writer = (InvalidRowWriter) sifting.createWriter(partition, task);
-      return new TaskWriter(tasks.open(new NumberedJob.Output(writer, check, mode)), writer);
+      return new TaskWriter(
+          tasks.open(new NumberedJob.Output(writer, schema, columns, mode)), writer);
     }
   }
 

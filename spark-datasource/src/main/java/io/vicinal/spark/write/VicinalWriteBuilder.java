@@ -1,6 +1,11 @@
 package io.vicinal.spark.write;
 
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.DocumentKey;
+import io.vicinal.api.ErrorCode;
+import io.vicinal.api.VicinalException;
 import io.vicinal.spark.connection.CollectionHandle;
+import io.vicinal.spark.connection.TableOption;
 import java.util.function.Supplier;
 import org.apache.spark.sql.connector.write.LogicalWriteInfo;
 import org.apache.spark.sql.connector.write.SupportsTruncate;
@@ -61,11 +66,36 @@ public final class VicinalWriteBuilder
   }
 
   private MeteredWrite write() {
-    AtomicWrite atomic = AtomicWrite.of(destination, settings, info, options, replacement);
+    Replacement replaced = replaced();
+    AtomicWrite atomic = AtomicWrite.of(destination, settings, info, options, replaced);
     return new PreparedWrite(
         preparation,
-        settings.isDirect() && replacement instanceof Replacement.None
+        settings.isDirect() && replaced instanceof Replacement.None
             ? new DirectWrite(destination.collection(), settings, info.schema(), atomic)
             : atomic);
+  }
+
+  private Replacement replaced() {
+    if (!TableOption.REPLACE_DOCUMENTS.isTrue(options)) {
+      return replacement;
+    }
+    CollectionSchema schema = destination.collection().schema();
+    DocumentKey.of(schema);
+    if (replacement instanceof Replacement.Matching) {
+      throw documentsRefused("expected an append, not an overwrite by a condition");
+    }
+    if (schema.versionField().isPresent()) {
+      throw documentsRefused(
+          "it would ignore the version field '%s'; use replace_documents of the Python client"
+              .formatted(schema.versionField().get()));
+    }
+    return replacement instanceof Replacement.All ? replacement : new Replacement.Documents();
+  }
+
+  private static VicinalException documentsRefused(String remedy) {
+    return new VicinalException(
+        ErrorCode.INVALID_CONFIGURATION,
+        "Cannot write with the option '%s': %s"
+            .formatted(TableOption.REPLACE_DOCUMENTS.key(), remedy));
   }
 }

@@ -1,0 +1,408 @@
+package io.vicinal.spark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vicinal.api.Chunking;
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.Expiry;
+import io.vicinal.api.RecordCursor;
+import io.vicinal.api.ScanRequest;
+import io.vicinal.api.internal.document.Chunk;
+import io.vicinal.api.internal.document.Chunker;
+import io.vicinal.api.internal.document.DocumentBatch;
+import io.vicinal.spark.connection.ConnectionSettings;
+import io.vicinal.spark.functions.FolderModel;
+import io.vicinal.spark.sync.CollectionSync;
+import io.vicinal.spark.sync.DirectorySync;
+import io.vicinal.spark.sync.SyncOptions;
+import io.vicinal.spark.sync.SyncOutcome;
+import io.vicinal.testkit.MockEndpoint;
+import io.vicinal.testkit.Sample;
+import io.vicinal.testkit.Seed;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.RowFactory;
+import org.apache.spark.sql.SparkSession;
+import org.apache.spark.sql.types.StructType;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A collection or a directory that has the chunks of a table of documents. */
+@ExtendWith(SparkFixture.Extension.class)
+final class DocumentSyncTest {
+  private static final AtomicInteger COLLECTIONS = new AtomicInteger();
+
+  private final SparkFixture spark;
+  private final SparkSession session;
+  private final MemoryLake lake;
+  private final Path folder;
+  private final MockEndpoint endpoint = MockEndpoint.start();
+  private final String name = "documents_" + COLLECTIONS.incrementAndGet();
+  private final Map<String, Row> documents = new TreeMap<>();
+  private String model;
+  private Target target = Target.COLLECTION;
+  private int revision;
+
+  enum Target {
+    COLLECTION,
+    DIRECTORY
+  }
+
+  DocumentSyncTest(SparkFixture spark, @TempDir Path folder) throws IOException {
+    this.spark = spark;
+    this.session = spark.interpretingSession();
+    this.lake = new MemoryLake(session);
+    this.folder = folder;
+    this.model = endpoint.folder(folder.resolve("hosted")).toString();
+  }
+
+  @AfterEach
+  void stop() {
+    endpoint.close();
+    spark.sql("DROP TABLE IF EXISTS vec." + name);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void hasTheChunksOfItsDocumentsAfterRandomEditsAndFailures(Target kind) {
+    target = kind;
+    Seed.ofRun().run(this::play);
+  }
+
+  private void play(RandomGenerator random) {
+    put("long", paragraphs(50, "first"));
+    put("blank", " ");
+    put("stop words", "the and of");
+    IntStream.range(0, 8).forEach(i -> put("d" + i, paragraphs(random.nextInt(6), "p" + i)));
+    commit();
+    assertThat(load("chunking.start", "from", "chunking.end", "to", "shards", "2").action())
+        .isEqualTo("load");
+    assertChunked(32);
+
+    put("long", paragraphs(50, "first").replace("first 20.", "first 20, edited."));
+    commit();
+    int requests = endpoint.inputs().size();
+    long embedded = sync().embedded();
+    assertThat(endpoint.inputs().stream().skip(requests).mapToLong(List::size).sum())
+        .isEqualTo(embedded)
+        .isBetween(1L, 3L);
+
+    AtomicBoolean isDone = new AtomicBoolean();
+    CompletableFuture<Void> reader = CompletableFuture.runAsync(() -> readUntil(isDone));
+    try {
+      for (int round = 0; round < Sample.of(1, 12); round++) {
+        editAndSync(random, round);
+      }
+    } finally {
+      isDone.set(true);
+    }
+    reader.join();
+    assertThat(sync().action()).isEqualTo("none");
+  }
+
+  private void editAndSync(RandomGenerator random, int round) {
+    documents.remove(List.copyOf(documents.keySet()).get(random.nextInt(documents.size())));
+    for (int i = 0; i < 4; i++) {
+      put("d" + random.nextInt(10), paragraphs(random.nextInt(8), "p" + random.nextInt(3)));
+    }
+    put("news", "Round " + round + " has a text that nobody has embedded.");
+    lake.commit(frame().union(session.sql("SELECT NULL, 'It has no key.', 0")));
+    assertThatThrownBy(this::sync).hasMessageContaining("null");
+    endpoint.thenHangsUp();
+    assertThat(sync("on-error", "skip"))
+        .extracting(SyncOutcome::action, SyncOutcome::skipped)
+        .containsExactly("update", 1L);
+    commit();
+    sync();
+    assertChunked(32);
+  }
+
+  /** A directory's readers have one manifest, so only those of a collection are watched. */
+  private void readUntil(AtomicBoolean isDone) {
+    while (target == Target.COLLECTION && !isDone.get()) {
+      Map<Object, Set<Object>> revisions = new HashMap<>();
+      try (RecordCursor chunks = spark.database().collection(name).scan(ScanRequest.ALL)) {
+        chunks.forEachRemaining(
+            chunk ->
+                revisions
+                    .computeIfAbsent(chunk.attributes().get("Doc"), any -> new HashSet<>())
+                    .add(chunk.attributes().get("revision")));
+      }
+      assertThat(revisions.values()).isNotEmpty().allMatch(each -> each.size() == 1);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("slow") // Some twenty jobs.
+  void followsItsColumnsItsSizesAndItsModel(Target kind) throws IOException {
+    target = kind;
+    put("a", paragraphs(9, "whale"));
+    put("b", "Storms.");
+    commit();
+    load("text.body.analyzer", "english");
+
+    lake.rename("body", "text");
+    lake.rename("Doc", "url");
+    lake.commit(lake.latest().selectExpr("*", "if(url = 'a', 5, NULL) AS added"));
+    assertThat(sync().embedded()).isZero();
+    assertChunked(32);
+    assertThat(read().where("added = 5").select("url").distinct().collectAsList())
+        .hasToString("[[a]]");
+
+    SyncOutcome resized = sync("chunking.tokens", "16");
+    assertThat(resized.reason()).isEqualTo("the properties 'chunking.*' have changed");
+    assertThat(resized.embedded()).isPositive().isLessThan(resized.upserted());
+    assertChunked(16);
+    assertThat(sync().action()).isEqualTo("none");
+
+    model = endpoint.folder(folder.resolve("other"), "'document_prompt': 'd: '").toString();
+    SyncOutcome remodeled = sync();
+    assertThat(remodeled.reason()).startsWith("the model");
+    assertThat(read().selectExpr("embedding[1] - length(text)").distinct().collectAsList())
+        .hasToString("[[3.0]]");
+    assertThat(sync().action()).isEqualTo("none");
+    read().createOrReplaceTempView(name);
+    assertThat(session.sql("SELECT url FROM keyword_search('" + name + "', 'storm')").first())
+        .hasToString("[b]");
+    assertThatThrownBy(() -> run(Map.of())).hasMessageContaining("model 'other@");
+  }
+
+  @Test
+  void createsTheCollectionThatOtherWritersWould() {
+    lake.commit("t, ID, body, chunk", "('x', 1, 'A text.', 2)");
+    assertThatThrownBy(() -> sync("chunking.tokens", "32")).hasMessageContaining("option 'embed'");
+    assertThatThrownBy(() -> sync("embed", "body", "chunking.text", "t"))
+        .hasMessageContaining("expected one column");
+    assertThatThrownBy(() -> sync("embed", "body", "chunking.start", "T"))
+        .hasMessageContaining("each chunk gets a column 'T'");
+    assertThatThrownBy(() -> sync("embed", "body", "chunking.tokens", "few"))
+        .hasMessageContaining("'chunking.tokens' is 'few'");
+
+    sync("chunking.text", "BODY", "primaryKey", "t, id");
+
+    CollectionSchema schema = spark.database().collection(name).schema();
+    Chunking chunking = Chunking.of("body", "embedding");
+    assertThat(Chunking.in(schema)).contains(chunking);
+    assertThat(schema).isEqualTo(chunking.chunks(chunking.documents(schema), "_chunk"));
+    assertThat(EmbeddingModel.nameIn(schema, "embedding"))
+        .contains(new FolderModel(model).model().name());
+  }
+
+  @Test
+  @Tag("slow") // Some ten jobs.
+  void fillsACollectionThatWasCreatedForChunksAndFindsDuplicatesWithoutChunks() {
+    spark.sql(
+        """
+        CREATE TABLE vec.%s (n BIGINT, v ARRAY<FLOAT>, Doc STRING, body STRING, revision INT)
+        TBLPROPERTIES ('primary-key' = 'Doc, n', 'partition-key' = 'Doc',
+          'vector.v.dimension' = '3', 'chunking.text' = 'body', 'chunking.tokens' = '32')
+        """
+            .formatted(name));
+    spark.database().collection(name).createSnapshot("empty", Optional.empty());
+    put("a", paragraphs(5, "a"));
+    put("empty", "");
+    commit();
+    sync();
+    assertThat(read().columns()).containsExactly("Doc", "body", "revision", "v", "n");
+    assertThat(read().select("Doc").distinct().collectAsList()).hasToString("[[a]]");
+    long before = read().count();
+
+    spark.sql("ALTER TABLE vec." + name + " SET TBLPROPERTIES ('chunking.tokens' = '16')");
+    assertThat(sync().upserted()).isGreaterThan(before).isEqualTo(read().count());
+    assertThat(spark.database().collection(name).snapshots()).hasSize(1);
+
+    lake.commit(lake.latest().union(session.sql("SELECT 'empty', 'Not empty.', 0")));
+    assertThatThrownBy(this::sync).hasMessageContaining("several rows with the key");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("slow") // Texts of many megabytes.
+  void takesTenMegabytesAndBlamesTheRowForMore(Target kind) {
+    target = kind;
+    put("big", paragraphs(120_000, "big"));
+    put("grows", paragraphs(4, "small"));
+    assertThat(documents.get("big").getString(1).length()).isGreaterThan(10_000_000);
+    commit();
+    load("chunking.tokens", "128");
+    assertChunked(128);
+
+    put("grows", "x".repeat(DocumentBatch.MAX_TEXT_LENGTH + 1));
+    commit();
+    assertThatThrownBy(this::sync).hasMessageContainingAll("grows", "divide the document");
+    String letters = folder.resolve("letters").toString();
+    assertThat(sync("on-error", "deadletter", "dead-letter-path", letters))
+        .extracting(SyncOutcome::action, SyncOutcome::skipped, SyncOutcome::embedded)
+        .containsExactly("update", 1L, 0L);
+    assertThat(session.read().json(letters).select("key", "column", "code").collectAsList())
+        .hasToString("[[grows,body,TOO_LARGE]]");
+    assertThat(read().select("Doc").distinct().collectAsList()).hasToString("[[big]]");
+
+    put("grows", "Small again.");
+    lake.commit(lake.latest().where("Doc = 'big'").union(frame().where("Doc = 'grows'")));
+    assertThat(sync().action()).isEqualTo("update");
+    assertChunked(128);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("slow") // Runs the built-in model.
+  void isSearchedByKeywordsAndTheEmbeddingOfOneText(Target kind) {
+    target = kind;
+    put("pumps", paragraphs(30, "filler") + "\n\nPrime the pump with water before you start it.");
+    put("pets", "The puppy barks at the postman.");
+    commit();
+    run(Map.of("primary-key", "doc", "chunking.text", "body", "text.body.analyzer", "english"));
+    assertThat(read().count()).isGreaterThan(3);
+    assertThat(read().where("embedding <> vec.embed(body)").count()).isZero();
+
+    read().createOrReplaceTempView(name);
+    String search =
+        """
+        SELECT n.Doc, n.body LIKE '%%pump%%' FROM VALUES ('priming pumps'), ('a dog') AS q(t),
+          LATERAL hybrid_search('%s', q.t, vec.embed(q.t), 1) n ORDER BY q.t
+        """;
+    assertThat(session.sql(search.formatted(name)).collectAsList())
+        .hasToString("[[pets,false], [pumps,true]]");
+    assertThat(run(Map.of()).action()).isEqualTo("none");
+  }
+
+  @Test
+  void givesAnExpiryToACollectionAndRefusesItForADirectory() {
+    lake.commit("id, v, at", "(1, array(1f), timestamp'2999-01-01 00:00:00')");
+    Map<String, String> expiry = Map.of("expiry.column", "at", "expiry.after", "P1D");
+    run(expiry);
+    assertThat(Expiry.in(spark.database().collection(name).schema()).map(Expiry::column))
+        .contains("at");
+
+    target = Target.DIRECTORY;
+    assertThatThrownBy(() -> run(expiry)).hasMessageContaining("a directory does not expire");
+    assertThatThrownBy(() -> lake.latest().write().format("vicinal").options(expiry).save(path()))
+        .hasMessageContaining("a directory does not expire");
+  }
+
+  private static String paragraphs(int count, String word) {
+    return IntStream.range(0, count)
+        .mapToObj(
+            i ->
+                "This is about %s %d. It goes on for a while, and says little of note."
+                        .formatted(word, i)
+                    + " More so.".repeat(i % 4))
+        .collect(Collectors.joining("\n\n"));
+  }
+
+  private void put(String doc, String text) {
+    documents.put(doc, RowFactory.create(doc, text.isEmpty() ? null : text, ++revision));
+  }
+
+  private Dataset<Row> frame() {
+    return session.createDataFrame(
+        List.copyOf(documents.values()),
+        StructType.fromDDL("Doc STRING, body STRING, revision INT"));
+  }
+
+  private void commit() {
+    lake.commit(frame());
+  }
+
+  private SyncOutcome load(String... options) {
+    List<String> all =
+        new ArrayList<>(List.of("primary-key", "doc", "embed", "Body", "chunking.tokens", "32"));
+    all.addAll(List.of(options));
+    return sync(all.toArray(String[]::new));
+  }
+
+  /** With the model, and with options that are each a name and a value. */
+  private SyncOutcome sync(String... options) {
+    Map<String, String> all = new HashMap<>(Map.of("embed-model", model));
+    for (int i = 0; i < options.length; i += 2) {
+      all.put(options[i], options[i + 1]);
+    }
+    return run(all);
+  }
+
+  private SyncOutcome run(Map<String, String> options) {
+    CaseInsensitiveStringMap none = CaseInsensitiveStringMap.empty();
+    return session.withActive(
+        () ->
+            target == Target.DIRECTORY
+                ? DirectorySync.run(lake::open, path(), SyncOptions.ofDirectory(options, none))
+                : CollectionSync.run(
+                    lake::open,
+                    new ConnectionSettings(spark.uri(), null, 30, 10),
+                    name,
+                    SyncOptions.of(options, none)));
+  }
+
+  private String path() {
+    return folder.resolve("directory").toString();
+  }
+
+  private Dataset<Row> read() {
+    return target == Target.DIRECTORY
+        ? session.read().format("vicinal").load(path())
+        : session.table("vec." + name);
+  }
+
+  /** Compares the target with what the chunker and the endpoint make of each document. */
+  private void assertChunked(int tokens) {
+    Chunker chunker =
+        new Chunker(
+            Chunking.of("body", "embedding").withTokens(tokens, tokens / 8),
+            new FolderModel(model).tokenCounter());
+    Dataset<Row> stored = read();
+    boolean hasOffsets = List.of(stored.columns()).contains("from");
+    Set<String> expected = new HashSet<>();
+    for (Row document : documents.values()) {
+      List<Chunk> chunks = chunker.split(document.isNullAt(1) ? "" : document.getString(1));
+      for (int i = 0; i < Math.max(1, chunks.size()); i++) {
+        Chunk chunk = chunks.isEmpty() ? new Chunk("", 0, 0) : chunks.get(i);
+        expected.add(
+            String.join(
+                    "|",
+                    document.getString(0),
+                    document.isNullAt(1) ? "null" : chunk.text(),
+                    "" + document.getInt(2),
+                    chunks.isEmpty() ? "null" : Arrays.toString(MockEndpoint.vector(chunk.text())),
+                    "" + i)
+                + (hasOffsets ? "|" + chunk.start() + "|" + chunk.end() : ""));
+      }
+    }
+    List<String> actual =
+        stored
+            .drop("added")
+            .withColumn("embedding", stored.col("embedding").cast("string"))
+            .collectAsList()
+            .stream()
+            .map(row -> row.mkString("|"))
+            .sorted()
+            .toList();
+    assertThat(actual).isEqualTo(expected.stream().sorted().toList());
+  }
+}

@@ -1,0 +1,122 @@
+package io.vicinal.spark;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vicinal.api.Chunking;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.spark.sql.DataFrameWriter;
+import org.apache.spark.sql.Dataset;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.streaming.StreamingQueryException;
+import org.apache.spark.sql.streaming.Trigger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Appends of chunks that their author has cut. */
+@ExtendWith(SparkFixture.Extension.class)
+final class ReplaceDocumentsTest {
+  private static final AtomicInteger TABLES = new AtomicInteger();
+
+  private final SparkFixture spark;
+  private final String name = "chunks_" + TABLES.incrementAndGet();
+  private final String table = "vec." + name;
+
+  /** The documents 0 to 2 have the chunks 0 to 9. */
+  ReplaceDocumentsTest(SparkFixture spark) {
+    this.spark = spark;
+    chunks(30, "id div 10", "id % 10", "old")
+        .write()
+        .options(Map.of("primary-key", "doc, n", "partition-key", "doc", "shards", "2"))
+        .option("chunking.text", "body")
+        .saveAsTable(table);
+  }
+
+  @AfterEach
+  void drop() {
+    spark.sql("DROP TABLE " + table);
+  }
+
+  @Test
+  void replacesTheDocumentsThatItsRowsNameInWhateverTask() {
+    assertThat(Chunking.in(spark.database().collection(name).schema())).isPresent();
+
+    replacing(chunks(9, "1 + id % 3", "8 + id div 3", "new"))
+        .option("write-mode", "direct")
+        .option("write-batch-rows", "2")
+        .saveAsTable(table);
+
+    assertThat(summary()).isEqualTo("[[0,old,0,10], [1,new,8,3], [2,new,8,3], [3,new,8,3]]");
+  }
+
+  @Test
+  void refusesWhatCouldMixVersions(@TempDir Path folder) {
+    Dataset<Row> twice = chunks(3, "1", "id % 2", "new");
+    assertThatThrownBy(() -> replacing(twice).saveAsTable(table))
+        .hasMessageContaining("only the latest version of a document");
+    assertThat(summary()).isEqualTo("[[0,old,0,10], [1,old,0,10], [2,old,0,10]]");
+
+    assertThatThrownBy(() -> replacing(twice).format("vicinal").save(folder.toString()))
+        .hasMessageContaining("an append to a directory replaces single chunks");
+    assertThatThrownBy(
+            () -> replacing(twice).option("primary-key", "n").saveAsTable("vec.no_documents"))
+        .hasMessageContaining("Cannot keep documents under the primary key [n]");
+  }
+
+  @Test
+  @Tag("slow") // Builds segments.
+  void replacesThemInABulkLoad() {
+    replacing(chunks(30_000, "1 + id % 15000", "5 + id div 15000", "new")).saveAsTable(table);
+
+    assertThat(spark.rows("SELECT body, count(*) FROM " + table + " GROUP BY 1 ORDER BY 1"))
+        .hasToString("[[new,30000], [old,10]]");
+  }
+
+  @Test
+  void replacesThemInEachMicroBatch(@TempDir Path folder)
+      throws TimeoutException, StreamingQueryException {
+    String source = folder.resolve("source").toString();
+    chunks(4, "1", "id", "first").coalesce(1).write().parquet(source);
+    Dataset<Row> second = chunks(2, "1", "id", "second");
+    for (int run = 0; run < 2; run++) {
+      spark
+          .session()
+          .readStream()
+          .schema(second.schema())
+          .parquet(source)
+          .writeStream()
+          .option("replace-documents", "true")
+          .option("checkpointLocation", folder.resolve("checkpoint").toString())
+          .trigger(Trigger.AvailableNow())
+          .toTable(table)
+          .awaitTermination();
+      String replaced = run == 0 ? "[1,first,0,4]" : "[1,second,0,2]";
+      assertThat(summary()).isEqualTo("[[0,old,0,10], " + replaced + ", [2,old,0,10]]");
+      second.write().mode("append").parquet(source);
+    }
+  }
+
+  private Dataset<Row> chunks(int rows, String doc, String number, String body) {
+    return spark.sql(
+        ("SELECT bigint(%s) AS doc, int(%s) AS n, '%s' AS body, array(1f, float(id)) AS v"
+                + " FROM range(0, %d, 1, 2)")
+            .formatted(doc, number, body, rows));
+  }
+
+  private static DataFrameWriter<Row> replacing(Dataset<Row> chunks) {
+    return chunks.write().mode("append").option("replaceDocuments", "true");
+  }
+
+  /** Of each document and text, the first number and the count. */
+  private String summary() {
+    return spark
+        .rows("SELECT doc, body, min(n), count(*) FROM " + table + " GROUP BY 1, 2 ORDER BY 1, 2")
+        .toString();
+  }
+}
