@@ -2,11 +2,17 @@ package io.vicinal.core.text;
 
 import io.vicinal.core.io.HeapInput;
 import io.vicinal.core.io.RandomInput;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Objects;
 
 /** Reads the bytes and varints of a {@link ByteOutput} in sequence. For one thread. */
 final class ByteInput {
   private static final int BUFFER_BYTES = 256;
+  private static final long CONTINUATION_BITS = 0x8080808080808080L;
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   private final Region region;
   private final byte[] buffer = new byte[BUFFER_BYTES];
@@ -85,6 +91,11 @@ final class ByteInput {
 
   void skipVarints(long count) {
     for (long left = count; left > 0; ) {
+      if (left >= Long.BYTES && next + Long.BYTES <= limit) {
+        left -= Long.bitCount(~(long) LONGS.get(buffer, next) & CONTINUATION_BITS);
+        next += Long.BYTES;
+        continue;
+      }
       // 1 for the last byte of a varint, without a branch.
       left -= 1 + (getByte() >> 7);
     }

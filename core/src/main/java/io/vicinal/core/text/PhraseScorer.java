@@ -1,22 +1,22 @@
 package io.vicinal.core.text;
 
-import java.util.Comparator;
 import java.util.List;
+import java.util.function.IntConsumer;
 
-/** Scores the rows of a window that have a phrase. The rarest term leads. For one thread. */
+/** Scores the rows of a window that have a phrase. For one thread. */
 final class PhraseScorer {
+  private final Conjunction rows;
   private final ScoredTerm[] terms;
   private final PhraseCounter phrases;
   private final Window window;
+  private final IntConsumer scoreRow = this::scoreRow;
 
   /** A phrase counts as one term, whose weight is that of all its tokens. */
   private final float phraseWeight;
 
   PhraseScorer(List<ScoredTerm> terms, Window window) {
-    this.terms =
-        terms.stream()
-            .sorted(Comparator.comparingInt(term -> term.cursor.size()))
-            .toArray(ScoredTerm[]::new);
+    this.rows = new Conjunction(terms, window);
+    this.terms = rows.terms();
     this.phrases = new PhraseCounter(this.terms);
     this.window = window;
     this.phraseWeight = (float) terms.stream().mapToDouble(term -> term.weight).sum();
@@ -28,22 +28,8 @@ final class PhraseScorer {
     for (ScoredTerm term : terms) {
       density = Math.min(density, term.density);
     }
-    if (!window.isCompetitive(Bm25.score(phraseWeight, density))) {
-      return;
-    }
-    PostingCursor lead = terms[0].cursor;
-    int row = lead.advance(window.from());
-    while (row < window.to()) {
-      int next = row;
-      for (int i = 1; i < terms.length && next == row; i++) {
-        next = terms[i].cursor.advance(row);
-      }
-      if (next == row) {
-        scoreRow(row);
-        row = lead.next();
-      } else {
-        row = lead.advance(next);
-      }
+    if (window.isCompetitive(Bm25.score(phraseWeight, density))) {
+      rows.forEach(scoreRow);
     }
   }
 

@@ -81,6 +81,38 @@ final class PostingCursor {
     return row;
   }
 
+  /**
+   * Marks the rows of the present block from the present one on that are before a limit, and
+   * returns the row after the last of them. A mark is the complement of its row, at the row modulo
+   * {@link Window#ROWS}: so zeros and older marks mark nothing, and need not be cleared.
+   */
+  int mark(int[] marks, int limit) {
+    int at = posting;
+    for (; rows[at] < limit; at++) {
+      marks[rows[at] & (Window.ROWS - 1)] = ~rows[at];
+    }
+    return rows[at - 1] + 1;
+  }
+
+  /**
+   * Goes to the first row from one on that is {@linkplain #mark marked}, or is not before an end.
+   */
+  int advanceToMark(int[] marks, int from, int end) {
+    for (advance(from); row < end; load(block + 1)) {
+      int at = posting;
+      int next = row;
+      while (next < end && marks[next & (Window.ROWS - 1)] != ~next) {
+        next = rows[++at];
+      }
+      if (next != END) {
+        posting = at;
+        row = next;
+        break;
+      }
+    }
+    return row;
+  }
+
   private int load(int next) {
     block = next;
     if (next >= blocks) {

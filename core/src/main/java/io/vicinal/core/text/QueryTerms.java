@@ -18,8 +18,10 @@ import java.util.function.IntToDoubleFunction;
  *
  * @param field that it searches
  * @param operator which rows match
+ * @param settings see {@link TextStatistics#settings}
  */
-public record QueryTerms(TextField field, List<QueryTerm> terms, MatchQuery.Operator operator) {
+public record QueryTerms(
+    TextField field, List<QueryTerm> terms, MatchQuery.Operator operator, String settings) {
   /** Each takes a cursor in each segment. */
   static final int MOST_TOKENS = 4096;
 
@@ -53,7 +55,7 @@ public record QueryTerms(TextField field, List<QueryTerm> terms, MatchQuery.Oper
           ErrorCode.INVALID_ARGUMENT,
           "Cannot match a text of %d tokens; expected at most %d".formatted(tokens, MOST_TOKENS));
     }
-    return new QueryTerms(field, List.copyOf(terms.values()), query.operator());
+    return new QueryTerms(field, List.copyOf(terms.values()), query.operator(), settings(field));
   }
 
   /** About the heap that it takes, with a {@link TextMatcher}. */
@@ -82,8 +84,7 @@ public record QueryTerms(TextField field, List<QueryTerm> terms, MatchQuery.Oper
     return needsAll() && found.size() < terms.size() ? List.of() : found;
   }
 
-  /** See {@link TextStatistics#settings}. */
-  String settings() {
+  private static String settings(TextField field) {
     // By their bits, since releases of Java print a double differently.
     return field.analyzer().label()
         + " "

@@ -84,8 +84,18 @@ public final class TextIndex {
 
   /** Copies the norms of the rows {@code from} to {@code to − 1}. */
   void readNorms(int from, int to, byte[] into) {
-    long norms = terms.start() + HEAD_BYTES + (long) rows * Integer.BYTES;
-    terms.input().getBytes(norms + from - firstRow, into, to - from);
+    terms.input().getBytes(normPosition(from), into, to - from);
+  }
+
+  /** The norm of a row, in the lowest byte. */
+  int norm(int row) {
+    long position = normPosition(row);
+    return terms.input().getInt(position & -Integer.BYTES)
+        >>> (position % Integer.BYTES * Byte.SIZE);
+  }
+
+  private long normPosition(int row) {
+    return terms.start() + HEAD_BYTES + (long) rows * Integer.BYTES + row - firstRow;
   }
 
   TermDictionary dictionary() {

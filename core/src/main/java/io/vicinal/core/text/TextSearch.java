@@ -61,8 +61,8 @@ public final class TextSearch {
 
   private Runnable scorer(List<ScoredTerm> terms, Window window) {
     return switch (query.operator()) {
-      case ANY -> new TermScorer(terms, window)::scoreAny;
-      case ALL -> new TermScorer(terms, window)::scoreAll;
+      case ANY -> new AnyTermScorer(terms, window)::score;
+      case ALL -> new AllTermsScorer(terms, window)::score;
       case PHRASE -> new PhraseScorer(terms, window)::score;
     };
   }

@@ -11,6 +11,9 @@ final class Window {
   /** Their scores fit the processor's first cache. */
   static final int ROWS = 2048;
 
+  /** Up to so many norms of a window are read singly, each from one line of memory. */
+  private static final int SINGLE_NORMS = 12;
+
   private final TextIndex index;
   private final Bm25 scores;
   private final IntPredicate accept;
@@ -20,7 +23,7 @@ final class Window {
   private final @Nullable MarkedRows marked;
 
   private final byte[] norms;
-  private boolean hasNorms;
+  private int normsRead;
   private int from;
   private int to;
 
@@ -56,7 +59,7 @@ final class Window {
       return false;
     }
     to = from + Math.min(ROWS, index.endRow() - from);
-    hasNorms = false;
+    normsRead = 0;
     for (ScoredTerm term : terms) {
       term.density = term.cursor.greatestDensity(from, to, scores);
       term.bound = Bm25.score(term.weight, term.density);
@@ -80,9 +83,11 @@ final class Window {
 
   /** The density of a term that one of its rows has so often. */
   float density(int row, int frequency) {
-    if (!hasNorms) {
+    if (normsRead <= SINGLE_NORMS) {
+      if (normsRead++ < SINGLE_NORMS) {
+        return scores.density(frequency, index.norm(row));
+      }
       index.readNorms(from, to, norms);
-      hasNorms = true;
     }
     return scores.density(frequency, norms[row - from]);
   }

@@ -5,13 +5,13 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Scores the rows of a window that have any or all of some terms. For one thread.
+ * Scores the rows of a window that have any of some terms. For one thread.
  *
  * <p>Terms whose bounds together cannot make a row competitive are <em>non-essential</em>. Only the
  * others propose rows. The non-essential ones are looked up in those rows that they could still
- * lift far enough. Where all terms are required, only the rarest proposes rows.
+ * lift far enough.
  */
-final class TermScorer {
+final class AnyTermScorer {
   /** A term that has many rows for what it can add is the first to become non-essential. */
   private static final Comparator<ScoredTerm> CHEAPEST_TO_SKIP =
       Comparator.comparingDouble(term -> term.bound / term.cursor.size());
@@ -31,9 +31,8 @@ final class TermScorer {
   private final double[] scores;
   private int count;
 
-  TermScorer(List<ScoredTerm> terms, Window window) {
+  AnyTermScorer(List<ScoredTerm> terms, Window window) {
     this.terms = terms.toArray(ScoredTerm[]::new);
-    Arrays.sort(this.terms, Comparator.comparingInt(term -> -term.cursor.size()));
     this.window = window;
     this.bounds = new double[terms.size() + 1];
     this.sums = new double[window.capacity()];
@@ -42,7 +41,7 @@ final class TermScorer {
     this.scores = new double[window.capacity()];
   }
 
-  void scoreAny() {
+  void score() {
     int skipped = partition();
     count = 0;
     if (skipped == terms.length - 1) {
@@ -53,30 +52,14 @@ final class TermScorer {
       }
       proposeAccumulated(bounds[skipped]);
     }
-    finish(skipped, 0);
+    finish(skipped);
   }
 
-  void scoreAll() {
-    int rarest = terms.length - 1;
-    for (int term = 0; term <= rarest; term++) {
-      bounds[term + 1] = bounds[term] + terms[term].bound;
-    }
-    count = 0;
-    if (window.isCompetitive(bounds[terms.length])) {
-      propose(terms[rarest], bounds[rarest]);
-      finish(rarest, Double.NEGATIVE_INFINITY);
-    }
-  }
-
-  /**
-   * Looks up so many of the first terms, and offers the candidates that remain.
-   *
-   * @param absent the score of a term that a row lacks
-   */
-  private void finish(int skipped, double absent) {
+  /** Looks up so many of the first terms, and offers the candidates that remain. */
+  private void finish(int skipped) {
     for (int term = skipped - 1; term >= 0 && count > 0; term--) {
-      if (terms[term].density > 0 || absent != 0) {
-        lookUp(terms[term], absent, bounds[term]);
+      if (terms[term].density > 0) {
+        lookUp(terms[term], bounds[term]);
       }
     }
     for (int i = 0; i < count; i++) {
@@ -136,11 +119,11 @@ final class TermScorer {
     count += window.mayAccept(row) ? step : 0;
   }
 
-  private void lookUp(ScoredTerm term, double absent, double rest) {
+  private void lookUp(ScoredTerm term, double rest) {
     int kept = 0;
     for (int i = 0; i < count; i++) {
       int row = rows[i];
-      double score = scores[i] + (term.cursor.advance(row) == row ? window.score(term) : absent);
+      double score = scores[i] + (term.cursor.advance(row) == row ? window.score(term) : 0);
       rows[kept] = row;
       scores[kept] = score;
       kept += window.isCompetitive(score + rest) ? 1 : 0;
