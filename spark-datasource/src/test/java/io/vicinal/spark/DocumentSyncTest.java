@@ -246,9 +246,10 @@ final class DocumentSyncTest {
   @Tag("slow") // Texts of many megabytes.
   void takesTenMegabytesAndBlamesTheRowForMore(Target kind) {
     target = kind;
-    put("big", paragraphs(120_000, "big"));
+    String big = paragraphs(120_000, "big");
+    put("big", big);
     put("grows", paragraphs(4, "small"));
-    assertThat(documents.get("big").getString(1).length()).isGreaterThan(10_000_000);
+    assertThat(big.length()).isGreaterThan(10_000_000);
     commit();
     load("chunking.tokens", "128");
     assertChunked(128);
