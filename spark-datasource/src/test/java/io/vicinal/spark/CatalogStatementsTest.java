@@ -3,6 +3,13 @@ package io.vicinal.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.IdType;
+import io.vicinal.api.Metric;
+import io.vicinal.api.SparseField;
+import io.vicinal.api.VectorField;
+import io.vicinal.spark.connection.CollectionHandle;
 import io.vicinal.spark.table.TableProperties;
 import io.vicinal.spark.table.VicinalTable;
 import java.util.List;
@@ -89,6 +96,19 @@ final class CatalogStatementsTest {
             .as(asOf)
             .isEqualTo(asOf.equals(between));
       }
+    }
+  }
+
+  @Test
+  void anUpsertWarnsThatItErasesSparseVectors() {
+    List<VectorField> dense = List.of(VectorField.of("v", 1, Metric.DOT));
+    CollectionSchema schema =
+        new CollectionSchema(IdType.INT64, dense, List.of(new SparseField("words")), List.of());
+    spark.database().createCollection(CollectionSpec.of("worded", schema));
+
+    try (Warnings warnings = Warnings.of(CollectionHandle.class)) {
+      spark.sql("INSERT INTO vec.worded SELECT * FROM vec.worded");
+      assertThat(warnings.messages()).singleElement().asString().contains("sparse fields [words]");
     }
   }
 }

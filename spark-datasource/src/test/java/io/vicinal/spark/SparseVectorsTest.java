@@ -3,10 +3,17 @@ package io.vicinal.spark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.DenseVector;
+import io.vicinal.api.IdType;
+import io.vicinal.api.Metric;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.SearchRequest;
+import io.vicinal.api.SparseField;
 import io.vicinal.api.SparseVector;
+import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.spark.connection.CollectionHandle;
@@ -14,6 +21,7 @@ import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.sync.CollectionSync;
 import io.vicinal.spark.sync.SyncOptions;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -113,7 +121,41 @@ final class SparseVectorsTest {
   }
 
   @Test
-  void theWritesOfReleasesThatHidTheColumnStillWork() {
+  void theFieldsOfOtherClientsAreColumnsOnlyOnRequest() {
+    List<VectorField> dense = List.of(VectorField.of("v", 1, Metric.DOT));
+    CollectionSchema schema =
+        new CollectionSchema(IdType.INT64, dense, List.of(new SparseField("words")), List.of());
+    spark.database().createCollection(CollectionSpec.of(name, schema));
+    collection().createSnapshot("before", Optional.empty());
+    Map<String, DenseVector> vectors = Map.of("v", DenseVector.of(1));
+    Map<String, SparseVector> words = Map.of("words", vector(7, 1));
+    collection().upsert(List.of(new VectorRecord(RecordId.of(1), vectors, words, Map.of())));
+    collection().createSnapshot("after", Optional.empty());
+
+    sql(
+        """
+        MERGE INTO $t t USING (SELECT 2L AS id, array(2f) AS v) s ON t.id = s.id
+        WHEN NOT MATCHED THEN INSERT *
+        """);
+    assertThat(text("SELECT * FROM $t UNION ALL SELECT 3, array(3f) ORDER BY id"))
+        .isEqualTo(text("SELECT id, array(float(id)) FROM range(1, 4)"));
+    Dataset<Row> changes = sql("SELECT * FROM vicinal_changes('$t', 'before', 'after')");
+    assertThat(changes.columns()).startsWith("id", "v").doesNotContain("words");
+    assertThat(changes.collectAsList()).hasSize(1);
+    assertThat(text("SHOW TBLPROPERTIES $t")).doesNotContain("words");
+    assertThatThrownBy(() -> sql("UPDATE $t SET v = array(0f)"))
+        .hasMessageContaining("'sparse-vectors'");
+
+    Map<String, String> shown =
+        Map.of("uri", spark.uri(), "collection", name, "sparse-vectors", "shown");
+    assertThat(session.read().format("vicinal").options(shown).load().columns())
+        .containsExactly("id", "v", "words");
+    sql("ALTER TABLE $t SET TBLPROPERTIES ('spark.sparse-vectors' = 'shown')");
+    assertThat(text("SELECT words.indices[0] FROM $t WHERE id = 1")).isEqualTo("[[7]]");
+  }
+
+  @Test
+  void aWriteMayLeaveTheColumnOut() {
     create();
     sql("INSERT INTO $t VALUES (1, sparse(1), array(1f), 1)");
 

@@ -60,6 +60,7 @@ public record VicinalChangelog(VicinalTable table, Optional<ChangeRange> range)
   }
 
   private StructType fields() {
-    return SparkTypes.changes(table.collection().schema(), SystemColumns.COMMIT_VERSION);
+    return SparkTypes.changes(
+        table.collection().schema(), table.shown(), SystemColumns.COMMIT_VERSION);
   }
 }

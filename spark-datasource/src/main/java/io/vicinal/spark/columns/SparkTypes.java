@@ -50,8 +50,9 @@ public final class SparkTypes {
    *
    * @param sequenceNumber what the column of that is called
    */
-  public static StructType changes(CollectionSchema schema, String sequenceNumber) {
-    return table(schema)
+  public static StructType changes(
+      CollectionSchema schema, StructType table, String sequenceNumber) {
+    return table
         .asNullable()
         .add(SystemColumns.name(schema, ChangeColumns.TYPE), DataTypes.StringType, false)
         .add(SystemColumns.name(schema, sequenceNumber), DataTypes.LongType, false)

@@ -29,6 +29,8 @@ public enum TableOption {
   COLLECTION("collection", null),
   /** The directory of segments that is read or written in the place of a collection. */
   PATH("path", null),
+  /** Whether sparse fields are columns; as a property of their collection says unless set. */
+  SPARSE_VECTORS("sparse-vectors", null),
   /** The longest time, in seconds, of a request, and of silence while an answer is owed. */
   REQUEST_TIMEOUT("request-timeout-seconds", "30"),
   /** How often a request is made to a node that is away, with pauses of up to ten seconds. */
@@ -56,7 +58,6 @@ public enum TableOption {
   OVERWRITE_SCHEMA("overwrite-schema", null),
   /** The condition, in SQL, of the records that an overwrite replaces. */
   REPLACE_WHERE("replace-where", null),
-
   /** Whether an append of chunks also deletes the other chunks of their documents. */
   REPLACE_DOCUMENTS("replace-documents", "false"),
   /** Whether the rows of a write are shuffled, so that each task has those of one shard. */

@@ -53,6 +53,7 @@ public record ChangesTable(VicinalTable table, Optional<ChangeRange> range)
   }
 
   private StructType fields() {
-    return SparkTypes.changes(table.collection().schema(), ChangeColumns.SEQUENCE_NUMBER);
+    return SparkTypes.changes(
+        table.collection().schema(), table.shown(), ChangeColumns.SEQUENCE_NUMBER);
   }
 }

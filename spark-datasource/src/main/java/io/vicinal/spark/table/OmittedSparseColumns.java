@@ -25,8 +25,8 @@ import org.apache.spark.sql.types.NullType;
 import org.apache.spark.sql.types.StructType;
 
 /**
- * Gives nulls to the sparse columns that a write leaves out. Releases before 0.3.0 did not show
- * these columns, so their programs insert without them, also by position and by {@code INSERT *}.
+ * Gives nulls to the sparse columns that a write leaves out, also by position and by {@code INSERT
+ * *}. So a writer goes on when its table begins to {@linkplain SparseColumns show} them.
  */
 final class OmittedSparseColumns {
   private OmittedSparseColumns() {}
@@ -39,6 +39,9 @@ final class OmittedSparseColumns {
   static LogicalPlan filled(V2WriteCommand write, VicinalTable table, boolean merges) {
     CollectionSchema schema = table.collection().schema();
     LogicalPlan query = write.query();
+    if (!table.showsSparseFields()) {
+      return query;
+    }
     List<String> omitted =
         write.isByName()
             ? table.collection().sparseFieldsBeyond(query.schema())
@@ -77,7 +80,8 @@ final class OmittedSparseColumns {
 
   /** Whether a MERGE has to wait for its source, to see if that has the sparse columns. */
   static boolean mayBeIn(MergeIntoTable merge, VicinalTable target) {
-    return !target.collection().schema().sparseFields().isEmpty()
+    return target.showsSparseFields()
+        && !target.collection().schema().sparseFields().isEmpty()
         && Seqs.toList(merge.notMatchedActions()).stream()
             .anyMatch(InsertStarAction.class::isInstance);
   }

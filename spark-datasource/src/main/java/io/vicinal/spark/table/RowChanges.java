@@ -39,7 +39,8 @@ record RowChanges(
               + table.collection().name()
               + "' would lose the vectors of "
               + sparse
-              + ", which this session does not show; start it with"
+              + ", which its table does not show; set the catalog's option 'sparse-vectors' to"
+              + " 'shown', and on PySpark 3.5 also"
               + " --conf spark.sql.extensions=io.vicinal.spark.VicinalSparkExtensions");
     }
   }

@@ -130,6 +130,7 @@ public final class TableDefinition {
       Conversions.toJava(column.getComment()).ifPresent(text -> comments.put(column.name(), text));
       if (sparse.contains(column.name())) {
         sparse(column, vectors).ifPresent(read::add);
+        properties.put(SparseColumns.PROPERTY, SparseColumns.SHOWN);
         continue;
       }
       (vectors.contains(column.name()) ? vector(column) : attribute(column)).ifPresent(read::add);

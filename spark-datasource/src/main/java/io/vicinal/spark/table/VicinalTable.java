@@ -19,7 +19,6 @@ import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.connection.Connections;
 import io.vicinal.spark.connection.TableOption;
 import io.vicinal.spark.interop.ColumnTable;
-import io.vicinal.spark.interop.Conversions;
 import io.vicinal.spark.interop.Spark41;
 import io.vicinal.spark.read.PredicateTranslation;
 import io.vicinal.spark.read.VicinalScanBuilder;
@@ -37,7 +36,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.spark.sql.SparkSession;
 import org.apache.spark.sql.connector.catalog.Column;
 import org.apache.spark.sql.connector.catalog.MetadataColumn;
 import org.apache.spark.sql.connector.catalog.SupportsDeleteV2;
@@ -77,7 +75,6 @@ public sealed class VicinalTable
   private final CaseInsensitiveStringMap defaults;
   private final ForeignOptions foreign;
 
-  /** Without {@link WriteRules}, a write that has no sparse columns would not fit the table. */
   private final boolean showsSparseFields;
 
   /** A stream builds a write for each epoch, and is warned only at the first. */
@@ -88,11 +85,7 @@ public sealed class VicinalTable
 
   /** The table of a collection, under the name that plans show. */
   public VicinalTable(String name, CollectionHandle collection, CaseInsensitiveStringMap defaults) {
-    this(
-        name,
-        collection,
-        defaults,
-        Conversions.toJava(SparkSession.getActiveSession()).map(WriteRules::areIn).orElse(true));
+    this(name, collection, defaults, SparseColumns.areShown(collection.schema(), defaults));
   }
 
   /** The same table, for a subclass. */
@@ -137,6 +130,11 @@ public sealed class VicinalTable
     return SparkTypes.columns(shown());
   }
 
+  /** See {@link SparseColumns}. */
+  boolean showsSparseFields() {
+    return showsSparseFields;
+  }
+
   /** The columns that this session sees. */
   StructType shown() {
     CollectionSchema schema = collection.schema();
@@ -160,7 +158,11 @@ public sealed class VicinalTable
 
   @Override
   public Map<String, String> properties() {
-    return TableProperties.of(collection.spec());
+    Map<String, String> properties = TableProperties.of(collection.spec());
+    for (String hidden : collection.sparseFieldsBeyond(shown())) {
+      properties.remove(TableProperties.sparse(hidden));
+    }
+    return properties;
   }
 
   @Override
