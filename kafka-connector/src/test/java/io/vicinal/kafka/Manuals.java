@@ -3,6 +3,7 @@ package io.vicinal.kafka;
 import io.vicinal.api.Attribute;
 import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.Metric;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorField;
@@ -28,10 +29,10 @@ public final class Manuals {
 
   private Manuals() {}
 
-  /** A new topic of one partition, and a collection. */
+  /** A new topic of one partition, and a collection of three shards. */
   public static Books books(Platform platform, CollectionSchema schema) {
     Books books = platform.topic(1);
-    books.createCollection(schema);
+    platform.database().createCollection(new CollectionSpec(books.name(), schema, 3));
     return books;
   }
 
