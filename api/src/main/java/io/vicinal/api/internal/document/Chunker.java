@@ -47,7 +47,15 @@ public final class Chunker {
   private final class Splitting {
     private final String text;
     private final List<Chunk> chunks = new ArrayList<>();
+
+    /** The pieces that are in no chunk yet; hardly more than fit one. */
     private final List<Piece> group = new ArrayList<>();
+
+    private int groupTokens;
+
+    /** Where the next chunk begins: at the group, or at an overlap before it. */
+    private int nextStart;
+
     private int lastStart;
     private int codePoints;
 
@@ -73,7 +81,7 @@ public final class Chunker {
     private void addParagraph(int start, int end) {
       Piece paragraph = piece(start, end, Kind.PARAGRAPH);
       if (paragraph.tokens() <= size - size / HEADING_SHARE) {
-        group.add(paragraph);
+        add(paragraph);
       } else {
         divide(paragraph, Kind.SENTENCE);
       }
@@ -96,13 +104,13 @@ public final class Chunker {
     private void addOrDivide(Piece piece, Kind cutAt) {
       if (piece.tokens() <= size - overlap
           || text.offsetByCodePoints(piece.start(), 1) >= piece.end()) {
-        group.add(piece);
+        add(piece);
       } else {
         divide(piece, cutAt.finer());
       }
     }
 
-    private List<Gap> gaps(Piece piece, Kind least) {
+    private Iterable<Gap> gaps(Piece piece, Kind least) {
       if (least != Kind.CHARACTER) {
         return Gap.within(text, piece.start(), piece.end(), least);
       }
@@ -113,36 +121,54 @@ public final class Chunker {
       return List.of(new Gap(middle, middle, Kind.CHARACTER));
     }
 
+    private void add(Piece piece) {
+      if (group.isEmpty()) {
+        nextStart = piece.start();
+      }
+      group.add(piece);
+      groupTokens += piece.tokens();
+      while (groupTokens > size && group.size() > 1) {
+        cutChunk();
+      }
+    }
+
     private void endGroup() {
-      int start = group.isEmpty() ? 0 : group.get(0).start();
-      for (int first = 0, last; first < group.size(); first = last + 1) {
-        last = lastOfChunk(first, start);
-        // Tokens add up only roughly: a tokenizer may count white space, or join across it.
-        while (tokens(start, group.get(last).end()) > size) {
-          if (last > first) {
-            last--;
-          } else if (start < group.get(first).start()) {
-            start = group.get(first).start();
-          } else {
-            break;
-          }
-        }
-        addChunk(start, group.get(last).end());
-        if (last + 1 < group.size()) {
-          start = overlapStart(start, group.get(last)).orElse(group.get(last + 1).start());
+      while (!group.isEmpty()) {
+        cutChunk();
+      }
+    }
+
+    /** Makes a chunk of the first pieces of the group. */
+    private void cutChunk() {
+      int start = nextStart;
+      int last = lastOfChunk(start);
+      // Tokens add up only roughly: a tokenizer may count white space, or join across it.
+      while (tokens(start, group.get(last).end()) > size) {
+        if (last > 0) {
+          last--;
+        } else if (start < group.get(0).start()) {
+          start = group.get(0).start();
+        } else {
+          break;
         }
       }
-      group.clear();
+      addChunk(start, group.get(last).end());
+      if (last + 1 < group.size()) {
+        nextStart = overlapStart(start, group.get(last)).orElse(group.get(last + 1).start());
+      }
+      List<Piece> cut = group.subList(0, last + 1);
+      groupTokens -= cut.stream().mapToInt(Piece::tokens).sum();
+      cut.clear();
     }
 
     /**
      * The rest of the group if that fits, or else the best place to cut in the chunk's second half.
      */
-    private int lastOfChunk(int first, int start) {
-      int best = first;
+    private int lastOfChunk(int start) {
+      int best = 0;
       boolean isHalfFull = false;
-      int tokens = start < group.get(first).start() ? tokens(start, group.get(first).start()) : 0;
-      for (int i = first; i < group.size(); i++) {
+      int tokens = start < group.get(0).start() ? tokens(start, group.get(0).start()) : 0;
+      for (int i = 0; i < group.size(); i++) {
         tokens += group.get(i).tokens();
         if (tokens > size) {
           return best;
@@ -162,7 +188,8 @@ public final class Chunker {
       if (last.after() == Kind.PARAGRAPH) {
         return OptionalInt.empty();
       }
-      List<Gap> gaps = Gap.within(text, start, last.end(), Kind.WORD);
+      List<Gap> gaps = new ArrayList<>();
+      Gap.within(text, start, last.end(), Kind.WORD).forEach(gaps::add);
       OptionalInt word = OptionalInt.empty();
       OptionalInt sentence = OptionalInt.empty();
       int tokens = 0;
@@ -188,8 +215,9 @@ public final class Chunker {
               codePoints + text.codePointCount(start, end)));
     }
 
+    /** One that the tokenizer drops counts as a token, or a group would have no bound. */
     private Piece piece(int start, int end, Kind after) {
-      return new Piece(start, end, tokens(start, end), hash(start, end), after);
+      return new Piece(start, end, Math.max(1, tokens(start, end)), hash(start, end), after);
     }
 
     private int tokens(int start, int end) {

@@ -1,7 +1,7 @@
 package io.vicinal.api.internal.document;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A place where a text can be cut: white space, or nothing after an ideographic full stop. The
@@ -35,9 +35,21 @@ record Gap(int start, int end, Kind kind) {
     }
   }
 
-  /** The gaps of at least some kind, in a range that neither begins nor ends with white space. */
-  static List<Gap> within(String text, int from, int to, Kind least) {
-    List<Gap> gaps = new ArrayList<>();
+  /**
+   * The gaps of at least some kind, in a range that neither begins nor ends with white space. They
+   * are found one by one, since a long text has millions.
+   */
+  static Iterable<Gap> within(String text, int from, int to, Kind least) {
+    return () ->
+        Stream.iterate(
+                first(text, from, to, least),
+                Optional::isPresent,
+                gap -> first(text, gap.orElseThrow().end(), to, least))
+            .map(Optional::orElseThrow)
+            .iterator();
+  }
+
+  private static Optional<Gap> first(String text, int from, int to, Kind least) {
     for (int start = from + 1; start < to; start++) {
       int end = start;
       while (end < to && Character.isWhitespace(text.charAt(end))) {
@@ -46,12 +58,12 @@ record Gap(int start, int end, Kind kind) {
       if (end > start || followsIdeographicStop(text, start)) {
         Kind kind = kind(text, start, end);
         if (kind.compareTo(least) >= 0) {
-          gaps.add(new Gap(start, end, kind));
+          return Optional.of(new Gap(start, end, kind));
         }
         start = end;
       }
     }
-    return gaps;
+    return Optional.empty();
   }
 
   private static boolean followsIdeographicStop(String text, int at) {

@@ -60,6 +60,16 @@ class ChunkerTest {
         .allMatch(text -> text.replace(sentence, "").isEmpty());
   }
 
+  /** Each chunk once looked at all later words, which took hours for a long text. */
+  @Test
+  void cutsManyWordsThatTheTokenizerDrops() {
+    String text = "\u0001 ".repeat(1 << 19);
+
+    List<Chunk> chunks = new Chunker(DEFAULT.withTokens(16, 0), COUNTER).split(text);
+
+    assertThat(String.join(" ", chunks.stream().map(Chunk::text).toList())).isEqualTo(text.strip());
+  }
+
   @Test
   void coversAnyTextWithChunksThatFit() {
     List<String> parts =
