@@ -8,12 +8,14 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.LogicalType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.TypeText;
 import io.vicinal.api.VectorCollection;
@@ -25,6 +27,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -120,6 +123,29 @@ interface DocumentContract extends DatabaseUnderTest {
         ErrorCode.INVALID_ARGUMENT,
         () -> unpartitioned.write(List.of(replace("a", 1, 0))),
         "no partition key");
+  }
+
+  /** A title would otherwise pass for an unchanged chunk, and get the vector of the body. */
+  @Test
+  default void embedsNoOtherTextColumnIntoTheVectorsOfChunks() {
+    List<Attribute> texts =
+        List.of(
+            new Attribute("body", ScalarType.STRING), new Attribute("title", ScalarType.STRING));
+    create("chunks", CHUNKS.withAttributes(texts));
+    setProperty("chunking.text", "bdoy");
+    setProperty(EmbeddingModel.property("v"), "model");
+    setProperty("chunking.text", "body");
+
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT,
+        () -> setProperty("chunking.text", "title"),
+        "the vectors of 'body'",
+        "chunking.vector");
+  }
+
+  private void setProperty(String name, String value) {
+    database()
+        .updateSchema("chunks", List.of(new SchemaChange.SetProperty(name, Optional.of(value))));
   }
 
   private static CollectionSchema chunksOf(AttributeType document) {

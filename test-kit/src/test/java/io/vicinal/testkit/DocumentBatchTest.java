@@ -17,7 +17,6 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
-import io.vicinal.api.internal.ChunkingProperties;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.document.TokenCounter;
 import java.util.ArrayList;
@@ -122,8 +121,10 @@ class DocumentBatchTest {
 
     assertThatThrownBy(() -> write(chunks, upsert(7, 1, "", longest + "x")))
         .hasMessageContainingAll("document 7", "'Body' has 16777217 characters");
-    assertThatThrownBy(() -> write(chunks, upsert(7, 1, longest, text("a", "b", "c", "d"))))
-        .hasMessageContainingAll("its 4 chunks", "chunking.tokens");
+    // Together they would have 160 GB.
+    String many = (text("a") + "\n\n").repeat(10_000);
+    assertThatThrownBy(() -> write(chunks, upsert(7, 1, longest, many)))
+        .hasMessageContainingAll("its 10000 chunks", "chunking.tokens");
     assertThat(embedded).isEmpty();
   }
 
@@ -140,8 +141,7 @@ class DocumentBatchTest {
 
     assertThat(Chunking.in(renamed.schema()))
         .contains(Chunking.of("text", "v").withOffsets("from", "end"));
-    CollectionSchema other = SchemaChange.applyAll(renamed.schema(), List.of(model("second")));
-    assertThatThrownBy(() -> ChunkingProperties.checkModel(renamed.schema(), other))
+    assertThatThrownBy(() -> database.updateSchema("chunks", List.of(model("second"))))
         .hasMessageContainingAll("embedding.v.model", "'first'", "chunking.vector");
   }
 

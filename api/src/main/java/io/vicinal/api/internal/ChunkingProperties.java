@@ -100,25 +100,39 @@ public final class ChunkingProperties {
   }
 
   /**
-   * Refuses another model for the vectors of chunks: unchanged chunks would keep those of the
-   * first.
+   * Refuses another model or text column for the vectors of chunks: a chunk that seems unchanged
+   * would keep a vector that is not its own.
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT}
    */
-  public static void checkModel(CollectionSchema before, CollectionSchema next) {
+  public static void checkVectorsStayValid(CollectionSchema before, CollectionSchema next) {
     Optional<String> field =
         vectorName(next).filter(name -> vectorName(before).equals(Optional.of(name)));
     Optional<String> model = field.flatMap(name -> EmbeddingModel.nameIn(before, name));
-    if (model.isPresent()
-        && EmbeddingModel.nameIn(next, field.get())
-            .filter(new EmbeddingModel(model.get(), 1)::isNamed)
-            .isEmpty()) {
-      throw new VicinalException(
-          ErrorCode.INVALID_ARGUMENT,
-          ("Cannot change '%s': unchanged chunks would keep the vectors of '%s'; add a vector field"
-                  + " for the new model, and name it in '%s'")
-              .formatted(EmbeddingModel.property(field.get()), Printable.of(model.get()), VECTOR));
+    if (model.isEmpty()) {
+      return;
     }
+    if (EmbeddingModel.nameIn(next, field.get())
+        .filter(new EmbeddingModel(model.get(), 1)::isNamed)
+        .isEmpty()) {
+      throw staleVectors(EmbeddingModel.property(field.get()), model.get(), "model");
+    }
+    String former = before.layout().properties().getOrDefault(TEXT, "");
+    String text = next.layout().properties().getOrDefault(TEXT, "");
+    // After a rename, or with a misspelled name, only one of the two is a column.
+    if (!text.equals(former)
+        && attributes(before, Set.of(ScalarType.STRING)).containsAll(List.of(former, text))
+        && next.findAttribute(former).isPresent()) {
+      throw staleVectors(TEXT, former, "column");
+    }
+  }
+
+  private static VicinalException staleVectors(String property, String former, String kind) {
+    return new VicinalException(
+        ErrorCode.INVALID_ARGUMENT,
+        ("Cannot change '%s': unchanged chunks would keep the vectors of '%s'; add a vector field"
+                + " for the new %s, and name it in '%s'")
+            .formatted(property, Printable.of(former), kind, VECTOR));
   }
 
   /** Without the property it is the first field, which stays so when others are added. */

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the records of a document's chunks, each with all columns of the document. Immutable. */
@@ -35,6 +36,7 @@ final class ChunkRecords {
   private final Chunking chunking;
   private final DocumentKey key;
   private final Chunker chunker;
+  private final long vectorBytes;
 
   ChunkRecords(CollectionSchema schema, Chunking chunking, TokenCounter counter) {
     this.schema = schema;
@@ -42,6 +44,8 @@ final class ChunkRecords {
     this.chunking = chunking;
     this.key = DocumentKey.of(schema);
     this.chunker = new Chunker(chunking, counter);
+    this.vectorBytes =
+        Float.BYTES * schema.vectorFields().stream().mapToLong(VectorField::dimension).sum();
   }
 
   DocumentKey key() {
@@ -75,12 +79,10 @@ final class ChunkRecords {
     if (chunks.isEmpty() && !schema.vectorField(chunking.vector()).nullable()) {
       return new Mutation.Replace(first, List.of(), ReplaceRules.version(documents, document));
     }
-    List<VectorRecord> records = new ArrayList<>();
     // A document without a text keeps its other columns in one chunk that has no vector.
-    for (Chunk chunk : chunks.isEmpty() ? List.of(new Chunk("", 0, 0)) : chunks) {
-      records.add(record(document, records.size(), chunk));
-    }
-    return limited(document.id(), Mutation.Replace.by(records));
+    List<Chunk> parts = chunks.isEmpty() ? List.of(new Chunk("", 0, 0)) : chunks;
+    return Mutation.Replace.by(
+        limited(document.id(), parts.size(), i -> record(document, i, parts.get(i))));
   }
 
   /** Refuses chunks that were cut elsewhere, unless they will fit once they have their vectors. */
@@ -90,7 +92,8 @@ final class ChunkRecords {
     Arrays.fill(ones, 1);
     DenseVector standIn = DenseVector.of(ones);
     embedded(draft, text -> standIn).check(schema);
-    return limited(key.document(draft.id()), draft);
+    limited(key.document(draft.id()), draft.chunks().size(), draft.chunks()::get);
+    return draft;
   }
 
   private VectorRecord record(VectorRecord document, int number, Chunk chunk) {
@@ -126,8 +129,9 @@ final class ChunkRecords {
       return Optional.of(split(first, patched(patch.id(), present.get(0).only(kept), patch)));
     }
     List<VectorRecord> chunks =
-        present.stream().map(each -> patched(each.id(), each, patch)).toList();
-    return Optional.of(limited(patch.id(), Mutation.Replace.by(chunks)));
+        limited(
+            patch.id(), present.size(), i -> patched(present.get(i).id(), present.get(i), patch));
+    return Optional.of(Mutation.Replace.by(chunks));
   }
 
   /** The vector of a chunk follows its text alone, so a patch does not remove it. */
@@ -170,16 +174,16 @@ final class ChunkRecords {
 
   /** About the bytes of its rows; each has room for all vectors. */
   long bytes(Mutation.Replace draft) {
-    long row = Float.BYTES * schema.vectorFields().stream().mapToLong(VectorField::dimension).sum();
-    long bytes = row;
-    for (VectorRecord chunk : draft.chunks()) {
-      bytes += row + 2 * bytes(chunk.id().toString());
-      for (SparseVector vector : chunk.sparseVectors().values()) {
-        bytes += (long) (Integer.BYTES + Float.BYTES) * vector.size();
-      }
-      for (Object value : chunk.attributes().values()) {
-        bytes += value instanceof String text ? bytes(text) : HeapSize.ofValue(value);
-      }
+    return vectorBytes + draft.chunks().stream().mapToLong(this::bytes).sum();
+  }
+
+  private long bytes(VectorRecord chunk) {
+    long bytes = vectorBytes + 2 * bytes(chunk.id().toString());
+    for (SparseVector vector : chunk.sparseVectors().values()) {
+      bytes += (long) (Integer.BYTES + Float.BYTES) * vector.size();
+    }
+    for (Object value : chunk.attributes().values()) {
+      bytes += value instanceof String text ? bytes(text) : HeapSize.ofValue(value);
     }
     return bytes;
   }
@@ -188,17 +192,25 @@ final class ChunkRecords {
     return (long) Integer.BYTES + text.getBytes(StandardCharsets.UTF_8).length;
   }
 
-  private Mutation.Replace limited(RecordId document, Mutation.Replace draft) {
-    long bytes = bytes(draft);
-    if (bytes > DocumentBatch.MAX_DOCUMENT_BYTES) {
-      throw refusal(
-          ErrorCode.TOO_LARGE,
-          document,
-          ("its %d chunks have %d bytes with their vectors and columns; expected at most %d, so"
-                  + " divide the document, or raise the property 'chunking.tokens'")
-              .formatted(draft.chunks().size(), bytes, DocumentBatch.MAX_DOCUMENT_BYTES));
+  /** Makes chunks until they pass the limit; all of them could have terabytes. */
+  private List<VectorRecord> limited(
+      RecordId document, int count, IntFunction<VectorRecord> chunk) {
+    List<VectorRecord> chunks = new ArrayList<>();
+    long bytes = vectorBytes;
+    for (int i = 0; i < count; i++) {
+      chunks.add(chunk.apply(i));
+      bytes += bytes(chunks.get(i));
+      if (bytes > DocumentBatch.MAX_DOCUMENT_BYTES) {
+        throw refusal(
+            ErrorCode.TOO_LARGE,
+            document,
+            ("its %d chunks have more than %d bytes with their vectors and columns; divide the"
+                    + " document, leave out long columns, which each chunk repeats, or raise the"
+                    + " property 'chunking.tokens'")
+                .formatted(count, DocumentBatch.MAX_DOCUMENT_BYTES));
+      }
     }
-    return draft;
+    return chunks;
   }
 
   private void refuseOwnVector(VectorRecord document) {
