@@ -107,11 +107,7 @@ final class BatchConversion {
     String name = source.layout().getFields().get(0).getName();
     return converted.get(name) instanceof TinyIntVector operations
         && IntStream.range(0, rows)
-            .allMatch(
-                row ->
-                    !operations.isNull(row)
-                        && (operations.get(row) == WriteBatches.DELETE
-                            || operations.get(row) == WriteBatches.VERSIONED_DELETE));
+            .allMatch(row -> !operations.isNull(row) && WriteBatches.isDelete(operations.get(row)));
   }
 
   private String record(int row) {

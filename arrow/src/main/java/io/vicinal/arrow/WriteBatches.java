@@ -191,8 +191,21 @@ public final class WriteBatches {
 
   private static Predicate<Field> unused(List<Mutation> mutations) {
     boolean onlyDeletes =
-        !mutations.isEmpty() && mutations.stream().allMatch(Mutation.Delete.class::isInstance);
+        !mutations.isEmpty() && mutations.stream().allMatch(WriteBatches::hasNoRecord);
     return column -> onlyDeletes && AbsentVectors.fits(column);
+  }
+
+  private static boolean hasNoRecord(Mutation mutation) {
+    return mutation instanceof Mutation.Delete
+        || (mutation instanceof Mutation.Replace replace && replace.chunks().isEmpty());
+  }
+
+  /** Whether the row of an operation has no record: it deletes one, or the chunks of a document. */
+  public static boolean isDelete(byte operation) {
+    return operation == DELETE
+        || operation == EVICT
+        || operation == VERSIONED_DELETE
+        || operation == REPLACE;
   }
 
   private VectorSchemaRoot encode(

@@ -2,12 +2,14 @@ package io.vicinal.arrow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Condition;
 import io.vicinal.api.IdType;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorField;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -49,6 +51,34 @@ class AbsentVectorsTest {
         assertThat(WRITES.decode(read)).isEqualTo(DELETES);
         assertThat(read.getVector("v").getNullCount()).isEqualTo(ROWS);
       }
+    }
+  }
+
+  @Test
+  void removalsOfDocumentsTakeNoRoomForVectors() {
+    CollectionSchema chunks =
+        CollectionSchema.ofTable(
+                List.of(
+                    new Attribute("doc", ScalarType.INT32),
+                    new Attribute("chunk", ScalarType.INT32),
+                    VectorField.of("v", 1024, Metric.DOT)),
+                List.of("doc", "chunk"))
+            .withPartitionKey("doc");
+    WriteBatches writes = WriteBatches.of(chunks);
+    List<Mutation> removals =
+        IntStream.range(0, ROWS)
+            .<Mutation>mapToObj(doc -> Mutation.Replace.remove(chunks.key().id(List.of(doc, 0))))
+            .toList();
+    try (BufferAllocator allocator = new RootAllocator(1024 * ROWS);
+        VectorSchemaRoot whole = writes.encodeCompact(removals, allocator);
+        VectorSchemaRoot conformed =
+            writes.conform(
+                new VectorSchemaRoot(
+                    whole.getFieldVectors().stream()
+                        .filter(column -> !column.getName().equals("v"))
+                        .toList()),
+                allocator)) {
+      assertThat(writes.decode(conformed)).isEqualTo(removals);
     }
   }
 

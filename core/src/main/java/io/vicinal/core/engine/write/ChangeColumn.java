@@ -19,11 +19,7 @@ public final class ChangeColumn {
   }
 
   public boolean isDelete(int row) {
-    byte operation = operations.get(row);
-    return operation == WriteBatches.DELETE
-        || operation == WriteBatches.EVICT
-        || operation == WriteBatches.VERSIONED_DELETE
-        || operation == WriteBatches.REPLACE;
+    return WriteBatches.isDelete(operations.get(row));
   }
 
   /** Whether a row begins the replacement of a document. It is a delete too: it has no record. */
