@@ -29,6 +29,11 @@ final class ByteInput {
       return new Region(new HeapInput(bytes), 0, bytes.length);
     }
 
+    /** The same bytes, read in another way. */
+    Region in(RandomInput other) {
+      return new Region(other, start, end);
+    }
+
     long length() {
       return end - start;
     }

@@ -138,7 +138,13 @@ public final class TextFormat implements IndexFormat<TextColumn, TextIndex> {
           "whole longs of " + least + " bytes or more",
           "" + terms.length());
     }
-    TextIndex index = new TextIndex(terms, content(input, POSITIONS, FileKind.POSITIONS), 0);
+    ByteInput.Region positions = content(input, POSITIONS, FileKind.POSITIONS);
+    TextIndex inPlace =
+        new TextIndex(
+            terms.in(input.file(TERMS).inPlace()),
+            positions.in(input.file(POSITIONS).inPlace()),
+            0);
+    TextIndex index = new TextIndex(terms, positions, 0, inPlace);
     if (index.endRow() != column.count()) {
       throw new DamagedFileException(
           location, terms.start(), column.count() + " rows", index.endRow() + " rows");

@@ -1,5 +1,6 @@
 package io.vicinal.core.text;
 
+import io.vicinal.core.io.BlockFile;
 import java.util.Arrays;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -28,9 +29,19 @@ public final class TextIndex {
   private final ByteInput.Region positions;
   private final int firstRow;
   private final int rows;
+  private final @Nullable TextIndex inPlace;
   private volatile @Nullable LiveCounts lastCounts;
 
   TextIndex(ByteInput.Region terms, ByteInput.Region positions, int firstRow) {
+    this(terms, positions, firstRow, null);
+  }
+
+  TextIndex(
+      ByteInput.Region terms,
+      ByteInput.Region positions,
+      int firstRow,
+      @Nullable TextIndex inPlace) {
+    this.inPlace = inPlace;
     this.terms = terms;
     this.positions = positions;
     this.firstRow = firstRow;
@@ -44,6 +55,14 @@ public final class TextIndex {
     output.putLong(Arrays.stream(lengths).asLongStream().sum());
     Arrays.stream(lengths).forEach(output::putInt);
     Arrays.stream(lengths).forEach(tokens -> output.putByte(Bm25.norm(tokens)));
+  }
+
+  /**
+   * The same index for rankings, which read its files {@linkplain BlockFile#inPlace in place}.
+   * Merges and filters decide about data, so they read verified copies.
+   */
+  public TextIndex forRanking() {
+    return inPlace == null ? this : inPlace;
   }
 
   ByteInput.Region terms() {

@@ -38,7 +38,7 @@ final class ShardText {
     TextStatistics sum = TextStatistics.NONE;
     for (SegmentView segment : segments) {
       if (segment.liveRows() > 0) {
-        for (TextIndex index : segment.text(field, budget)) {
+        for (TextIndex index : indexes(segment)) {
           sum = sum.plus(index.statistics(terms, segment.rows().count(), segment.deleted()));
         }
       }
@@ -50,7 +50,10 @@ final class ShardText {
   Function<SegmentView, InSegment> scoredBy(TextStatistics statistics) {
     TextSearch search = new TextSearch(terms, statistics);
     return segment ->
-        (k, accept, ties, farthest) ->
-            search.best(segment.text(field, budget), k, accept, ties, farthest);
+        (k, accept, ties, farthest) -> search.best(indexes(segment), k, accept, ties, farthest);
+  }
+
+  private List<TextIndex> indexes(SegmentView segment) {
+    return segment.text(field, budget).stream().map(TextIndex::forRanking).toList();
   }
 }
