@@ -7,6 +7,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.Condition;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.DocumentKey;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Existing;
 import io.vicinal.api.Mutation;
@@ -31,9 +32,11 @@ import io.vicinal.api.filter.Filter;
 import io.vicinal.api.filter.FilterText;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -136,6 +139,25 @@ final class Model {
     VectorRecord changes = whole.only(fields);
     fields.removeAll(new Mutation.Merge(changes).fields());
     return new Mutation.Merge(changes, fields, Condition.NONE);
+  }
+
+  /** Up to three chunks of one version; empty unless the schema is one of chunks. */
+  Optional<Mutation> replacement(SplittableRandom random) {
+    if (schema().partitionKey().isEmpty()) {
+      return Optional.empty();
+    }
+    DocumentKey key = DocumentKey.of(schema());
+    RecordId any = id(random);
+    Map<String, Object> shared = RecordGenerator.any(schema(), any, random).attributes();
+    List<VectorRecord> chunks = new ArrayList<>();
+    for (int number : random.ints(0, keys).distinct().limit(random.nextInt(4)).toArray()) {
+      RecordId id = key.chunk(key.document(any), number);
+      VectorRecord chunk = RecordGenerator.any(schema(), id, random);
+      Map<String, Object> values = new HashMap<>(chunk.attributes());
+      schema().versionField().ifPresent(name -> values.compute(name, (n, own) -> shared.get(n)));
+      chunks.add(chunk.withAttributes(values));
+    }
+    return Optional.of(new Mutation.Replace(any, chunks, OptionalLong.empty()));
   }
 
   /** Changes a record if it is absent, or has the version that it has or another. */

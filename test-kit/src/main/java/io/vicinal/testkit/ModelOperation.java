@@ -55,6 +55,14 @@ enum ModelOperation {
       model.write(changes);
     }
   },
+  /** New chunks of a document, or none, if the collection has documents. */
+  REPLACE(10) {
+    @Override
+    void run(Model model, SplittableRandom random) {
+      model.replacement(random).ifPresent(replace -> model.write(List.of(replace)));
+    }
+  },
+
   /** One change, which is made or refused. */
   CONDITIONAL_WRITE(5) {
     @Override
@@ -182,7 +190,7 @@ enum ModelOperation {
   FORMER_WRITE(8) {
     @Override
     void run(Model model, SplittableRandom random) {
-      ModelOperation write = ValueGenerator.oneOf(List.of(WRITE, PATCH, MERGE), random);
+      ModelOperation write = ValueGenerator.oneOf(List.of(WRITE, PATCH, MERGE, REPLACE), random);
       model.asFormerWriter(random, () -> write.run(model, random));
     }
   },

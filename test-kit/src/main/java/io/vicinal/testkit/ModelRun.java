@@ -30,6 +30,9 @@ public final class ModelRun {
   /** Each so many-th seed is that of a large collection. */
   private static final int LARGE = 8;
 
+  /** One of so many seeds is that of a collection of documents. */
+  private static final int CHUNKED = 4;
+
   private static final int LARGE_KEYS = 1500;
   private static final int STEPS_A_LOAD = 50;
 
@@ -124,7 +127,8 @@ public final class ModelRun {
     if (largeSubjects.isPresent() && own.value() % LARGE == 0) {
       return new Setting(true, SchemaGenerator.withWideVectors(random), LARGE_KEYS);
     }
-    CollectionSchema schema = SchemaGenerator.any(random);
+    CollectionSchema schema =
+        own.value() % CHUNKED == 0 ? SchemaGenerator.chunks(random) : SchemaGenerator.any(random);
     return new Setting(false, schema, ValueGenerator.oneOf(List.of(10, 60, 60, 500), random));
   }
 

@@ -178,6 +178,21 @@ public final class SchemaGenerator {
     return version(table.attributes(), random).map(table::withVersionField).orElse(table);
   }
 
+  /** A {@linkplain #table table} whose key ends in the number of a document's chunk. */
+  static CollectionSchema chunks(SplittableRandom random) {
+    CollectionSchema documents = table(random);
+    if (!documents.key().columns().stream().allMatch(column -> column.type().isOrdered())) {
+      return chunks(random);
+    }
+    List<TableColumn> columns = new ArrayList<>(documents.columns());
+    columns.add(new Attribute("chunk", oneOf(List.of(ScalarType.INT32, ScalarType.INT64), random)));
+    List<String> key = new ArrayList<>(documents.key().names());
+    String partitionKey = oneOf(key, random);
+    key.add("chunk");
+    CollectionSchema chunks = CollectionSchema.ofTable(columns, key).withPartitionKey(partitionKey);
+    return documents.versionField().map(chunks::withVersionField).orElse(chunks);
+  }
+
   /** A column that a collection can get later: a vector field or an attribute, nullable. */
   static TableColumn added(String name, SplittableRandom random) {
     return random.nextBoolean()
