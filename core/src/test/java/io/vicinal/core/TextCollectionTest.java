@@ -9,6 +9,8 @@ import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.FacetRequest;
+import io.vicinal.api.FacetResult.ValueCount;
 import io.vicinal.api.FusedBranch;
 import io.vicinal.api.FusedRequest;
 import io.vicinal.api.Highlight;
@@ -297,6 +299,10 @@ class TextCollectionTest {
 
       assertThat(id(notes.search(first).neighbors().get(0))).isEqualTo(300);
       assertThat(notes.count(Optional.of(cat))).isEqualTo(300);
+      assertThat(english.facets(FacetRequest.of("body").where(cat)).facets().get(0).values())
+          .containsExactly(new ValueCount("Cats", 300), new ValueCount("cat", 300));
+      assertThat(notes.facets(FacetRequest.of("body").where(cat)).facets().get(0).values())
+          .containsExactly(new ValueCount("cat", 300));
       assertThat(notes.deleteWhere(cat).deleted()).isEqualTo(300);
       assertThatThrownBy(() -> english.deleteWhere(cat)).hasMessageContaining("Cannot write by");
     }

@@ -4,6 +4,7 @@ import static io.vicinal.testkit.Refusal.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.vicinal.api.Attribute;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.CommitSummary;
@@ -14,8 +15,11 @@ import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.PageRequest;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.ScalarType;
 import io.vicinal.api.SchemaChange;
 import io.vicinal.api.Snapshot;
+import io.vicinal.api.TextAnalyzer;
+import io.vicinal.api.TextField;
 import io.vicinal.api.TransactionId;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
@@ -172,6 +176,8 @@ class RollingUpgradeIT {
           "needs format version 16");
       assertCommitsHaveOnlyNumbers(before);
       assertDeletesHaveNoVersion(database);
+      assertDocumentsAreNotReplaced(database);
+      assertTextsAreNotIndexed(database);
     }
   }
 
@@ -351,5 +357,46 @@ class RollingUpgradeIT {
         "a delete with a version",
         "needs format version 16");
     database.dropCollection("versioned");
+  }
+
+  private static void assertDocumentsAreNotReplaced(ShardedDatabase database) {
+    CollectionSchema schema =
+        CollectionSchema.ofTable(
+                List.of(
+                    new Attribute("doc", ScalarType.STRING),
+                    new Attribute("chunk", ScalarType.INT32),
+                    Points.SCHEMA.vectorFields().get(0)),
+                List.of("doc", "chunk"))
+            .withPartitionKey("doc");
+    ShardedCollection chunks = database.createCollection(CollectionSpec.of("chunks", schema));
+    List<Mutation> removal = List.of(Mutation.Replace.remove(schema.key().id(List.of("a", 0))));
+    List<Runnable> writes =
+        List.of(
+            () -> chunks.write(removal),
+            () -> chunks.commit(new TransactionId("writer", 1), removal),
+            () -> chunks.staging().stage(removal, Duration.ofMinutes(1)));
+    for (Runnable write : writes) {
+      assertRefused(
+          ErrorCode.INVALID_ARGUMENT,
+          write::run,
+          "a replacement of a document",
+          "needs format version 16");
+    }
+  }
+
+  /** Without a text index, no write can have a MATCH in its guard. */
+  private static void assertTextsAreNotIndexed(ShardedDatabase database) {
+    CollectionSchema plain =
+        Points.SCHEMA.withAttributes(List.of(new Attribute("body", ScalarType.STRING)));
+    CollectionSchema indexed = plain.withTextField(TextField.of("body", TextAnalyzer.ENGLISH));
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT,
+        () -> database.createCollection(CollectionSpec.of("texts", indexed)),
+        "needs format version 16");
+    database.createCollection(CollectionSpec.of("texts", plain));
+    assertRefused(
+        ErrorCode.INVALID_ARGUMENT,
+        () -> database.alterCollection("texts", any -> indexed),
+        "needs format version 16");
   }
 }
