@@ -74,6 +74,9 @@ public final class WriteBatches {
    */
   public static final byte REPLACE = 6;
 
+  /** Replaces the document of the row's id by no chunks, whatever follows the row. */
+  public static final byte REMOVE = 7;
+
   /** The column (list of utf8) that says which fields a patch or a merge changes. */
   public static final String FIELDS = "_fields";
 
@@ -205,7 +208,8 @@ public final class WriteBatches {
     return operation == DELETE
         || operation == EVICT
         || operation == VERSIONED_DELETE
-        || operation == REPLACE;
+        || operation == REPLACE
+        || operation == REMOVE;
   }
 
   private VectorSchemaRoot encode(
@@ -254,7 +258,7 @@ public final class WriteBatches {
       List<Object> fields = List.copyOf(new TreeSet<>(patch.fields()));
       ColumnValues.write(NAMES, control(batch, FIELDS), row, fields);
     } else if (mutation instanceof Mutation.Replace replace) {
-      operations.setSafe(row, REPLACE);
+      operations.setSafe(row, replace.chunks().isEmpty() ? REMOVE : REPLACE);
       ColumnValues.writeId(ids(batch), row, replace.id());
       ReplaceRules.version(collection, replace).ifPresent(at -> writeVersion(batch, row, at));
       for (int i = 0; i < replace.chunks().size(); i++) {
@@ -310,7 +314,8 @@ public final class WriteBatches {
     RecordId document = document(batch, row);
     OptionalLong version = version(collection, batch, row);
     int end = row + 1;
-    while (end < batch.getRowCount()
+    while (operations(batch).get(row) == REPLACE
+        && end < batch.getRowCount()
         && checkedOperation(batch, end) == UPSERT
         && !ids(batch).isNull(end)
         && document(batch, end).equals(document)
@@ -441,7 +446,7 @@ public final class WriteBatches {
                     records.readId(batch, row),
                     condition(batch, row),
                     OptionalLong.of(deleteVersion(collection, batch, row)));
-            case REPLACE -> replace(batch, row);
+            case REPLACE, REMOVE -> replace(batch, row);
             default -> partial(batch, row);
           });
     }
@@ -458,12 +463,12 @@ public final class WriteBatches {
     byte code = operations.isNull(row) ? -1 : operations.get(row);
     if (code == UPSERT
         || code == DELETE
-        || ((code == PATCH || (code >= MERGE && code <= REPLACE)) && isConditional(batch))) {
+        || ((code == PATCH || (code >= MERGE && code <= REMOVE)) && isConditional(batch))) {
       return code;
     }
     throw invalid(
         ("row %s of a batch has operation %s; expected %s (upsert), %s (delete) or, with a column"
-                + " %s, %s (patch), %s (merge), %s (delete with a version) or %s (replace)")
+                + " %s, %s (patch), %s (merge), %s (delete with a version), %s (replace) or %s (remove)")
             .formatted(
                 row,
                 operations.getObject(row),
@@ -473,7 +478,8 @@ public final class WriteBatches {
                 PATCH,
                 MERGE,
                 VERSIONED_DELETE,
-                REPLACE));
+                REPLACE,
+                REMOVE));
   }
 
   /** Whether any row of a batch is a merge. */
@@ -486,9 +492,9 @@ public final class WriteBatches {
     return has(VERSIONED_DELETE, batch);
   }
 
-  /** Whether any row of a batch is a {@link #REPLACE}. */
+  /** Whether any row of a batch is a {@link #REPLACE} or a {@link #REMOVE}. */
   public static boolean hasReplace(VectorSchemaRoot batch) {
-    return has(REPLACE, batch);
+    return has(REPLACE, batch) || has(REMOVE, batch);
   }
 
   private static boolean has(byte operation, VectorSchemaRoot batch) {

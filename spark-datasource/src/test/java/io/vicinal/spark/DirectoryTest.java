@@ -521,11 +521,12 @@ final class DirectoryTest {
       Files.delete(directory.resolve(segment.folder()).resolve("rows.arrow"));
     }
 
+    List<SearchRequest> requests = queries.stream().map(request::withQuery).toList();
     try (SegmentSet segments = shipment.open();
         SegmentSet none = scan.shipment(List.of()).open()) {
-      assertThat(segments.search(request, queries).stream().map(DirectoryTest::ids))
+      assertThat(segments.searchAll(requests).stream().map(DirectoryTest::ids))
           .containsExactly(ids(40, 42, 39), ids(0, 1, 2));
-      assertThat(none.search(request, queries).stream().map(DirectoryTest::ids))
+      assertThat(none.searchAll(requests).stream().map(DirectoryTest::ids))
           .containsExactly(ids(), ids());
     }
   }
@@ -712,7 +713,7 @@ final class DirectoryTest {
     DenseVector query = DenseVector.of(0, 1);
     try (SegmentSet segments = scan.shipment(scan.segments()).open()) {
       return segments
-          .search(SearchRequest.nearest("v", query, 1), List.of(query))
+          .searchAll(List.of(SearchRequest.nearest("v", query, 1)))
           .get(0)
           .neighbors()
           .get(0)

@@ -73,7 +73,7 @@ final class SparseVectorsTest {
         """)
         .writeTo(table)
         .option("write-mode", mode)
-        .option("write-batch-rows", 1)
+        .option("write-batch-rows", "1")
         .append();
 
     assertThat(stored("words"))

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -78,6 +79,17 @@ interface DocumentContract extends DatabaseUnderTest {
     chunks.write(List.of(replace("d", 2, 0)));
 
     assertThat(records(chunks).values()).containsExactly(chunk("a", 1, 5), chunk("d", 0, 2));
+  }
+
+  @Test
+  default void takesNoUpsertAfterARemovalForItsChunk() {
+    VectorCollection chunks = create("chunks", CHUNKS.withVersionField("version"));
+    chunks.write(List.of(replace("a", 5, 0, 1)));
+    VectorRecord unversioned = chunk("a", 3, 0).only(Set.of("v", "doc", "chunk"));
+
+    chunks.write(List.of(Mutation.Replace.remove(id("a", 0)), new Mutation.Upsert(unversioned)));
+
+    assertThat(records(chunks).values()).containsExactly(unversioned);
   }
 
   @Test

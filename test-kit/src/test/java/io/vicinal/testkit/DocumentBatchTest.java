@@ -19,6 +19,7 @@ import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.document.TokenCounter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -99,6 +100,21 @@ class DocumentBatchTest {
           .as("-Dvicinal.seed=%d, round %d", seed, round)
           .isEqualTo(DatabaseUnderTest.records(fresh));
     }
+  }
+
+  @Test
+  void patchesNoLateVersionOfARemovedDocument() {
+    VectorCollection remembering =
+        create("remembering", DOCUMENTS.withTombstoneRetention(Duration.ofDays(1)));
+    VectorRecord newest = upsert(1, 11, "new", "").record();
+
+    write(
+        remembering,
+        Mutation.Delete.at(newest.id(), 10),
+        upsert(1, 5, "late", text("a")),
+        new Mutation.Patch(newest.only(Set.of("title", "version"))));
+
+    assertThat(DatabaseUnderTest.records(remembering)).isEmpty();
   }
 
   @Test

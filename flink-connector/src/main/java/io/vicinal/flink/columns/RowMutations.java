@@ -251,6 +251,7 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
       }
     }
     bound.sparse().forEach(column -> cleared.add(column.name()));
+    Optional<String> text = DocumentTables.text(bound.schema());
     Map<String, Object> version = new HashMap<>();
     for (ValueColumn column : bound.attributes()) {
       if (bound.schema().versionField().equals(Optional.of(column.name()))) {
@@ -258,6 +259,9 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
             .ifPresent(value -> version.put(column.name(), value));
       } else if (bound.schema().attribute(column.name()).nullable()) {
         cleared.add(column.name());
+      } else if (row.getRowKind() == RowKind.DELETE && text.equals(Optional.of(column.name()))) {
+        // A document cannot be without its required text, as a record cannot without such a vector.
+        return delete(row, id, bound);
       }
     }
     return new Mutation.Patch(new VectorRecord(id, Map.of(), version), cleared, Condition.NONE);

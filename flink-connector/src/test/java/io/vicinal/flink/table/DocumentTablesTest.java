@@ -10,7 +10,9 @@ import static org.apache.flink.types.RowKind.UPDATE_BEFORE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
+import io.vicinal.api.TableColumn;
 import io.vicinal.flink.Manuals;
 import io.vicinal.flink.SmallCluster;
 import io.vicinal.flink.TestNode;
@@ -161,6 +163,30 @@ final class DocumentTablesTest {
         .await();
 
     assertHas(node, "retitled", chunk("new", 0, "a", "text"));
+  }
+
+  @Test
+  void removesAMergedDocumentWhoseTextIsRequired() throws Exception {
+    List<TableColumn> columns = new ArrayList<>(Manuals.SCHEMA.columns());
+    columns.set(3, Manuals.SCHEMA.attribute("body").notNull());
+    CollectionSchema required =
+        CollectionSchema.ofTable(columns, List.of("doc", "chunk"))
+            .withLayout(Manuals.SCHEMA.layout());
+    node.create(CollectionSpec.of("merged", required));
+    changes(
+        Types.STRING,
+        List.of(
+            Row.of("a", "t", "gone"),
+            Row.of("b", "t", "kept"),
+            Row.ofKind(DELETE, "a", "t", "gone")));
+
+    sql.executeSql(
+            "INSERT INTO merged$documents"
+                + hint(", 'sink.write-mode' = 'merge'")
+                + "SELECT * FROM changes")
+        .await();
+
+    assertHas(node, "merged", chunk("b", 0, "t", "kept"));
   }
 
   @Test

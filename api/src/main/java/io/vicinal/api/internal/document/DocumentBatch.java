@@ -23,8 +23,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /**
  * Turns changes of documents into {@linkplain Mutation.Replace replacements} of their chunks. For
@@ -161,12 +163,24 @@ public final class DocumentBatch {
   private List<VectorRecord> present(RecordId first) {
     List<VectorRecord> chunks = new ArrayList<>();
     read(List.of(first), Projection.ALL, chunks::add);
+    OptionalLong removed = OptionalLong.empty();
     for (Mutation.Replace draft : drafts) {
-      if (draft.id().equals(first) && (chunks.isEmpty() || !isOutdated(draft, chunks.get(0)))) {
-        chunks = draft.chunks();
+      if (!draft.id().equals(first)
+          || (chunks.isEmpty() ? wouldRevive(draft, removed) : isOutdated(draft, chunks.get(0)))) {
+        continue;
+      }
+      chunks = draft.chunks();
+      if (schema.tombstoneRetention().isPresent()) {
+        removed = LongStream.concat(removed.stream(), draft.version().stream()).max();
       }
     }
     return chunks;
+  }
+
+  /** Whether a change is no newer than a removal that the collection will remember. */
+  private boolean wouldRevive(Mutation.Replace change, OptionalLong removed) {
+    return removed.isPresent()
+        && ReplaceRules.version(schema, change).orElse(Long.MIN_VALUE) <= removed.getAsLong();
   }
 
   /** The replacements without the vectors that they are yet to get. */

@@ -22,9 +22,10 @@ public final class ChangeColumn {
     return WriteBatches.isDelete(operations.get(row));
   }
 
-  /** Whether a row begins the replacement of a document. It is a delete too: it has no record. */
+  /** Whether a row replaces or removes a document. It is a delete too: it has no record. */
   public boolean isReplace(int row) {
-    return operations.get(row) == WriteBatches.REPLACE;
+    return operations.get(row) == WriteBatches.REPLACE
+        || operations.get(row) == WriteBatches.REMOVE;
   }
 
   public boolean isVersionedDelete(int row) {
