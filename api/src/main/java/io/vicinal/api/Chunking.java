@@ -43,7 +43,8 @@ public record Chunking(
     if (tokens < MIN_TOKENS || overlap.orElse(0) < 0 || overlap.orElse(0) > tokens / 2) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          "Cannot chunk by %d tokens with an overlap of %d; expected %d or more, and 0 to half"
+          ("Cannot chunk documents: 'chunking.tokens' is %d and 'chunking.overlap' %d; expected %d"
+                  + " or more, and 0 to half of these")
               .formatted(tokens, overlap.orElse(tokens / 8), MIN_TOKENS));
     }
   }

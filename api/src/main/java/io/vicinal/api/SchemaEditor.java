@@ -127,6 +127,14 @@ final class SchemaEditor {
     if (before.vectorFields().equals(List.of(column))) {
       throw invalid("Cannot drop column '%s': it is the last vector; add another first", name);
     }
+    for (String property : List.of(Expiry.COLUMN, ChunkingProperties.TEXT)) {
+      if (name.equals(properties.get(property))) {
+        throw invalid(
+            "Cannot drop column '%s': the property '%s' names it; unset that first",
+            name, property);
+      }
+    }
+    ChunkingProperties.OF_OFFSETS.forEach(property -> properties.remove(property, name));
     columns.remove(column);
     order.remove(name);
     comments.remove(name);

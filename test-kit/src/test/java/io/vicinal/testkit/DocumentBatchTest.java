@@ -21,6 +21,7 @@ import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.document.TokenCounter;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,6 +116,27 @@ class DocumentBatchTest {
         new Mutation.Patch(newest.only(Set.of("title", "version"))));
 
     assertThat(DatabaseUnderTest.records(remembering)).isEmpty();
+  }
+
+  @Test
+  void embedsAChunkAgainWhoseTextWasEditedBesideItsVector() {
+    write(chunks, upsert(1, 1, "t", "cats purr"));
+    VectorRecord stored = chunks.get(List.of(RecordId.of("[1,0]")), Projection.ALL).get(0);
+    Map<String, Object> edited = new HashMap<>(stored.attributes());
+    edited.put("Body", "stock market");
+    chunks.upsert(List.of(stored.withAttributes(edited)));
+
+    write(chunks, upsert(1, 2, "t", "stock market"));
+
+    assertThat(embedded).containsExactly("cats purr", "stock market");
+  }
+
+  @Test
+  void refusesAMergeWhoseColumnsNoChunkWouldKeep() {
+    Mutation merge = new Mutation.Merge(upsert(1, 1, "t", "").record().only(Set.of("title")));
+
+    assertThatThrownBy(() -> write(chunks, merge))
+        .hasMessageContainingAll("without 'Body'", "'v' nullable");
   }
 
   @Test

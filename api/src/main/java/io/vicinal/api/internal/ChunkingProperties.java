@@ -7,6 +7,7 @@ import io.vicinal.api.DocumentKey;
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Printable;
+import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
@@ -39,6 +40,9 @@ public final class ChunkingProperties {
   public static final String TOKENS = "chunking.tokens";
 
   private static final String OVERLAP = "chunking.overlap";
+
+  /** Those that name the columns of the offsets, without which chunking goes on. */
+  public static final List<String> OF_OFFSETS = List.of(START, END);
 
   /** The properties whose value is the name of a column. */
   public static final List<String> OF_COLUMNS = List.of(TEXT, VECTOR, START, END);
@@ -100,12 +104,52 @@ public final class ChunkingProperties {
   }
 
   /**
+   * Refuses a change of a schema that would stop the writers of its documents, or {@linkplain
+   * #checkVectorsStayValid outdate its vectors}.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT}
+   */
+  public static void checkChange(CollectionSchema before, CollectionSchema next) {
+    checkVectorsStayValid(before, next);
+    if (isInUse(before)) {
+      read(next);
+    }
+  }
+
+  private static boolean isInUse(CollectionSchema schema) {
+    try {
+      return read(schema).isPresent();
+    } catch (VicinalException wrongAlready) {
+      return false;
+    }
+  }
+
+  /**
+   * Refuses a patch or a merge of a chunk that changes its text and keeps its vector.
+   *
+   * @throws VicinalException {@link ErrorCode#INVALID_RECORD}
+   */
+  public static void checkPatch(CollectionSchema schema, RecordId chunk, Set<String> fields) {
+    String text = schema.layout().properties().get(TEXT);
+    if (text != null && fields.contains(text)) {
+      String vector = vectorName(schema).orElseThrow();
+      if (!fields.contains(vector) && isInUse(schema)) {
+        throw new VicinalException(
+            ErrorCode.INVALID_RECORD,
+            ("Cannot change '%s' of chunk %s alone: '%s' would stay that of the former text;"
+                    + " write the whole document, or change both")
+                .formatted(text, chunk, vector));
+      }
+    }
+  }
+
+  /**
    * Refuses another model or text column for the vectors of chunks: a chunk that seems unchanged
    * would keep a vector that is not its own.
    *
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT}
    */
-  public static void checkVectorsStayValid(CollectionSchema before, CollectionSchema next) {
+  private static void checkVectorsStayValid(CollectionSchema before, CollectionSchema next) {
     Optional<String> field =
         vectorName(next).filter(name -> vectorName(before).equals(Optional.of(name)));
     Optional<String> model = field.flatMap(name -> EmbeddingModel.nameIn(before, name));

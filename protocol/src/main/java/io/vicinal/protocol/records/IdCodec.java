@@ -10,6 +10,7 @@ import io.vicinal.api.PrimaryKey;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.ChunkingProperties;
 import io.vicinal.arrow.ValueConversion;
 import io.vicinal.protocol.json.Json;
 import java.util.ArrayList;
@@ -144,9 +145,13 @@ public final class IdCodec {
             : "an array of the values of "
                 + key.names()
                 + (cause == null ? "" : ", and found " + cause.getMessage());
+    boolean isOfChunk =
+        key.equals(schema.key())
+            && schema.layout().properties().containsKey(ChunkingProperties.TEXT);
+    String remedy = isOfChunk ? "; whole documents go to the route /documents" : "";
     return new VicinalException(
         ErrorCode.INVALID_RECORD,
-        prefix + "id " + Json.show(json) + "; expected " + expected,
+        prefix + "id " + Json.show(json) + "; expected " + expected + remedy,
         cause);
   }
 }

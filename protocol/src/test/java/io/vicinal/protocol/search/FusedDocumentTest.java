@@ -102,10 +102,11 @@ class FusedDocumentTest {
 
   @Test
   void refusesWhatDoesNotFitTogether() {
-    refuses("{'k': 5}", "key 'branches' is missing");
+    refuses("{'k': 5}", "one of the keys 'branches' and 'text'");
     refuses("{" + BRANCHES + "}", "key 'k' is missing");
     refuses("{'branches': [{'vector': [1]}], 'k': 5}", "branch 0: no key 'field'", "[v, w]");
-    refuses("{'branches': [{'field': 'v'}], 'k': 5}", "keys 'match', 'vector' and 'sparse'");
+    refuses(
+        "{'branches': [{'field': 'v'}], 'k': 5}", "keys 'match', 'text', 'vector' and 'sparse'");
     refuses(
         "{'branches': [{'field': 'u', 'vector': [1]}], 'k': 5}",
         "branch 0: ",

@@ -7,6 +7,7 @@ import io.vicinal.api.DenseVector;
 import io.vicinal.api.DocumentKey;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.SparseVector;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the records of a document's chunks, each with all columns of the document. Immutable. */
@@ -120,6 +122,14 @@ final class ChunkRecords {
       if (!hasText && patch instanceof Mutation.Patch) {
         return Optional.empty();
       }
+      if (!hasText && !schema.vectorField(chunking.vector()).nullable()) {
+        throw refusal(
+            ErrorCode.INVALID_RECORD,
+            patch.id(),
+            ("a merge without '%s' makes no chunk to keep its columns; send the text first, or"
+                    + " make '%s' nullable")
+                .formatted(chunking.text(), chunking.vector()));
+      }
       documents.check(patch.changes());
       return Optional.of(split(first, patch.changes()));
     }
@@ -152,6 +162,28 @@ final class ChunkRecords {
     merged.putAll(changes);
     merged.keySet().removeAll(removed);
     return merged;
+  }
+
+  /** What tells whether a stored chunk's vector can be used again. */
+  Projection reusableFields() {
+    return Projection.of(
+        Stream.of(
+                Stream.of(chunking.text(), chunking.vector()),
+                chunking.start().stream(),
+                chunking.end().stream())
+            .flatMap(names -> names)
+            .toArray(String[]::new));
+  }
+
+  /**
+   * Whether its text no longer fits its offsets: a plain upsert may have kept the former vector.
+   */
+  boolean wasEdited(VectorRecord chunk) {
+    Map<String, Object> values = chunk.attributes();
+    return values.get(chunking.text()) instanceof String text
+        && chunking.start().map(values::get).orElse(null) instanceof Number start
+        && chunking.end().map(values::get).orElse(null) instanceof Number end
+        && end.longValue() - start.longValue() != text.codePointCount(0, text.length());
   }
 
   /** The text of a chunk that is still to get its vector. */

@@ -197,7 +197,7 @@ public final class DocumentBatch {
   public List<String> missingTexts() {
     while (!unread.isEmpty()) {
       List<RecordId> some = unread.stream().limit(DOCUMENTS_PER_SCAN).toList();
-      read(some, Projection.of(chunking.text(), chunking.vector()), this::reuse);
+      read(some, records.reusableFields(), this::reuse);
       some.forEach(unread::remove);
     }
     return List.copyOf(missing);
@@ -218,6 +218,7 @@ public final class DocumentBatch {
   private void reuse(VectorRecord chunk) {
     DenseVector vector = chunk.vectors().get(chunking.vector());
     if (vector != null
+        && !records.wasEdited(chunk)
         && chunk.attributes().get(chunking.text()) instanceof String text
         && missing.remove(text)) {
       vectors.put(text, vector);

@@ -93,7 +93,7 @@ public record SchemaVersion(SchemaRef ref, CollectionSchema schema, ColumnIds id
         schema.layout().properties().get(TombstoneRules.PROPERTY))) {
       TombstoneRules.checkProperty(next);
     }
-    ChunkingProperties.checkVectorsStayValid(schema, next);
+    ChunkingProperties.checkChange(schema, next);
     if (!expirySettings(next).equals(expirySettings(schema))) {
       Expiry.in(next);
     }

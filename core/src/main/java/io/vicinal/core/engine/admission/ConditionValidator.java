@@ -3,6 +3,7 @@ package io.vicinal.core.engine.admission;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.ChunkingProperties;
 import io.vicinal.api.internal.MergeRules;
 import io.vicinal.api.internal.TombstoneRules;
 import io.vicinal.arrow.WriteBatches;
@@ -23,6 +24,7 @@ final class ConditionValidator {
    */
   static void check(VectorSchemaRoot batch, CollectionSchema schema) {
     List<String> fields = schema.fieldNames().subList(1, schema.fieldNames().size());
+    boolean isChunked = schema.layout().properties().containsKey(ChunkingProperties.TEXT);
     ChangeColumn changes = ChangeColumn.of(batch);
     for (int row = 0; row < batch.getRowCount(); row++) {
       WriteBatches.condition(batch, row).check(schema);
@@ -39,6 +41,10 @@ final class ConditionValidator {
                     + fields);
           }
         }
+      }
+      if (changes.isPartial(row) && isChunked) {
+        ChunkingProperties.checkPatch(
+            schema, Keys.id(WriteBatches.ids(batch), row), WriteBatches.fields(batch, row));
       }
       if (changes.isVersionedDelete(row)) {
         TombstoneRules.check(
