@@ -301,6 +301,10 @@ final class DocumentSyncTest {
     run(expiry);
     assertThat(Expiry.in(spark.database().collection(name).schema()).map(Expiry::column))
         .contains("at");
+    spark.database().collection(name).createSnapshot("kept", Optional.empty());
+    lake.commit(lake.latest().drop("at"));
+    assertThatThrownBy(() -> run(Map.of())).hasMessageContainingAll("'expiry.column'", "'at'");
+    assertThat(spark.database().collection(name).snapshots()).hasSize(1);
 
     target = Target.DIRECTORY;
     assertThatThrownBy(() -> run(expiry)).hasMessageContaining("a directory does not expire");
