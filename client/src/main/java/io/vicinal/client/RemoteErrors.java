@@ -9,11 +9,13 @@ import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.SSLHandshakeException;
 import org.apache.arrow.flight.CallStatus;
 import org.apache.arrow.flight.FlightRuntimeException;
+import org.apache.arrow.flight.FlightStatusCode;
 import org.jspecify.annotations.Nullable;
 
 /** Turns what Flight throws into the errors of the api. */
@@ -83,7 +85,9 @@ final class RemoteErrors {
           flight);
     }
     String detail = flight.status().code() + ": " + flight.status().description();
-    return switch (flight.status().code()) {
+    // gRPC says UNKNOWN if the connection breaks just as a call starts.
+    boolean closed = find(flight, ClosedChannelException.class) != null;
+    return switch (closed ? FlightStatusCode.UNAVAILABLE : flight.status().code()) {
       case UNAVAILABLE, CANCELLED, TIMED_OUT -> {
         SSLHandshakeException distrust = find(flight, SSLHandshakeException.class);
         if (distrust != null) {
