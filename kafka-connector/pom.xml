@@ -148,6 +148,18 @@
               <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>
           </execution>
+          <!-- The worker that bin/torture documents kills. -->
+          <execution>
+            <id>worker-class-path</id>
+            <phase>package</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <excludeGroupIds>io.vicinal,org.apache.arrow,io.grpc,io.netty</excludeGroupIds>
+              <outputFile>${project.build.directory}/worker-classpath.txt</outputFile>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <!-- What a worker loads: target/vicinal-kafka-plugin, and the same as a zip. -->

@@ -6,6 +6,7 @@ collection on each line of its input, and answers with the seconds that this too
 
 import sys
 import time
+from collections.abc import Sequence
 from pathlib import Path
 
 from maven import maven_jars
@@ -40,7 +41,7 @@ KINDS = {
 
 
 def start_with_lakes(
-    node: str, folder: Path, warehouse: Path, jar: Path | None = None
+    node: str, folder: Path, warehouse: Path, jar: Path | None = None, more: Sequence[Path] = ()
 ) -> SparkSession:
     extensions = [
         "io.vicinal.spark.VicinalSparkExtensions",
@@ -63,7 +64,7 @@ def start_with_lakes(
     }
     jars = maven_jars([*DELTA[RELEASE], *ICEBERG.get(RELEASE, [])], ROOT / "target/lakes")
     connector = jar or jar_under_test()
-    return start_spark("local[2]", [connector, *jars], {"vec": node}, folder, settings)
+    return start_spark("local[2]", [connector, *jars, *more], {"vec": node}, folder, settings)
 
 
 def delete_by_equality(spark: SparkSession, name: str, **values: object) -> None:

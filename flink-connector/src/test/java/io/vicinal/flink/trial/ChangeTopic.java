@@ -27,6 +27,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A topic of random changes: JSON for an upsert, whose {@code n} counts up, and a tombstone for a
@@ -72,8 +73,13 @@ final class ChangeTopic implements AutoCloseable {
   void grow() {
     for (int i = 0; i < AT_ONCE; i++) {
       long key = random.nextInt(KEYS);
-      send(random.nextInt(4) == 0 ? Change.delete(key) : nextUpsert(key));
+      publish(random.nextInt(4) == 0 ? Change.delete(key) : nextUpsert(key));
     }
+  }
+
+  /** Sends a message of the caller's to the partition of its key; null is a tombstone. */
+  void send(String key, @Nullable String json) {
+    sent.add(producer.send(new ProducerRecord<>(name, key, json)));
   }
 
   /** The value of the last upsert so far. Any thread may ask. */
@@ -88,7 +94,7 @@ final class ChangeTopic implements AutoCloseable {
    */
   Set<Long> finish() throws ExecutionException, InterruptedException {
     List<Change> ends = IntStream.range(0, PARTITIONS).mapToObj(this::nextUpsert).toList();
-    ends.forEach(this::send);
+    ends.forEach(this::publish);
     for (Future<?> acknowledgement : sent) {
       acknowledgement.get();
     }
@@ -136,7 +142,7 @@ final class ChangeTopic implements AutoCloseable {
     return Change.upsert(key, newest.incrementAndGet());
   }
 
-  private void send(Change change) {
+  private void publish(Change change) {
     long key = change.key();
     String json =
         change.value().isEmpty()

@@ -6,6 +6,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.flink.connector.kafka.source.KafkaSource;
 import org.apache.flink.runtime.util.EnvironmentInformation;
@@ -27,14 +28,14 @@ final class Pipeline implements AutoCloseable {
   private final ServerProcess broker;
   private final ServerProcess node;
 
-  private Pipeline(Path checkout, Path directory) throws IOException {
+  private Pipeline(Path checkout, Path directory, Path... moreLibraries) throws IOException {
     this.directory = directory;
     this.connector = Jars.connector();
-    this.flink =
-        FlinkProcesses.configure(
-            flinkHome(checkout),
-            directory,
+    List<Path> libraries =
+        new ArrayList<>(
             List.of(connector, Jars.of(KafkaSource.class), Jars.of(KafkaConsumer.class)));
+    libraries.addAll(List.of(moreLibraries));
+    this.flink = FlinkProcesses.configure(flinkHome(checkout), directory, libraries);
     this.broker = brokerOf(checkout.resolve("examples/broker"));
     this.node = nodeOf(checkout.resolve("server"));
   }
@@ -60,12 +61,16 @@ final class Pipeline implements AutoCloseable {
    */
   static Pipeline start(Path checkout, Path directory) throws IOException {
     Pipeline pipeline = new Pipeline(checkout, directory);
-    // They would outlive a trial that is interrupted.
-    Runtime.getRuntime().addShutdownHook(new Thread(pipeline::close));
-    for (ServerProcess process : pipeline.processes()) {
-      process.start();
-    }
-    pipeline.processes().forEach(ServerProcess::awaitReady);
+    ServerProcess.startAll(pipeline.processes());
+    return pipeline;
+  }
+
+  /** Starts the broker and the node. Flink is only configured, with the embedder's jars. */
+  static Pipeline startForDocuments(Path checkout, Path directory) throws IOException {
+    Path module = checkout.resolve("embedding");
+    Pipeline pipeline =
+        new Pipeline(checkout, directory, Jars.packaged(module), module.resolve("target/lib/*"));
+    ServerProcess.startAll(List.of(pipeline.broker, pipeline.node));
     return pipeline;
   }
 
@@ -89,8 +94,12 @@ final class Pipeline implements AutoCloseable {
     return "grpc://127.0.0.1:" + nodePort;
   }
 
+  String restUri() {
+    return "http://127.0.0.1:" + restPort;
+  }
+
   long stagedParts() {
-    return TestNode.stagedParts("http://127.0.0.1:" + restPort);
+    return TestNode.stagedParts(restUri());
   }
 
   String bootstrapServers() {

@@ -16,12 +16,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A server in a JVM of its own, which is killed and started again. Each life has its log. */
+/** A server or a writer, which is killed and started again. Each life has its log. */
 final class ServerProcess {
   private final String name;
   private final Path directory;
   private final String ready;
-  private final List<String> command = QuickJvm.command("-Xmn96m", "-Xmx512m");
+  private final List<String> command;
   private volatile @Nullable Process process;
   private int lives;
 
@@ -33,22 +33,40 @@ final class ServerProcess {
    * @param arguments those of {@code java}
    */
   ServerProcess(String name, Path directory, String ready, List<String> arguments) {
+    this(QuickJvm.command(options(directory)), name, directory, ready);
+    command.addAll(arguments);
+  }
+
+  private ServerProcess(List<String> command, String name, Path directory, String ready) {
+    this.command = command;
     this.name = name;
     this.directory = directory;
     this.ready = ready;
-    // One that is killed leaves its temporary files behind.
-    command.add("-Djava.io.tmpdir=" + directory);
-    command.addAll(arguments);
+  }
+
+  /** Any program that does not run yet, and counts as ready once it does. */
+  static ServerProcess of(String name, Path directory, List<String> command) {
+    return new ServerProcess(command, name, directory, "");
+  }
+
+  /** Starts several at once, and returns when all serve. */
+  static void startAll(List<ServerProcess> processes) throws IOException {
+    for (ServerProcess process : processes) {
+      process.start();
+    }
+    processes.forEach(ServerProcess::awaitReady);
   }
 
   /** Starts it, and does not wait. */
   void start() throws IOException {
-    lives++;
-    process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(log(lives).toFile())
-            .start();
+    if (lives++ == 0) {
+      // It would outlive a trial that fails or is interrupted.
+      Runtime.getRuntime().addShutdownHook(new Thread(this::kill));
+    }
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    String options = QuickJvm.OPTIONS + " " + String.join(" ", options(directory));
+    builder.environment().put("VICINAL_JAVA_OPTS", options);
+    process = builder.redirectOutput(log(lives).toFile()).start();
   }
 
   void awaitReady() {
@@ -60,16 +78,24 @@ final class ServerProcess {
 
   /** Waits for a time, in which it must not end by itself. */
   void letRun(Duration time) throws InterruptedException {
-    if (requireNonNull(process).waitFor(time.toMillis(), TimeUnit.MILLISECONDS)) {
+    requireNonNull(process).waitFor(time.toMillis(), TimeUnit.MILLISECONDS);
+    requireAlive();
+  }
+
+  void requireAlive() {
+    if (!requireNonNull(process).isAlive()) {
       throw new AssertionError(name + " has ended by itself; see " + log(lives));
     }
   }
 
-  /** Kills it, as {@code kill -9} does, and waits until it is gone. Any thread may. */
+  /** Kills it and its children, as {@code kill -9} does, and waits for its end. Any thread may. */
   void kill() {
     Process present = process;
     if (present != null) {
-      present.destroyForcibly().onExit().join();
+      List<ProcessHandle> children = present.descendants().toList();
+      present.destroyForcibly();
+      children.forEach(ProcessHandle::destroyForcibly);
+      present.onExit().join();
     }
   }
 
@@ -88,6 +114,11 @@ final class ServerProcess {
   @Override
   public String toString() {
     return name;
+  }
+
+  private static String[] options(Path directory) {
+    // One that is killed leaves its temporary files behind.
+    return new String[] {"-Xmn96m", "-Xmx512m", "-Djava.io.tmpdir=" + directory};
   }
 
   private Path log(int life) {

@@ -1,6 +1,7 @@
 package io.vicinal.flink.trial;
 
 import io.vicinal.flink.VicinalSink;
+import io.vicinal.flink.VicinalSinkBuilder;
 import io.vicinal.flink.kafka.KafkaMessages;
 import io.vicinal.formats.Message;
 import io.vicinal.formats.MessageFormat;
@@ -15,7 +16,7 @@ import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 public final class TopicJob {
   private TopicJob() {}
 
-  /** Runs the job: broker, node, name, guarantee, parallelism, ms between checkpoints. */
+  /** Runs the job: broker, node, name, guarantee, parallelism, ms between checkpoints[, model]. */
   public static void main(String[] arguments) throws Exception {
     String name = arguments[2];
     KafkaSource<Message> source =
@@ -24,7 +25,7 @@ public final class TopicJob {
             .setTopics(name)
             .setDeserializer(KafkaMessages.deserializer())
             .build();
-    VicinalSink<Message> sink =
+    VicinalSinkBuilder<Message> sink =
         VicinalSink.<Message>builder()
             .setUri(arguments[1])
             .setCollection(name)
@@ -33,14 +34,16 @@ public final class TopicJob {
             .setTransactionalId(name)
             // Several batches a checkpoint: there is always something that a failure takes back.
             .setBatchRows(50)
-            .setFlushInterval(Duration.ofMillis(100))
-            .build();
+            .setFlushInterval(Duration.ofMillis(100));
+    if (arguments.length > 6) {
+      sink.setEmbeddingModel(arguments[6]);
+    }
     StreamExecutionEnvironment env = StreamExecutionEnvironment.getExecutionEnvironment();
     env.setParallelism(Integer.parseInt(arguments[4]));
     env.enableCheckpointing(Long.parseLong(arguments[5]));
     env.fromSource(source, WatermarkStrategy.noWatermarks(), name)
         .uid("source")
-        .sinkTo(sink)
+        .sinkTo(sink.build())
         .uid("sink");
     env.execute(name);
   }

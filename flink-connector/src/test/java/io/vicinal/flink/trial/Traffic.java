@@ -58,7 +58,7 @@ final class Traffic implements AutoCloseable {
     this.database = database;
     this.collection = collection;
     this.writing = Repetition.start(topic::grow, PAUSE);
-    this.watching = Repetition.start(this::scan, PAUSE);
+    this.watching = Repetition.start(() -> unlessKilled(() -> keep(records())), PAUSE);
   }
 
   /** Creates the topic and the collection, and begins. */
@@ -118,9 +118,10 @@ final class Traffic implements AutoCloseable {
             });
   }
 
-  private void scan() {
+  /** Reads from a node, and gives up if that has just been killed. */
+  static void unlessKilled(Runnable read) {
     try {
-      keep(records());
+      read.run();
     } catch (VicinalException e) {
       boolean killed =
           e.category() == ErrorCategory.UNAVAILABLE
