@@ -468,7 +468,8 @@ public final class WriteBatches {
     }
     throw invalid(
         ("row %s of a batch has operation %s; expected %s (upsert), %s (delete) or, with a column"
-                + " %s, %s (patch), %s (merge), %s (delete with a version), %s (replace) or %s (remove)")
+                + " %s, %s (patch), %s (merge), %s (delete with a version), %s (replace) or"
+                + " %s (remove)")
             .formatted(
                 row,
                 operations.getObject(row),
