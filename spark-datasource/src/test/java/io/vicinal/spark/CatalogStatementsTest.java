@@ -104,10 +104,10 @@ final class CatalogStatementsTest {
     List<VectorField> dense = List.of(VectorField.of("v", 1, Metric.DOT));
     CollectionSchema schema =
         new CollectionSchema(IdType.INT64, dense, List.of(new SparseField("words")), List.of());
-    spark.database().createCollection(CollectionSpec.of("worded", schema));
+    spark.database().createCollection(CollectionSpec.of("sparsely", schema));
 
     try (Warnings warnings = Warnings.of(CollectionHandle.class)) {
-      spark.sql("INSERT INTO vec.worded SELECT * FROM vec.worded");
+      spark.sql("INSERT INTO vec.sparsely SELECT * FROM vec.sparsely");
       assertThat(warnings.messages()).singleElement().asString().contains("sparse fields [words]");
     }
   }

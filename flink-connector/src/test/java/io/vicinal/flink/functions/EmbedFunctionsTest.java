@@ -287,7 +287,8 @@ final class EmbedFunctionsTest {
     TableEnvironment sql = catalog(EnvironmentSettings.inStreamingMode());
     try (MockEndpoint endpoint = MockEndpoint.start();
         Warnings warnings = Warnings.of("io.vicinal.flink")) {
-      String query = "SELECT embed(body, '%s') FROM %s".formatted(endpoint.folder(folder), TEXTS);
+      String query =
+          "SELECT embed(body, '%s') FROM %s WHERE id = 0".formatted(endpoint.folder(folder), TEXTS);
       endpoint.thenHangsUp().thenResponds(401, MockEndpoint.KEY, Map.of());
 
       List<Row> rows = select(sql, query);
