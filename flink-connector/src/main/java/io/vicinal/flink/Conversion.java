@@ -7,7 +7,6 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
 import io.vicinal.client.MutationSize;
 import io.vicinal.flink.batch.DirectConverter;
-import io.vicinal.flink.columns.DocumentTables;
 import io.vicinal.flink.documents.DocumentBuffer;
 import io.vicinal.formats.KeyEvidence;
 import java.util.Objects;
@@ -41,8 +40,7 @@ final class Conversion<IN> {
 
   /** Prepares the converter for records or for documents. */
   void open(KeyEvidence keys) {
-    converter.open(
-        ofDocuments ? DocumentTables.withText(documents.documentSchema(), schema) : schema, keys);
+    converter.open(ofDocuments ? documents.documentSchema() : schema, keys);
   }
 
   /** Whether a change goes through the {@link DocumentBuffer}, which also checks it. */

@@ -2,7 +2,6 @@ package io.vicinal.flink.columns;
 
 import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
-import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.ChunkingProperties;
 import java.util.List;
@@ -11,22 +10,7 @@ import org.apache.flink.table.api.ValidationException;
 
 /** Tells a table of documents from a table of their chunks, by its primary key. */
 public final class DocumentTables {
-  private static final String TEXT = "documents.text";
-
   private DocumentTables() {}
-
-  /**
-   * The schema of a collection's documents, from which a converter can tell their {@link #text}.
-   */
-  public static CollectionSchema withText(CollectionSchema documents, CollectionSchema collection) {
-    Optional<String> text = chunking(collection).map(Chunking::text);
-    return SchemaChange.applyAll(documents, List.of(new SchemaChange.SetProperty(TEXT, text)));
-  }
-
-  /** The column that is chunked, if the schema is one of {@link #withText}. */
-  static Optional<String> text(CollectionSchema schema) {
-    return Optional.ofNullable(schema.layout().properties().get(TEXT));
-  }
 
   /** Whether a collection chunks documents, and a table's key is not that of the chunks. */
   public static boolean isOfDocuments(List<String> key, CollectionSchema collection) {

@@ -14,6 +14,7 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.ChunkingProperties;
 import io.vicinal.api.internal.MergeRules;
 import io.vicinal.api.internal.TombstoneRules;
 import io.vicinal.flink.MutationConverter;
@@ -251,7 +252,7 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
       }
     }
     bound.sparse().forEach(column -> cleared.add(column.name()));
-    Optional<String> text = DocumentTables.text(bound.schema());
+    String text = bound.schema().layout().properties().get(ChunkingProperties.OF_DOCUMENTS);
     Map<String, Object> version = new HashMap<>();
     for (ValueColumn column : bound.attributes()) {
       if (bound.schema().versionField().equals(Optional.of(column.name()))) {
@@ -259,7 +260,7 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
             .ifPresent(value -> version.put(column.name(), value));
       } else if (bound.schema().attribute(column.name()).nullable()) {
         cleared.add(column.name());
-      } else if (row.getRowKind() == RowKind.DELETE && text.equals(Optional.of(column.name()))) {
+      } else if (row.getRowKind() == RowKind.DELETE && column.name().equals(text)) {
         // A document cannot be without its required text, as a record cannot without such a vector.
         return delete(row, id, bound);
       }
