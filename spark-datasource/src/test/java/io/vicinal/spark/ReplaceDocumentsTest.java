@@ -2,8 +2,10 @@ package io.vicinal.spark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.vicinal.api.Chunking;
+import io.vicinal.spark.interop.SparkRelease;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
@@ -59,7 +61,13 @@ final class ReplaceDocumentsTest {
   void refusesWhatCouldMixVersions(@TempDir Path folder) {
     Dataset<Row> twice = chunks(3, "1", "id % 2", "new");
     assertThatThrownBy(() -> replacing(twice).saveAsTable(table))
-        .hasMessageContaining("only the latest version of a document");
+        .hasMessageContainingAll("key [1,0]", "only the latest version of a document");
+    assertThatThrownBy(
+            () ->
+                replacing(twice)
+                    .options(Map.of("distribution-mode", "hash", "on-error", "skip"))
+                    .saveAsTable(table))
+        .hasMessageContaining("key [1,0]");
     assertThat(summary()).isEqualTo("[[0,old,0,10], [1,old,0,10], [2,old,0,10]]");
 
     assertThatThrownBy(() -> replacing(twice).format("vicinal").save(folder.toString()))
@@ -100,6 +108,38 @@ final class ReplaceDocumentsTest {
       assertThat(summary()).isEqualTo("[[0,old,0,10], " + replaced + ", [2,old,0,10]]");
       second.write().mode("append").parquet(source);
     }
+  }
+
+  @Test
+  void findsARepeatedKeyAmongThoseThatACollationSortsAsEqual(@TempDir Path folder) {
+    assumeTrue(SparkRelease.running().isAtLeast("4.0"));
+    Dataset<Row> rows =
+        spark.sql(
+            "SELECT *, 0 AS n, array(1f) AS v FROM VALUES ('a', 'x'), ('A', 'y'), ('a', 'z')"
+                + " AS t(doc, body)");
+    String source = folder.resolve("source").toString();
+    rows.write().parquet(source);
+    spark.sql("DROP TABLE " + table);
+    rows.limit(1)
+        .write()
+        .options(Map.of("primary-key", "doc, n", "partition-key", "doc"))
+        .saveAsTable(table);
+
+    assertThatThrownBy(
+            () ->
+                spark
+                    .session()
+                    .readStream()
+                    .schema(rows.schema())
+                    .parquet(source)
+                    .selectExpr("v", "n AS N", "doc COLLATE UTF8_LCASE AS Doc", "body")
+                    .writeStream()
+                    .option("replace-documents", "true")
+                    .option("checkpointLocation", folder.resolve("checkpoint").toString())
+                    .trigger(Trigger.AvailableNow())
+                    .toTable(table)
+                    .awaitTermination())
+        .hasMessageContaining("key [\"a\",0]");
   }
 
   private Dataset<Row> chunks(int rows, String doc, String number, String body) {

@@ -14,7 +14,7 @@ public sealed interface Replacement {
   /** No other. */
   record None() implements Replacement {}
 
-  /** The other chunks of the documents that the rows are chunks of. */
+  /** The other chunks of the documents of the rows, which must have {@link DistinctKeys}. */
   record Documents() implements Replacement {}
 
   /** All that the collection has. */

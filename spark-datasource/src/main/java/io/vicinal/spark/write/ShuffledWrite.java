@@ -1,9 +1,11 @@
 package io.vicinal.spark.write;
 
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.DocumentKey;
 import io.vicinal.spark.columns.ColumnNames;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.apache.spark.sql.catalyst.expressions.RowOrdering;
 import org.apache.spark.sql.connector.distributions.Distribution;
@@ -21,7 +23,7 @@ import org.apache.spark.sql.types.StructField;
 import org.apache.spark.sql.types.StructType;
 
 /**
- * A write each of whose tasks has the rows of one shard, and so fills a segment with its buffer.
+ * A write whose rows are shuffled by shard or by document, and sorted by their keys.
  *
  * <p>Rows come out of a shuffle in any order, and of those with one id the last wins. So they are
  * sorted by all columns that have an order, and the same one wins in each attempt. Only rows of one
@@ -30,14 +32,35 @@ import org.apache.spark.sql.types.StructType;
  * @param write what the tasks do
  * @param schema of the collection
  * @param columns the columns of the rows that come
+ * @param unit what the rows are shuffled by
  * @param requiredNumPartitions a multiple of the shards
  */
 record ShuffledWrite(
-    MeteredWrite write, CollectionSchema schema, StructType columns, int requiredNumPartitions)
+    MeteredWrite write,
+    CollectionSchema schema,
+    StructType columns,
+    Unit unit,
+    int requiredNumPartitions)
     implements MeteredWrite, RequiresDistributionAndOrdering {
+
+  /** Either way, rows with one key meet in one task. */
+  enum Unit {
+    /** A task has rows of one shard, and so fills a segment with its buffer. Needs a catalog. */
+    SHARD,
+    /** A task has all chunks of its documents. */
+    DOCUMENT
+  }
 
   @Override
   public Distribution requiredDistribution() {
+    return Distributions.clustered(
+        switch (unit) {
+          case SHARD -> byShard();
+          case DOCUMENT -> byDocument();
+        });
+  }
+
+  private Expression[] byShard() {
     // Rows that lack the column of the partition key are all of one shard.
     List<String> key =
         schema
@@ -45,8 +68,13 @@ record ShuffledWrite(
             .filter(column -> ColumnNames.find(columns, column).isPresent())
             .map(List::of)
             .orElse(schema.key().names());
-    return Distributions.clustered(
-        new Expression[] {ShuffleKeyFunction.call(key, requiredNumPartitions)});
+    return new Expression[] {ShuffleKeyFunction.call(key, requiredNumPartitions)};
+  }
+
+  private Expression[] byDocument() {
+    return DocumentKey.of(schema).ofDocuments().names().stream()
+        .map(name -> Expressions.column(ColumnNames.quoted(name)))
+        .toArray(Expression[]::new);
   }
 
   @Override
@@ -64,7 +92,7 @@ record ShuffledWrite(
 
   @Override
   public String description() {
-    return write.description() + ", shuffled by shard";
+    return write.description() + ", shuffled by " + unit.name().toLowerCase(Locale.ROOT);
   }
 
   @Override

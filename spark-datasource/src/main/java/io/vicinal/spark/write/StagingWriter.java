@@ -23,6 +23,7 @@ import org.apache.spark.sql.connector.metric.CustomTaskMetric;
 import org.apache.spark.sql.connector.write.DeltaWriter;
 import org.apache.spark.sql.connector.write.WriterCommitMessage;
 import org.apache.spark.sql.types.StructType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stages the rows of one attempt of a task. A few go as they are, and the commit indexes them. Of
@@ -43,7 +44,10 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
 
   private final int tasks;
   private final BuildProgress progress;
-  private final boolean replacesDocuments;
+
+  /** Present if the rows replace their documents. */
+  private final @Nullable DistinctKeys chunks;
+
   private final int deletionsInBatch;
   private final RowBuffer rows;
   private final Set<Mutation> deletions = new LinkedHashSet<>();
@@ -70,7 +74,7 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
 
     this.tasks = tasks;
     this.progress = progress;
-    this.replacesDocuments = replacesDocuments;
+    this.chunks = replacesDocuments ? new DistinctKeys(collection.name(), schema, columns) : null;
     this.rows =
         new RowBuffer(
             () -> RowBatch.create(schema, columns, settings.batchRows(), collection.allocator()));
@@ -89,8 +93,9 @@ public final class StagingWriter implements DeltaWriter<InternalRow> {
   private RecordId add(InternalRow row) {
     RecordId id = rows.add(row);
     ids.add(id);
-    if (replacesDocuments) {
-      // The deletions of all tasks are applied first, so any task may have a document's chunks.
+    if (chunks != null) {
+      chunks.add(row, id);
+      // Deletions are applied before all upserts, so a repeated one removes no new chunk.
       remove(Mutation.Replace.remove(id));
     }
     if (rows.isFull(settings.bufferBytes())) {

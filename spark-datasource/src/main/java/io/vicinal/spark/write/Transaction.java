@@ -1,8 +1,6 @@
 package io.vicinal.spark.write;
 
 import io.vicinal.api.CommitMode;
-import io.vicinal.api.ErrorCode;
-import io.vicinal.api.VicinalException;
 import io.vicinal.spark.connection.CachedReads;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -42,11 +40,7 @@ record Transaction(AtomicWrite write, JobParts parts) implements BatchWrite, Str
         write.columns(),
         tasks,
         BuildProgress.begin(),
-        replacesDocuments());
-  }
-
-  private boolean replacesDocuments() {
-    return write.replacement() instanceof Replacement.Documents;
+        write.replacement() instanceof Replacement.Documents);
   }
 
   /** One attempt of a task is let finish; the others are aborted, and discard their parts. */
@@ -67,13 +61,6 @@ record Transaction(AtomicWrite write, JobParts parts) implements BatchWrite, Str
 
   private void commit(WriterCommitMessage[] messages, Consumer<Commit> publication) {
     long replacedRows = ReplacedRows.count(write.collection().name(), messages);
-    if (replacedRows > 0 && replacesDocuments()) {
-      throw new VicinalException(
-          ErrorCode.INVALID_RECORD,
-          ("Cannot replace documents in '%s': %d rows repeat the key of another, so versions would"
-                  + " mix; expected only the latest version of a document in a job or micro-batch")
-              .formatted(write.collection().name(), replacedRows));
-    }
     List<TaskParts> tasks = new ArrayList<>();
     Arrays.stream(messages).map(TaskParts.class::cast).forEach(tasks::add);
     if (write.replacement() instanceof Replacement.Matching matching) {

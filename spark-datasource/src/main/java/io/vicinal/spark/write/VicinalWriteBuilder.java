@@ -57,16 +57,23 @@ public final class VicinalWriteBuilder
 
   @Override
   public Write build() {
-    CollectionHandle collection = destination.collection();
-    BulkSettings bulk = settings.bulk();
-    return bulk.isShuffled()
-        ? new ShuffledWrite(
-            write(), collection.schema(), info.schema(), bulk.tasksFor(collection.spec().shards()))
-        : write();
+    Replacement replaced = replaced();
+    MeteredWrite write = write(replaced);
+    if (settings.bulk().isShuffled()) {
+      return shuffled(write, ShuffledWrite.Unit.SHARD);
+    }
+    return replaced instanceof Replacement.Documents
+        ? shuffled(write, ShuffledWrite.Unit.DOCUMENT)
+        : write;
   }
 
-  private MeteredWrite write() {
-    Replacement replaced = replaced();
+  private Write shuffled(MeteredWrite write, ShuffledWrite.Unit unit) {
+    CollectionHandle collection = destination.collection();
+    int tasks = settings.bulk().tasksFor(collection.spec().shards());
+    return new ShuffledWrite(write, collection.schema(), info.schema(), unit, tasks);
+  }
+
+  private MeteredWrite write(Replacement replaced) {
     AtomicWrite atomic = AtomicWrite.of(destination, settings, info, options, replaced);
     return new PreparedWrite(
         preparation,
