@@ -67,6 +67,21 @@ def test_an_edit_of_one_paragraph_embeds_three_chunks_at_most(node, db, name):
     assert_vectors_are_of(manuals, "Body")
 
 
+def test_a_round_trip_through_pandas_changes_any_column_of_a_chunk_but_its_text(node, db, name):
+    documents = [{"id": 1, "body": "Cats purr.", "n": 1}, {"id": 2, "body": "", "n": 1}]
+    manuals = db.create_collection(name, documents, chunk="body")
+    frame = manuals.scan().to_pandas()
+    before = embedded(node)
+
+    with pytest.raises(vicinal.InvalidInputError, match="write the whole document"):
+        manuals.upsert(frame.replace({"Cats purr.": "Dogs bark."}))
+    manuals.upsert(frame.assign(n=2))
+    manuals.upsert(documents)
+
+    assert embedded(node) == before
+    assert_vectors_are_of(manuals, "body")
+
+
 def test_edits_over_broken_connections_equal_a_fresh_load_and_no_reader_sees_two_versions(
     db, name, proxy
 ):

@@ -120,7 +120,8 @@ class Database:
             embed: As for `Collection.upsert`. Unless ``vectors`` says otherwise, the vector column
                 is ``embedding``, of the built-in model.
             chunk: The string column of documents that the node is to split and embed, likewise.
-                Each chunk is a record, with ``chunk``, ``chunk_start`` and ``chunk_end``.
+                Each chunk is a record, with ``chunk``, ``chunk_start``, ``chunk_end`` and
+                ``chunk_digest``.
         """
         if if_exists not in ("error", "replace", "open"):
             raise InvalidInputError(f"if_exists={if_exists!r}; expected error, replace or open")

@@ -14,6 +14,7 @@ Embed: TypeAlias = str | Mapping[str, str] | None
 # These stand beside the names of attribute types.
 VECTOR = "vector"
 SPARSE = "sparse"
+DIGEST = "chunk_digest"
 _CONTROL_COLUMNS = ("_op", "_fields", "_if_absent", "_if_version")
 
 
@@ -79,8 +80,9 @@ class Definition:
             return self
         rows = self.of_documents()
         offsets = [self.properties.get(each) for each in ("chunking.start", "chunking.end")]
+        of_chunks = [*offsets, DIGEST] if self.types.get(DIGEST) == "int64" else offsets
         vector = self.properties.get("chunking.vector", next(iter(self.vectors)))
-        rows.types = {name: each for name, each in rows.types.items() if name not in offsets}
+        rows.types = {name: each for name, each in rows.types.items() if name not in of_chunks}
         rows.required = [name for name in self.required if name in rows.types and name != vector]
         # Without its text, an upsert would remove a document's chunks.
         rows.required.append(self.properties["chunking.text"])

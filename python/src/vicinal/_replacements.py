@@ -13,7 +13,7 @@ from vicinal._definition import Definition
 from vicinal._frames import Data, FrameReader
 from vicinal.errors import InvalidInputError
 
-REPLACE = 6
+REPLACE, REMOVE = 6, 7
 # A column that is not sent: the row of the caller's data that each row was made of.
 ORIGIN = "\0origin"
 
@@ -54,7 +54,7 @@ def removals(definition: Definition, ids: Ids, version: Any) -> Iterator[pa.Tabl
     if version is not None:
         table = _changes.with_versions(definition, table, version)
     table = table.append_column(definition.key[-1], pa.array(np.zeros(table.num_rows, np.int32)))
-    yield _with_operations(definition, table, np.full(table.num_rows, REPLACE, np.int8))
+    yield _with_operations(definition, table, np.full(table.num_rows, REMOVE, np.int8))
 
 
 def starts(definition: Definition, table: pa.Table) -> np.ndarray[Any, Any] | None:

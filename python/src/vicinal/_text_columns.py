@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
-from vicinal._definition import Embed, spelled
+from vicinal._definition import DIGEST, Embed, spelled
 from vicinal._inference import Declaration, Vector
 from vicinal.errors import InvalidInputError
 
@@ -68,13 +68,13 @@ def _text_column(document: dict[str, Any], name: str, *, has_data: bool) -> str:
 
 
 def _number_chunks(document: dict[str, Any]) -> None:
-    for name in (_NUMBER, _START, _END):
+    for name in (_NUMBER, _START, _END, DIGEST):
         if spelled(name, document["columns"]) in document["columns"]:
             raise InvalidInputError(
                 f"Cannot chunk documents that have a column {name!r}, which each chunk gets;"
                 " rename or drop it"
             )
-        _add(document, name, "int32")
+        _add(document, name, "int64" if name == DIGEST else "int32")
     document.setdefault("partitionKey", document["primaryKey"][-1])
     document["primaryKey"].append(_NUMBER)
 

@@ -1,6 +1,7 @@
 package io.vicinal.api;
 
 import io.vicinal.api.internal.ChunkingProperties;
+import io.vicinal.api.internal.document.ChunkDigest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,6 +38,12 @@ public record Chunking(
 
   /** The {@link #tokens} unless they are set. */
   public static final int DEFAULT_TOKENS = 512;
+
+  /**
+   * The name of the int64 column that ties a chunk's vector to its text and its model. Without it,
+   * a new version of a document has all its chunks embedded.
+   */
+  public static final String DIGEST = ChunkDigest.COLUMN;
 
   /** Refuses sizes outside their ranges. */
   public Chunking {
@@ -86,14 +93,17 @@ public record Chunking(
   }
 
   /**
-   * The schema of the documents whose chunks have that one. It lacks the number and the offsets of
-   * a chunk, and its {@link #vector} is nullable, since documents come without it.
+   * The schema of the documents whose chunks have that one. It lacks the number, the offsets and
+   * the digest of a chunk, and its {@link #vector} is nullable, since documents come without it.
    */
   public CollectionSchema documents(CollectionSchema chunks) {
     DocumentKey key = DocumentKey.of(chunks);
     Set<String> ofChunks = new HashSet<>(Set.of(key.chunkColumn().name()));
     start.ifPresent(ofChunks::add);
     end.ifPresent(ofChunks::add);
+    if (ChunkDigest.hasColumn(chunks)) {
+      ofChunks.add(DIGEST);
+    }
     List<TableColumn> columns = new ArrayList<>(chunks.columns());
     columns.removeIf(column -> ofChunks.contains(column.name()));
     columns.replaceAll(
@@ -105,7 +115,7 @@ public record Chunking(
 
   /**
    * The schema of the chunks of documents that have that one, for whoever creates a collection. The
-   * number of a chunk and its offsets become the last columns.
+   * number of a chunk and its offsets become the last columns. See also {@link #withDigests}.
    *
    * @param number the name of the column that numbers the chunks
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if documents have a column of one
@@ -121,6 +131,11 @@ public record Chunking(
     return applyTo(
         table(columns, key, documents, documents.layout().properties())
             .withPartitionKey(partitionKey));
+  }
+
+  /** A schema of chunks with the column {@value #DIGEST} as its last. */
+  public static CollectionSchema withDigests(CollectionSchema chunks) {
+    return chunks.withAttributes(List.of(new Attribute(DIGEST, ScalarType.INT64)));
   }
 
   /** A table with the version field, the partition key and the comments of another. */

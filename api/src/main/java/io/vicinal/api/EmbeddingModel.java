@@ -86,6 +86,11 @@ public record EmbeddingModel(String name, int dimension) {
     return isSame(name, other);
   }
 
+  /** The part of the name that tells models apart. */
+  public String identity() {
+    return identity(name);
+  }
+
   private CollectionSchema store(VectorDatabase database, String collection, String field) {
     try {
       return database.alterCollection(collection, present -> named(present, field)).schema();

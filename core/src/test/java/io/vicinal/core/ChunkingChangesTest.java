@@ -8,6 +8,7 @@ import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
+import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
@@ -16,11 +17,13 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
+import io.vicinal.api.internal.document.ChunkDigest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,6 +81,25 @@ class ChunkingChangesTest {
     assertThatThrownBy(() -> chunks.write(List.of(new Mutation.Patch(both.only(Set.of("body"))))))
         .hasMessageContainingAll("'body' of chunk", "whole document");
     assertThat(chunks.write(List.of(new Mutation.Patch(both))).upserted()).isEqualTo(1);
+  }
+
+  @Test
+  void upsertsAnEditedTextOnlyWithAnotherVector() {
+    alter(new SchemaChange.Add(new Attribute(Chunking.DIGEST, ScalarType.INT64)));
+    long digest = new ChunkDigest(SCHEMA.vectorField("v"), "model").of("old", new float[] {1});
+    BiFunction<String, Float, List<VectorRecord>> row =
+        (text, component) ->
+            List.of(
+                VectorRecord.of(RecordId.of("[1,0]"), "v", DenseVector.of(component))
+                    .withAttributes(Map.of("body", text, Chunking.DIGEST, digest)));
+    database.collection("chunks").upsert(row.apply("old", 1f));
+    alter(new SchemaChange.SetProperty(EmbeddingModel.property("v"), Optional.of("model")));
+    VectorCollection named = database.collection("chunks");
+
+    assertThatThrownBy(() -> named.upsert(row.apply("new", 1f)))
+        .hasMessageContainingAll("text of chunk", "'v'", "whole document");
+    assertThat(named.upsert(row.apply("old", 1f)).upserted()).isEqualTo(1);
+    assertThat(named.upsert(row.apply("new", 2f)).upserted()).isEqualTo(1);
   }
 
   private CollectionSchema alter(SchemaChange change) {

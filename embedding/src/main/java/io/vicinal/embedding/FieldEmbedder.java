@@ -20,13 +20,25 @@ public final class FieldEmbedder {
     List<float[]> embed(List<String> texts, IntConsumer truncated);
   }
 
+  private record NamedCounter(String model, TokenCounter tokens) implements TokenCounter {
+    @Override
+    public int limit() {
+      return tokens.limit();
+    }
+
+    @Override
+    public int count(String text) {
+      return tokens.count(text);
+    }
+  }
+
   private final EmbeddingModel model;
   private final Encoder documents;
   private final Encoder queries;
   private final TokenCounter counter;
 
   FieldEmbedder(EmbeddingModel model, Encoder documents, Encoder queries, TokenCounter counter) {
-    this.counter = counter;
+    this.counter = new NamedCounter(model.name(), counter);
     this.model = model;
     this.documents = documents;
     this.queries = queries;

@@ -39,7 +39,7 @@ public final class Manuals {
 
   /** The same with chunks of one {@link #paragraph} each. */
   public static final CollectionSchema SCHEMA =
-      Chunking.of("body", "v").withTokens(16, 0).applyTo(UNCHUNKED);
+      Chunking.withDigests(Chunking.of("body", "v").withTokens(16, 0).applyTo(UNCHUNKED));
 
   private Manuals() {}
 

@@ -25,7 +25,7 @@ public final class Manuals {
           List.of("doc"));
 
   public static final CollectionSchema CHUNKS =
-      Chunking.of("body", "v").withTokens(32, 0).chunks(DOCUMENTS, "chunk");
+      Chunking.withDigests(Chunking.of("body", "v").withTokens(32, 0).chunks(DOCUMENTS, "chunk"));
 
   private Manuals() {}
 

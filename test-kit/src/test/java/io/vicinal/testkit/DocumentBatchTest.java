@@ -10,10 +10,12 @@ import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.Metric;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.Precision;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.SchemaChange;
+import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
@@ -33,18 +35,17 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class DocumentBatchTest {
-  private static final TokenCounter WORDS =
-      new TokenCounter() {
-        @Override
-        public int limit() {
-          return 16;
-        }
+  private record Words(String model) implements TokenCounter {
+    @Override
+    public int limit() {
+      return 16;
+    }
 
-        @Override
-        public int count(String text) {
-          return new StringTokenizer(text).countTokens();
-        }
-      };
+    @Override
+    public int count(String text) {
+      return new StringTokenizer(text).countTokens();
+    }
+  }
 
   private static final CollectionSchema DOCUMENTS =
       CollectionSchema.ofTable(
@@ -62,6 +63,7 @@ class DocumentBatchTest {
   private final ExactDatabase database = new ExactDatabase();
   private final VectorCollection chunks = create("chunks", DOCUMENTS);
   private final List<String> embedded = new ArrayList<>();
+  private String model = "first@1";
 
   @Test
   void embedsOnlyTheChunksThatChanged() {
@@ -72,7 +74,7 @@ class DocumentBatchTest {
 
     assertThat(embedded).containsExactly(text("x"));
     assertThat(chunks.get(List.of(RecordId.of("[1,1]")), Projection.ALL).get(0).attributes())
-        .isEqualTo(
+        .containsAllEntriesOf(
             Map.of(
                 "n", 1L, "chunk", 1, "Body", text("c"), "from", 21, "to", 40, "title", "new",
                 "version", 2L));
@@ -119,16 +121,62 @@ class DocumentBatchTest {
   }
 
   @Test
-  void embedsAChunkAgainWhoseTextWasEditedBesideItsVector() {
+  void reusesNoVectorOfAChunkThatWasEdited() {
     write(chunks, upsert(1, 1, "t", "cats purr"));
     VectorRecord stored = chunks.get(List.of(RecordId.of("[1,0]")), Projection.ALL).get(0);
     Map<String, Object> edited = new HashMap<>(stored.attributes());
-    edited.put("Body", "stock market");
-    chunks.upsert(List.of(stored.withAttributes(edited)));
+    edited.put("Body", "dogs bark");
+    Map<String, Object> withoutDigest = new HashMap<>(edited);
+    withoutDigest.remove(Chunking.DIGEST);
+    write(chunks, upsert(1, 1, "t", "dogs bark"));
+    VectorRecord right = chunks.get(List.of(stored.id()), Projection.ALL).get(0);
 
-    write(chunks, upsert(1, 2, "t", "stock market"));
+    for (VectorRecord wrong :
+        List.of(
+            stored.withAttributes(edited),
+            stored.withAttributes(withoutDigest),
+            stored.withAttributes(right.attributes()))) {
+      chunks.upsert(List.of(wrong));
+      write(chunks, upsert(1, 1, "t", "dogs bark"));
 
-    assertThat(embedded).containsExactly("cats purr", "stock market");
+      assertThat(DatabaseUnderTest.records(chunks).values()).containsExactly(right);
+    }
+  }
+
+  @Test
+  void reusesOnlyTheVectorsOfTheSameModel() {
+    for (String name : List.of("first@1", "renamed@1", "first@2")) {
+      model = name;
+      write(chunks, upsert(1, 1, "t", "cats purr"));
+    }
+
+    assertThat(embedded).hasSize(2);
+  }
+
+  @Test
+  void reusesTheVectorsOfCopiedChunksInHalfPrecisionToo() {
+    List<TableColumn> columns = new ArrayList<>(DOCUMENTS.columns());
+    columns.set(2, DOCUMENTS.vectorField("v").with(Precision.FLOAT16));
+    CollectionSchema documents = CollectionSchema.ofTable(columns, List.of("n"));
+    VectorCollection source = create("source", documents);
+    VectorCollection copy = create("copy", documents);
+    write(source, upsert(1, 1, "t", text("a", "b")));
+    copy.upsert(List.copyOf(DatabaseUnderTest.records(source).values()));
+
+    write(copy, upsert(1, 2, "t", text("b", "a")));
+
+    assertThat(embedded).containsExactly(text("a"), text("b"));
+  }
+
+  @Test
+  void reusesNothingWithoutDigests() {
+    VectorCollection bare =
+        database.createCollection(CollectionSpec.of("bare", CHUNKING.chunks(DOCUMENTS, "chunk")));
+
+    write(bare, upsert(1, 1, "t", "cats purr"));
+    write(bare, upsert(1, 2, "t", "cats purr"));
+
+    assertThat(embedded).hasSize(2);
   }
 
   @Test
@@ -210,15 +258,16 @@ class DocumentBatchTest {
   }
 
   private VectorCollection create(String name, CollectionSchema documents) {
-    return database.createCollection(CollectionSpec.of(name, CHUNKING.chunks(documents, "chunk")));
+    return database.createCollection(
+        CollectionSpec.of(name, Chunking.withDigests(CHUNKING.chunks(documents, "chunk"))));
   }
 
   private void write(VectorCollection target, Mutation... changes) {
-    DocumentBatch batch = new DocumentBatch(target, WORDS);
+    DocumentBatch batch = new DocumentBatch(target, new Words(model));
     Stream.of(changes).forEach(batch::add);
     List<String> texts = batch.missingTexts();
     embedded.addAll(texts);
-    batch.supply(texts, texts.stream().map(text -> new float[] {text.charAt(0), 1}).toList());
+    batch.supply(texts, texts.stream().map(text -> new float[] {text.charAt(0), 0.1f}).toList());
     target.write(List.copyOf(batch.replacements()));
   }
 

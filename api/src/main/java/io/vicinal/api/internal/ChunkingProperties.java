@@ -11,6 +11,7 @@ import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.document.ChunkDigest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -119,7 +120,8 @@ public final class ChunkingProperties {
     }
   }
 
-  private static boolean isInUse(CollectionSchema schema) {
+  /** Whether a collection has a valid {@link Chunking}. */
+  public static boolean isInUse(CollectionSchema schema) {
     try {
       return read(schema).isPresent();
     } catch (VicinalException wrongAlready) {
@@ -200,6 +202,7 @@ public final class ChunkingProperties {
         .filter(column -> types.contains(column.type()))
         .forEach(column -> names.add(column.name()));
     names.removeAll(schema.key().names());
+    names.remove(ChunkDigest.COLUMN);
     schema.versionField().ifPresent(names::remove);
     return names;
   }

@@ -5,10 +5,8 @@ import io.vicinal.api.DocumentKey;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
 import io.vicinal.api.RecordId;
-import io.vicinal.api.Timestamps;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
-import java.time.Instant;
 import java.util.HashSet;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -60,15 +58,9 @@ public final class ReplaceRules {
         : version(schema, replace.chunks().get(0));
   }
 
-  /** The version of a record, of a timestamp in microseconds since 1970. */
+  /** The version of a record. */
   public static OptionalLong version(CollectionSchema schema, VectorRecord record) {
-    Object value = schema.versionField().map(record.attributes()::get).orElse(null);
-    if (value instanceof Instant time) {
-      return OptionalLong.of(Timestamps.micros(time));
-    }
-    return value instanceof Number whole
-        ? OptionalLong.of(whole.longValue())
-        : OptionalLong.empty();
+    return TombstoneRules.version(schema.versionField().map(record.attributes()::get).orElse(null));
   }
 
   private static VicinalException refusal(Mutation.Replace replace, String why) {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -101,10 +102,17 @@ public final class TombstoneRules {
       CollectionSchema schema, RecordId id, Function<String, @Nullable Object> version) {
     Object value =
         retention(schema).isEmpty() ? null : version.apply(schema.versionField().orElseThrow());
-    long number =
-        value instanceof Instant time
-            ? Timestamps.micros(time)
-            : value instanceof Number whole ? whole.longValue() : 0;
+    long number = version(value).orElse(0);
     return number == 0 ? new Mutation.Delete(id) : Mutation.Delete.at(id, number);
+  }
+
+  /** The version that a value of the version field is; of a timestamp, in microseconds. */
+  static OptionalLong version(@Nullable Object value) {
+    if (value instanceof Instant time) {
+      return OptionalLong.of(Timestamps.micros(time));
+    }
+    return value instanceof Number whole
+        ? OptionalLong.of(whole.longValue())
+        : OptionalLong.empty();
   }
 }

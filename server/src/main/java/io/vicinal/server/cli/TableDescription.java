@@ -59,6 +59,7 @@ public final class TableDescription {
               ChunkingProperties.START, ", start of the chunk",
               ChunkingProperties.END, ", end of the chunk")
           .forEach((key, role) -> roles.append(column.equals(properties.get(key)) ? role : ""));
+      roles.append(column.equals(Chunking.DIGEST) ? ", ties the vector to the text" : "");
     }
     String model = properties.get(EmbeddingModel.property(column));
     if (model != null) {

@@ -84,7 +84,7 @@ public final class ImportEmbedding implements AutoCloseable {
     if (options.chunk().isEmpty()) {
       return named;
     }
-    for (String added : List.of(NUMBER, START, END)) {
+    for (String added : List.of(NUMBER, START, END, Chunking.DIGEST)) {
       if (ColumnNames.match(added, table.layout().order()).isPresent()) {
         throw new VicinalException(
             ErrorCode.INVALID_ARGUMENT,
@@ -94,14 +94,15 @@ public final class ImportEmbedding implements AutoCloseable {
     }
     String text = TableOptions.resolve("--chunk", options.chunk().get(), data);
     int tokens = options.chunkTokens().orElse(Chunking.DEFAULT_TOKENS);
-    return new Chunking(
+    Chunking chunking =
+        new Chunking(
             text,
             fieldOfChunks(text),
             Optional.of(START),
             Optional.of(END),
             tokens,
-            OptionalInt.empty())
-        .chunks(named, NUMBER);
+            OptionalInt.empty());
+    return Chunking.withDigests(chunking.chunks(named, NUMBER));
   }
 
   /**

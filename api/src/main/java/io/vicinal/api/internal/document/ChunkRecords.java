@@ -10,13 +10,10 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.Projection;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
-import io.vicinal.api.SparseVector;
-import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.HeapSize;
 import io.vicinal.api.internal.ReplaceRules;
-import java.nio.charset.StandardCharsets;
+import io.vicinal.api.internal.WireSize;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -24,20 +21,28 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntFunction;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the records of a document's chunks, each with all columns of the document. Immutable. */
 final class ChunkRecords {
+  /** Spark's sync names its source in this property, and is the only writer of its target. */
+  private static final String SYNCED = "sync.source";
+
+  /** A replacement whose chunks may lack their vectors, and about the bytes of its rows. */
+  record Draft(Mutation.Replace replacement, long bytes) {}
+
   private final CollectionSchema schema;
   private final CollectionSchema documents;
   private final Chunking chunking;
   private final DocumentKey key;
   private final Chunker chunker;
+  private final Optional<ChunkDigest> digests;
   private final long vectorBytes;
 
   ChunkRecords(CollectionSchema schema, Chunking chunking, TokenCounter counter) {
@@ -46,8 +51,10 @@ final class ChunkRecords {
     this.chunking = chunking;
     this.key = DocumentKey.of(schema);
     this.chunker = new Chunker(chunking, counter);
-    this.vectorBytes =
-        Float.BYTES * schema.vectorFields().stream().mapToLong(VectorField::dimension).sum();
+    this.digests =
+        Optional.of(new ChunkDigest(schema.vectorField(chunking.vector()), counter.model()))
+            .filter(any -> ChunkDigest.hasColumn(schema));
+    this.vectorBytes = WireSize.ofVectors(schema);
   }
 
   DocumentKey key() {
@@ -67,7 +74,7 @@ final class ChunkRecords {
   }
 
   /** The chunks of a whole document, without their vectors. */
-  Mutation.Replace split(RecordId first, VectorRecord document) {
+  Draft split(RecordId first, VectorRecord document) {
     refuseOwnVector(document);
     String text = (String) document.attributes().get(chunking.text());
     if (text != null && text.length() > DocumentBatch.MAX_TEXT_LENGTH) {
@@ -79,23 +86,27 @@ final class ChunkRecords {
     }
     List<Chunk> chunks = text == null ? List.of() : chunker.split(text);
     if (chunks.isEmpty() && !schema.vectorField(chunking.vector()).nullable()) {
-      return new Mutation.Replace(first, List.of(), ReplaceRules.version(documents, document));
+      return removal(first, ReplaceRules.version(documents, document));
     }
     // A document without a text keeps its other columns in one chunk that has no vector.
     List<Chunk> parts = chunks.isEmpty() ? List.of(new Chunk("", 0, 0)) : chunks;
-    return Mutation.Replace.by(
-        limited(document.id(), parts.size(), i -> record(document, i, parts.get(i))));
+    return limited(document.id(), parts.size(), i -> record(document, i, parts.get(i)));
+  }
+
+  Draft removal(RecordId first, OptionalLong version) {
+    return new Draft(new Mutation.Replace(first, List.of(), version), vectorBytes);
   }
 
   /** Refuses chunks that were cut elsewhere, unless they will fit once they have their vectors. */
-  Mutation.Replace checkedDraft(Mutation.Replace draft) {
+  Draft checkedDraft(Mutation.Replace draft) {
     draft.chunks().forEach(this::refuseOwnVector);
     float[] ones = new float[schema.vectorField(chunking.vector()).dimension()];
     Arrays.fill(ones, 1);
     DenseVector standIn = DenseVector.of(ones);
     embedded(draft, text -> standIn).check(schema);
-    limited(key.document(draft.id()), draft.chunks().size(), draft.chunks()::get);
-    return draft;
+    return draft.chunks().isEmpty()
+        ? removal(draft.id(), draft.version())
+        : limited(key.document(draft.id()), draft.chunks().size(), draft.chunks()::get);
   }
 
   private VectorRecord record(VectorRecord document, int number, Chunk chunk) {
@@ -114,8 +125,7 @@ final class ChunkRecords {
   }
 
   /** What a patch or a merge makes of the present chunks; empty if it changes nothing. */
-  Optional<Mutation.Replace> patch(
-      RecordId first, List<VectorRecord> present, Mutation.Partial patch) {
+  Optional<Draft> patch(RecordId first, List<VectorRecord> present, Mutation.Partial patch) {
     refuseOwnVector(patch.changes());
     boolean hasText = patch.fields().contains(chunking.text());
     if (present.isEmpty()) {
@@ -138,10 +148,9 @@ final class ChunkRecords {
       kept.remove(chunking.vector());
       return Optional.of(split(first, patched(patch.id(), present.get(0).only(kept), patch)));
     }
-    List<VectorRecord> chunks =
+    return Optional.of(
         limited(
-            patch.id(), present.size(), i -> patched(present.get(i).id(), present.get(i), patch));
-    return Optional.of(Mutation.Replace.by(chunks));
+            patch.id(), present.size(), i -> patched(present.get(i).id(), present.get(i), patch)));
   }
 
   /** The vector of a chunk follows its text alone, so a patch does not remove it. */
@@ -164,26 +173,25 @@ final class ChunkRecords {
     return merged;
   }
 
-  /** What tells whether a stored chunk's vector can be used again. */
-  Projection reusableFields() {
-    return Projection.of(
-        Stream.of(
-                Stream.of(chunking.text(), chunking.vector()),
-                chunking.start().stream(),
-                chunking.end().stream())
-            .flatMap(names -> names)
-            .toArray(String[]::new));
+  /** What tells whether a stored chunk's vector can be used again; empty if nothing does. */
+  Optional<Projection> reusableFields() {
+    if (digests.isPresent()) {
+      return Optional.of(Projection.of(chunking.text(), chunking.vector(), ChunkDigest.COLUMN));
+    }
+    return isSynced()
+        ? Optional.of(Projection.of(chunking.text(), chunking.vector()))
+        : Optional.empty();
   }
 
-  /**
-   * Whether its text no longer fits its offsets: a plain upsert may have kept the former vector.
-   */
-  boolean wasEdited(VectorRecord chunk) {
-    Map<String, Object> values = chunk.attributes();
-    return values.get(chunking.text()) instanceof String text
-        && chunking.start().map(values::get).orElse(null) instanceof Number start
-        && chunking.end().map(values::get).orElse(null) instanceof Number end
-        && end.longValue() - start.longValue() != text.codePointCount(0, text.length());
+  /** Whether the model has made the vector of a stored chunk of its text. */
+  boolean isEmbedding(VectorRecord chunk, String text, DenseVector vector) {
+    return digests.isPresent() && chunk.attributes().get(ChunkDigest.COLUMN) instanceof Long digest
+        ? digest == digests.get().of(text, vector.toArray())
+        : isSynced();
+  }
+
+  private boolean isSynced() {
+    return schema.layout().properties().containsKey(SYNCED);
   }
 
   /** The text of a chunk that is still to get its vector. */
@@ -192,41 +200,39 @@ final class ChunkRecords {
         .filter(text -> !text.isBlank() && !chunk.vectors().containsKey(chunking.vector()));
   }
 
-  /** A draft whose chunks have the vectors of their texts. */
+  /** A draft whose chunks have the vectors of their texts, and their digests. */
   Mutation.Replace embedded(
       Mutation.Replace draft, Function<String, @Nullable DenseVector> vectors) {
-    List<VectorRecord> chunks = new ArrayList<>();
-    for (VectorRecord chunk : draft.chunks()) {
-      Map<String, DenseVector> all = new HashMap<>(chunk.vectors());
-      unembeddedText(chunk).map(vectors).ifPresent(vector -> all.put(chunking.vector(), vector));
-      chunks.add(new VectorRecord(chunk.id(), all, chunk.sparseVectors(), chunk.attributes()));
-    }
+    List<VectorRecord> chunks =
+        draft.chunks().stream().map(each -> embedded(each, vectors)).toList();
     return new Mutation.Replace(draft.id(), chunks, draft.version());
   }
 
-  /** About the bytes of its rows; each has room for all vectors. */
-  long bytes(Mutation.Replace draft) {
-    return vectorBytes + draft.chunks().stream().mapToLong(this::bytes).sum();
+  private VectorRecord embedded(
+      VectorRecord chunk, Function<String, @Nullable DenseVector> vectors) {
+    Map<String, DenseVector> all = new HashMap<>(chunk.vectors());
+    Map<String, Object> attributes = new LinkedHashMap<>(chunk.attributes());
+    Optional<String> text = unembeddedText(chunk);
+    if (text.isPresent()) {
+      DenseVector vector = Objects.requireNonNull(vectors.apply(text.get()));
+      all.put(chunking.vector(), vector);
+      digests.ifPresent(
+          digest -> attributes.put(ChunkDigest.COLUMN, digest.of(text.get(), vector.toArray())));
+    } else if (digests.isPresent()) {
+      // For one null, pandas would round the whole column to floats.
+      attributes.putIfAbsent(ChunkDigest.COLUMN, 0L);
+    }
+    return new VectorRecord(chunk.id(), all, chunk.sparseVectors(), attributes);
   }
 
+  /** Its row has room for all vectors, and has the key both as its id and as columns. */
   private long bytes(VectorRecord chunk) {
-    long bytes = vectorBytes + 2 * bytes(chunk.id().toString());
-    for (SparseVector vector : chunk.sparseVectors().values()) {
-      bytes += (long) (Integer.BYTES + Float.BYTES) * vector.size();
-    }
-    for (Object value : chunk.attributes().values()) {
-      bytes += value instanceof String text ? bytes(text) : HeapSize.ofValue(value);
-    }
-    return bytes;
-  }
-
-  private static long bytes(String text) {
-    return (long) Integer.BYTES + text.getBytes(StandardCharsets.UTF_8).length;
+    WireSize size = WireSize.WITH_OFFSETS;
+    return vectorBytes + 2 * size.ofId(chunk.id()) + size.ofFields(chunk);
   }
 
   /** Makes chunks until they pass the limit; all of them could have terabytes. */
-  private List<VectorRecord> limited(
-      RecordId document, int count, IntFunction<VectorRecord> chunk) {
+  private Draft limited(RecordId document, int count, IntFunction<VectorRecord> chunk) {
     List<VectorRecord> chunks = new ArrayList<>();
     long bytes = vectorBytes;
     for (int i = 0; i < count; i++) {
@@ -242,7 +248,7 @@ final class ChunkRecords {
                 .formatted(count, DocumentBatch.MAX_DOCUMENT_BYTES));
       }
     }
-    return chunks;
+    return new Draft(Mutation.Replace.by(chunks), bytes);
   }
 
   private void refuseOwnVector(VectorRecord document) {

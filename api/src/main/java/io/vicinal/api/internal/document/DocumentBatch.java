@@ -17,6 +17,7 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.ChunkingProperties;
 import io.vicinal.api.internal.ReplaceRules;
+import io.vicinal.api.internal.document.ChunkRecords.Draft;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -39,8 +40,9 @@ import java.util.stream.LongStream;
  * </ol>
  *
  * <p>A step that fails may be repeated. A chunk whose text a stored chunk of its document has gets
- * that one's vector, which is right however old it is. But a patch or a merge builds on the stored
- * chunks, so earlier changes of its document must have been committed.
+ * that one's vector if its {@link ChunkDigest} fits, which is right however old it is. But a patch
+ * or a merge builds on the stored chunks, so earlier changes of its document must have been
+ * committed.
  */
 public final class DocumentBatch {
   /** The most characters of a document. */
@@ -117,14 +119,13 @@ public final class DocumentBatch {
    */
   public boolean add(Mutation change) {
     RecordId first = records.check(change);
-    Optional<Mutation.Replace> draft;
+    Optional<Draft> draft;
     if (change instanceof Mutation.Upsert upsert) {
       draft = Optional.of(records.split(first, upsert.record()));
     } else if (change instanceof Mutation.Partial patch) {
       draft = records.patch(first, present(first), patch);
     } else {
-      draft =
-          Optional.of(new Mutation.Replace(first, List.of(), ((Mutation.Delete) change).version()));
+      draft = Optional.of(records.removal(first, ((Mutation.Delete) change).version()));
     }
     draft.ifPresent(this::add);
     return draft.isPresent();
@@ -139,9 +140,10 @@ public final class DocumentBatch {
     add(records.checkedDraft(chunks));
   }
 
-  private void add(Mutation.Replace draft) {
+  private void add(Draft measured) {
+    Mutation.Replace draft = measured.replacement();
     drafts.add(draft);
-    bytes += records.bytes(draft);
+    bytes += measured.bytes();
     for (VectorRecord chunk : draft.chunks()) {
       Optional<String> text =
           records.unembeddedText(chunk).filter(each -> !vectors.containsKey(each));
@@ -197,7 +199,7 @@ public final class DocumentBatch {
   public List<String> missingTexts() {
     while (!unread.isEmpty()) {
       List<RecordId> some = unread.stream().limit(DOCUMENTS_PER_SCAN).toList();
-      read(some, records.reusableFields(), this::reuse);
+      records.reusableFields().ifPresent(fields -> read(some, fields, this::reuse));
       some.forEach(unread::remove);
     }
     return List.copyOf(missing);
@@ -218,9 +220,10 @@ public final class DocumentBatch {
   private void reuse(VectorRecord chunk) {
     DenseVector vector = chunk.vectors().get(chunking.vector());
     if (vector != null
-        && !records.wasEdited(chunk)
         && chunk.attributes().get(chunking.text()) instanceof String text
-        && missing.remove(text)) {
+        && missing.contains(text)
+        && records.isEmbedding(chunk, text, vector)) {
+      missing.remove(text);
       vectors.put(text, vector);
     }
   }

@@ -7,4 +7,9 @@ public interface TokenCounter {
 
   /** The tokens of a text; any number above {@link #limit} if it has more. */
   int count(String text);
+
+  /** The name of that model, which goes into each {@link ChunkDigest}; empty if it has none. */
+  default String model() {
+    return "";
+  }
 }

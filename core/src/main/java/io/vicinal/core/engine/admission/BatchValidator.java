@@ -40,6 +40,10 @@ public final class BatchValidator {
     this.layouts = WriteBatches.of(schema).schemas();
   }
 
+  CollectionSchema schema() {
+    return schema;
+  }
+
   /**
    * Checks columns, offsets, operations, ids, vectors and attributes.
    *
@@ -67,6 +71,7 @@ public final class BatchValidator {
     faults.check();
     if (schema.key().isDerived()) {
       checkKeys(batch);
+      DigestValidator.check(batch, schema);
     }
   }
 

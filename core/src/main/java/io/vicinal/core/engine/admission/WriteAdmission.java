@@ -1,5 +1,6 @@
 package io.vicinal.core.engine.admission;
 
+import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.schema.SchemaVersion;
@@ -42,15 +43,25 @@ public final class WriteAdmission {
    *     {@link ErrorCode#INVALID_VECTOR}, or as {@link #checkPatches} and {@link #checkMemory} do
    */
   public void check(EntryBatch batch) {
-    validators
-        .computeIfAbsent(batch.schemaId(), id -> new BatchValidator(schemas.version(id).schema()))
-        .validate(batch);
+    validator(batch.schemaId()).validate(batch);
     state.account().refusal().ifPresent(refusal -> refuseNewRows(batch, refusal));
     if (WriteBatches.isConditional(batch.changes())) {
       try (EngineView view = state.acquire()) {
         checkSizes(batch, view);
       }
     }
+  }
+
+  /** The properties of a schema, such as its models, change within a version. */
+  @SuppressWarnings("ReferenceEquality")
+  private BatchValidator validator(int schemaId) {
+    CollectionSchema schema = schemas.version(schemaId).schema();
+    BatchValidator known = validators.get(schemaId);
+    if (known == null || known.schema() != schema) {
+      known = new BatchValidator(schema);
+      validators.put(schemaId, known);
+    }
+    return known;
   }
 
   /**
