@@ -184,12 +184,29 @@ public sealed interface Mutation {
    * @param id of any chunk of the document, which need not exist; it becomes that of chunk 0
    * @param chunks with any numbers, each once, and all of one version. None removes the document
    * @param version of a removal, as that of a {@link Delete}; chunks bring their own
+   * @param inherited the columns that the chunks have copied from an earlier write, which a
+   *     tombstone may have dropped. Each is null where the present chunks have no value, and an
+   *     absent document stays so if one is required. The number of a chunk among them leaves out
+   *     the chunks that are absent, but for the first
    */
-  record Replace(RecordId id, List<VectorRecord> chunks, OptionalLong version) implements Mutation {
-    /** Copies the list. */
+  record Replace(
+      RecordId id, List<VectorRecord> chunks, OptionalLong version, Set<String> inherited)
+      implements Mutation {
+    /** Copies the list and the set. */
     public Replace {
       id = DocumentKey.first(id);
       chunks = List.copyOf(chunks);
+      inherited = Set.copyOf(inherited);
+    }
+
+    /** A replacement that inherits nothing. */
+    public Replace(RecordId id, List<VectorRecord> chunks, OptionalLong version) {
+      this(id, chunks, version, Set.of());
+    }
+
+    /** The same with other chunks. */
+    public Replace with(List<VectorRecord> others) {
+      return new Replace(id, others, version, inherited);
     }
 
     /** The replacement of a document by one or more chunks. */

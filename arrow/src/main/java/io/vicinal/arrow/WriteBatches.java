@@ -254,13 +254,14 @@ public final class WriteBatches {
     } else if (mutation instanceof Mutation.Partial patch) {
       operations.setSafe(row, patch instanceof Mutation.Merge ? MERGE : PATCH);
       records.write(batch, row, patch.changes());
-      // In one order, whatever the set's: equal writes are equal bytes.
-      List<Object> fields = List.copyOf(new TreeSet<>(patch.fields()));
-      ColumnValues.write(NAMES, control(batch, FIELDS), row, fields);
+      writeFields(batch, row, patch.fields());
     } else if (mutation instanceof Mutation.Replace replace) {
       operations.setSafe(row, replace.chunks().isEmpty() ? REMOVE : REPLACE);
       ColumnValues.writeId(ids(batch), row, replace.id());
       ReplaceRules.version(collection, replace).ifPresent(at -> writeVersion(batch, row, at));
+      if (!replace.inherited().isEmpty()) {
+        writeFields(batch, row, replace.inherited());
+      }
       for (int i = 0; i < replace.chunks().size(); i++) {
         write(batch, row + 1 + i, new Mutation.Upsert(replace.chunks().get(i)));
       }
@@ -276,6 +277,12 @@ public final class WriteBatches {
       case ABSENT -> ((BitVector) control(batch, IF_ABSENT)).setSafe(row, 1);
       case VERSION -> ((BigIntVector) control(batch, IF_VERSION)).setSafe(row, condition.version());
     }
+  }
+
+  /** In one order, whatever the set's: equal writes are equal bytes. */
+  private static void writeFields(VectorSchemaRoot batch, int row, Set<String> names) {
+    List<Object> fields = List.copyOf(new TreeSet<>(names));
+    ColumnValues.write(NAMES, control(batch, FIELDS), row, fields);
   }
 
   private void writeVersion(VectorSchemaRoot batch, int row, long version) {
@@ -521,7 +528,13 @@ public final class WriteBatches {
     return new Mutation.Replace(
         records.readId(batch, row),
         chunks,
-        chunks.isEmpty() ? version(collection, batch, row) : OptionalLong.empty());
+        chunks.isEmpty() ? version(collection, batch, row) : OptionalLong.empty(),
+        inherited(batch, row));
+  }
+
+  /** The {@linkplain Mutation.Replace#inherited inherited} columns of a {@link #REPLACE}. */
+  public static Set<String> inherited(VectorSchemaRoot batch, int row) {
+    return control(batch, FIELDS).isNull(row) ? Set.of() : fields(batch, row);
   }
 
   /** Refuses a {@link #REPLACE} with a condition, or in a collection that has no documents. */
@@ -531,6 +544,7 @@ public final class WriteBatches {
       throw invalid(
           "row " + row + " of a batch replaces a document under a condition; expected none");
     }
+    ReplaceRules.checkInherited(collection, document(batch, row), inherited(batch, row));
   }
 
   private Mutation partial(VectorSchemaRoot batch, int row) {

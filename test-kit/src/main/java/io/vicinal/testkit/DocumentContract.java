@@ -24,6 +24,7 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.WriteResult;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +80,41 @@ interface DocumentContract extends DatabaseUnderTest {
     chunks.write(List.of(replace("d", 2, 0)));
 
     assertThat(records(chunks).values()).containsExactly(chunk("a", 1, 5), chunk("d", 0, 2));
+  }
+
+  @Test
+  default void inheritsNothingFromAVersionThatATombstoneDropped() {
+    VectorCollection chunks =
+        create(
+            "chunks",
+            CHUNKS
+                .withAttributes(List.of(new Attribute("title", ScalarType.STRING)))
+                .withVersionField("version")
+                .withTombstoneRetention(Duration.ofDays(1)));
+    chunks.write(List.of(remove("a", 10), remove("b", 10), remove("c", 10), remove("d", 4)));
+
+    chunks.write(
+        List.of(
+            titled("a", 5), titled("a", 11, "title", "doc"),
+            titled("b", 5), titled("b", 11, "title"),
+            titled("c", 5), titled("c", 11, "title", "chunk"),
+            titled("d", 5), titled("d", 11, "title", "chunk", "doc")));
+
+    List<VectorRecord> expected = new ArrayList<>(titled("d", 11).chunks());
+    expected.addAll(List.of(chunk("b", 0, 11), chunk("b", 1, 11), chunk("c", 0, 11)));
+    assertThat(records(chunks).values()).containsExactlyInAnyOrderElementsOf(expected);
+    assertRefused(
+        ErrorCode.UNKNOWN_FIELD, () -> chunks.write(List.of(titled("d", 12, "nope"))), "'nope'");
+  }
+
+  private static Mutation.Replace titled(String document, long version, String... inherited) {
+    List<VectorRecord> chunks = new ArrayList<>();
+    for (int number = 0; number < 2; number++) {
+      Map<String, Object> values =
+          Map.of("doc", document, "chunk", number, "version", version, "title", "Pumps");
+      chunks.add(chunk(document, number, version).withAttributes(values));
+    }
+    return new Mutation.Replace(id(document, 0), chunks, OptionalLong.empty(), Set.of(inherited));
   }
 
   @Test

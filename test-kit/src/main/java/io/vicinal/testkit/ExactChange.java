@@ -46,7 +46,10 @@ record ExactChange(SchemaChange change, CollectionSchema after) {
     }
     if (mutation instanceof Mutation.Replace replace) {
       return new Mutation.Replace(
-          replace.id(), replace.chunks().stream().map(this::apply).toList(), replace.version());
+          replace.id(),
+          replace.chunks().stream().map(this::apply).toList(),
+          replace.version(),
+          columns(replace.inherited()));
     }
     return mutation instanceof Mutation.Merge merge
         ? new Mutation.Merge(apply(merge.changes()), columns(merge.removed()), merge.condition())

@@ -9,11 +9,14 @@ import io.vicinal.api.Timestamps;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.WriteResult;
+import io.vicinal.api.internal.ReplaceRules;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** What the changes of one write do to records, the plain way. */
@@ -87,10 +90,32 @@ final class ExactWrite {
         && deletedAt(replace.id()).filter(at -> at >= version).isPresent()) {
       return;
     }
+    if (former.isEmpty() && !ReplaceRules.inserts(schema, replace.inherited())) {
+      return;
+    }
+    List<VectorRecord> chunks = inheriting(replace, former);
     former.forEach(each -> records.remove(each.id()));
-    replace.chunks().forEach(each -> records.put(each.id(), ExactValues.asRead(schema, each)));
-    upserted += replace.chunks().size();
+    chunks.forEach(each -> records.put(each.id(), ExactValues.asRead(schema, each)));
+    upserted += chunks.size();
     deleted += former.stream().filter(each -> !records.containsKey(each.id())).count();
+  }
+
+  private List<VectorRecord> inheriting(Mutation.Replace replace, List<VectorRecord> former) {
+    Set<String> kept = new HashSet<>(schema.layout().order());
+    kept.removeAll(replace.inherited());
+    for (VectorRecord chunk : former) {
+      kept.addAll(chunk.attributes().keySet());
+      kept.addAll(chunk.vectors().keySet());
+      kept.addAll(chunk.sparseVectors().keySet());
+    }
+    return replace.chunks().stream()
+        .filter(
+            chunk ->
+                !ReplaceRules.keepsNumbers(schema, replace.inherited())
+                    || records.containsKey(chunk.id())
+                    || chunk.equals(replace.chunks().get(0)))
+        .map(chunk -> chunk.only(kept))
+        .toList();
   }
 
   private List<Object> documentValues(RecordId chunk) {

@@ -84,12 +84,14 @@ class DocumentBatchTest {
   void leavesTheChunksOfAFreshLoadAfterAnyChanges() {
     long seed = Long.getLong("vicinal.seed", 20_261_230L);
     SplittableRandom random = new SplittableRandom(seed);
+    VectorCollection chunks =
+        create("edited", DOCUMENTS.withTombstoneRetention(Duration.ofDays(1)));
     VectorCollection plain =
         database.createCollection(CollectionSpec.of("plain", CHUNKING.documents(chunks.schema())));
     for (int round = 0; round < 200; round++) {
       long version = round;
       List<Mutation> changes =
-          Stream.generate(() -> change(version + random.nextInt(4), random)).limit(4).toList();
+          Stream.generate(() -> change(version + random.nextInt(12), random)).limit(4).toList();
       plain.write(changes);
       write(chunks, changes.toArray(Mutation[]::new));
 
@@ -109,15 +111,22 @@ class DocumentBatchTest {
   void patchesNoLateVersionOfARemovedDocument() {
     VectorCollection remembering =
         create("remembering", DOCUMENTS.withTombstoneRetention(Duration.ofDays(1)));
-    VectorRecord newest = upsert(1, 11, "new", "").record();
+    VectorRecord newest = upsert(1, 11, "new", text("b")).record();
+    Mutation late = upsert(1, 5, "late", text("a"));
+    Mutation patch = new Mutation.Patch(newest.only(Set.of("title", "version")));
 
-    write(
-        remembering,
-        Mutation.Delete.at(newest.id(), 10),
-        upsert(1, 5, "late", text("a")),
-        new Mutation.Patch(newest.only(Set.of("title", "version"))));
-
+    write(remembering, Mutation.Delete.at(newest.id(), 10), late, patch);
+    write(remembering, late, patch);
     assertThat(DatabaseUnderTest.records(remembering)).isEmpty();
+
+    write(remembering, late, new Mutation.Merge(newest.only(Set.of("Body", "version"))));
+    assertThat(DatabaseUnderTest.records(remembering).values())
+        .singleElement()
+        .satisfies(
+            chunk ->
+                assertThat(chunk.attributes())
+                    .containsEntry("Body", text("b"))
+                    .doesNotContainKey("title"));
   }
 
   @Test
@@ -279,10 +288,11 @@ class DocumentBatchTest {
                 .mapToObj(Integer::toString)
                 .toArray(String[]::new));
     VectorRecord whole = upsert(random.nextInt(3), version, "t" + random.nextInt(9), body).record();
-    return switch (random.nextInt(5)) {
+    return switch (random.nextInt(6)) {
       case 0 -> new Mutation.Delete(whole.id());
       case 1 -> new Mutation.Patch(whole.only(Set.of("title", "version")));
       case 2 -> new Mutation.Merge(whole.only(Set.of("Body", "version")));
+      case 3 -> Mutation.Delete.at(whole.id(), version);
       default -> new Mutation.Upsert(whole);
     };
   }

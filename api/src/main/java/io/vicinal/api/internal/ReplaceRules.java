@@ -4,10 +4,13 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DocumentKey;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
+import io.vicinal.api.Printable;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
@@ -22,6 +25,7 @@ public final class ReplaceRules {
     if (replace.version().isPresent()) {
       checkRemoval(schema, replace);
     }
+    checkInherited(schema, replace.id(), replace.inherited());
     Set<RecordId> seen = new HashSet<>();
     for (VectorRecord chunk : replace.chunks()) {
       schema.check(chunk);
@@ -38,6 +42,36 @@ public final class ReplaceRules {
                 .formatted(chunk.id(), schema.versionField().orElseThrow()));
       }
     }
+  }
+
+  /** Refuses inherited columns that the collection lacks, and its version field. */
+  public static void checkInherited(CollectionSchema schema, RecordId id, Set<String> inherited) {
+    for (String name : inherited) {
+      if (!schema.layout().order().contains(name)
+          || schema.versionField().equals(Optional.of(name))) {
+        throw new VicinalException(
+            ErrorCode.UNKNOWN_FIELD,
+            "Cannot replace the document of %s: it inherits '%s'; expected a column but the version"
+                .formatted(id, Printable.of(name)));
+      }
+    }
+  }
+
+  /** Whether a replacement that inherits these columns can do without present chunks. */
+  public static boolean inserts(CollectionSchema schema, Set<String> inherited) {
+    return schema.columns().stream()
+        .filter(column -> inherited.contains(column.name()))
+        .allMatch(column -> column.nullable() || column.name().equals(number(schema)));
+  }
+
+  /** Whether it writes no chunk that is absent, but for its first. */
+  public static boolean keepsNumbers(CollectionSchema schema, Set<String> inherited) {
+    return inherited.contains(number(schema));
+  }
+
+  private static String number(CollectionSchema schema) {
+    List<String> key = schema.key().names();
+    return key.get(key.size() - 1);
   }
 
   private static void checkRemoval(CollectionSchema schema, Mutation.Replace replace) {

@@ -9,7 +9,6 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -52,9 +51,7 @@ record EmbeddedColumn(CollectionSchema schema, String text, String vector) {
       return new Mutation.Upsert(fill(upsert.record(), vectors), upsert.condition());
     }
     if (change instanceof Mutation.Replace replace) {
-      List<VectorRecord> chunks =
-          replace.chunks().stream().map(each -> fill(each, vectors)).toList();
-      return new Mutation.Replace(replace.id(), chunks, replace.version());
+      return replace.with(replace.chunks().stream().map(each -> fill(each, vectors)).toList());
     }
     if (change instanceof Mutation.Partial patch) {
       Set<String> removed = new HashSet<>(patch.removed());

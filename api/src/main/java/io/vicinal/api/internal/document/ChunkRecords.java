@@ -153,6 +153,27 @@ final class ChunkRecords {
             patch.id(), present.size(), i -> patched(present.get(i).id(), present.get(i), patch)));
   }
 
+  /** The draft of a patch, for the case that the chunks which it builds on are never written. */
+  Draft inheriting(Draft draft, Mutation.Partial patch) {
+    boolean hasText = patch.fields().contains(chunking.text());
+    Set<String> inherited = new HashSet<>((hasText ? documents : schema).layout().order());
+    inherited.removeAll(patch.fields());
+    key.ofDocuments().names().forEach(inherited::remove);
+    schema.versionField().ifPresent(inherited::remove);
+    if (hasText) {
+      inherited.remove(chunking.vector());
+    } else {
+      inherited.add(chunking.vector());
+      if (patch instanceof Mutation.Patch) {
+        // Without a text it inserts no document.
+        inherited.addAll(key.ofDocuments().names());
+      }
+    }
+    Mutation.Replace own = draft.replacement();
+    return new Draft(
+        new Mutation.Replace(own.id(), own.chunks(), own.version(), inherited), draft.bytes());
+  }
+
   /** The vector of a chunk follows its text alone, so a patch does not remove it. */
   private VectorRecord patched(RecordId id, VectorRecord record, Mutation.Partial patch) {
     Set<String> removed = new HashSet<>(patch.removed());
@@ -203,9 +224,7 @@ final class ChunkRecords {
   /** A draft whose chunks have the vectors of their texts, and their digests. */
   Mutation.Replace embedded(
       Mutation.Replace draft, Function<String, @Nullable DenseVector> vectors) {
-    List<VectorRecord> chunks =
-        draft.chunks().stream().map(each -> embedded(each, vectors)).toList();
-    return new Mutation.Replace(draft.id(), chunks, draft.version());
+    return draft.with(draft.chunks().stream().map(each -> embedded(each, vectors)).toList());
   }
 
   private VectorRecord embedded(

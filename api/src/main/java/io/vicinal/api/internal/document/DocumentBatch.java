@@ -24,10 +24,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
 
 /**
  * Turns changes of documents into {@linkplain Mutation.Replace replacements} of their chunks. For
@@ -123,7 +121,7 @@ public final class DocumentBatch {
     if (change instanceof Mutation.Upsert upsert) {
       draft = Optional.of(records.split(first, upsert.record()));
     } else if (change instanceof Mutation.Partial patch) {
-      draft = records.patch(first, present(first), patch);
+      draft = patch(first, patch);
     } else {
       draft = Optional.of(records.removal(first, ((Mutation.Delete) change).version()));
     }
@@ -161,28 +159,22 @@ public final class DocumentBatch {
         < ReplaceRules.version(schema, present).orElse(Long.MIN_VALUE);
   }
 
-  /** The chunks that a document has after the drafts so far. */
-  private List<VectorRecord> present(RecordId first) {
+  /**
+   * Builds on the chunks that a document has after the drafts so far. Only the shard knows whether
+   * a tombstone drops a draft, so it is told what the patch has taken from one.
+   */
+  private Optional<Draft> patch(RecordId first, Mutation.Partial patch) {
     List<VectorRecord> chunks = new ArrayList<>();
     read(List.of(first), Projection.ALL, chunks::add);
-    OptionalLong removed = OptionalLong.empty();
+    boolean mayBeDropped = false;
     for (Mutation.Replace draft : drafts) {
-      if (!draft.id().equals(first)
-          || (chunks.isEmpty() ? wouldRevive(draft, removed) : isOutdated(draft, chunks.get(0)))) {
-        continue;
-      }
-      chunks = draft.chunks();
-      if (schema.tombstoneRetention().isPresent()) {
-        removed = LongStream.concat(removed.stream(), draft.version().stream()).max();
+      if (draft.id().equals(first) && (chunks.isEmpty() || !isOutdated(draft, chunks.get(0)))) {
+        mayBeDropped |= chunks.isEmpty() && schema.versionField().isPresent();
+        chunks = draft.chunks();
       }
     }
-    return chunks;
-  }
-
-  /** Whether a change is no newer than a removal that the collection will remember. */
-  private boolean wouldRevive(Mutation.Replace change, OptionalLong removed) {
-    return removed.isPresent()
-        && ReplaceRules.version(schema, change).orElse(Long.MIN_VALUE) <= removed.getAsLong();
+    Optional<Draft> patched = records.patch(first, chunks, patch);
+    return mayBeDropped ? patched.map(draft -> records.inheriting(draft, patch)) : patched;
   }
 
   /** The replacements without the vectors that they are yet to get. */

@@ -5,6 +5,7 @@ import io.vicinal.api.Condition;
 import io.vicinal.api.DocumentKey;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.RecordId;
+import io.vicinal.api.internal.ReplaceRules;
 import io.vicinal.api.internal.RequestMeter;
 import io.vicinal.arrow.ArrowSchemas;
 import io.vicinal.arrow.WriteBatches;
@@ -102,7 +103,7 @@ final class ChangeResolver {
         StoredRow change = new StoredRow(batch, row);
         if (changes.isReplace(row)) {
           next = WriteBatches.endOfChunks(schema, batch, row);
-          removed.addAll(replace(change, next, documents, changedHere, deletedHere, plain));
+          removed.addAll(replace(change, next, documents, changedHere, deletedHere, nulls, plain));
           continue;
         }
         next = row + 1;
@@ -151,10 +152,12 @@ final class ChangeResolver {
       DocumentChunks documents,
       Map<RecordId, Optional<StoredRow>> changedHere,
       Map<RecordId, Long> deletedHere,
+      NullRow nulls,
       ChunkBuilder plain) {
     RecordId first = DocumentKey.first(head.id());
     boolean isRemoval = end == head.row() + 1;
     OptionalLong version = schema.versionField().isEmpty() ? OptionalLong.empty() : version(head);
+    Set<String> inherited = WriteBatches.inherited(head.columns(), head.row());
     List<RecordId> former = new ArrayList<>();
     for (RecordId id : documents.candidates(first)) {
       Optional<StoredRow> present = present(id, changedHere);
@@ -167,16 +170,49 @@ final class ChangeResolver {
     }
     if (isRemoval) {
       version.ifPresent(at -> deletedHere.merge(first, at, Math::max));
-    } else if (former.isEmpty() && isDeleted(first, version, deletedHere)) {
+    } else if (former.isEmpty()
+        && (isDeleted(first, version, deletedHere) || !ReplaceRules.inserts(schema, inherited))) {
       return List.of();
     }
+    Set<String> cleared = unset(inherited, former, changedHere);
+    Set<RecordId> numbers = Set.copyOf(former);
     former.forEach(id -> changedHere.put(id, Optional.empty()));
     for (int row = head.row() + 1; row < end; row++) {
-      plain.append(head.columns(), row, 1);
-      StoredRow chunk = new StoredRow(plain.columns(), plain.rows() - 1);
-      changedHere.put(new StoredRow(head.columns(), row).id(), Optional.of(chunk));
+      StoredRow chunk = new StoredRow(head.columns(), row);
+      if (row == head.row() + 1
+          || !ReplaceRules.keepsNumbers(schema, inherited)
+          || numbers.contains(chunk.id())) {
+        appendWithout(cleared, chunk, nulls, plain);
+        changedHere.put(chunk.id(), Optional.of(new StoredRow(plain.columns(), plain.rows() - 1)));
+      }
     }
     return former;
+  }
+
+  /** Those of some columns outside the key in which none of a document's chunks has a value. */
+  private Set<String> unset(
+      Set<String> names, List<RecordId> ids, Map<RecordId, Optional<StoredRow>> changedHere) {
+    Set<String> unset = new HashSet<>(names);
+    schema.key().names().forEach(unset::remove);
+    for (int i = 0; i < ids.size() && !unset.isEmpty(); i++) {
+      StoredRow chunk = present(ids.get(i), changedHere).orElseThrow().verified(verifier);
+      unset.removeIf(name -> !chunk.columns().getVector(name).isNull(chunk.row()));
+    }
+    return unset;
+  }
+
+  private static void appendWithout(
+      Set<String> cleared, StoredRow row, NullRow nulls, ChunkBuilder plain) {
+    if (cleared.isEmpty()) {
+      plain.append(row.columns(), row.row(), 1);
+      return;
+    }
+    StoredRow none = nulls.get();
+    plain.appendRow(
+        column ->
+            cleared.contains(column)
+                ? new ChunkBuilder.Cell(none.columns(), none.row())
+                : new ChunkBuilder.Cell(row.columns(), row.row()));
   }
 
   /** The record of an id after the batches so far. */
