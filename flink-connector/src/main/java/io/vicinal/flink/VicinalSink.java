@@ -11,22 +11,25 @@ import io.vicinal.flink.connection.Target;
 import io.vicinal.flink.documents.ChunkStore;
 import io.vicinal.flink.documents.DocumentBuffer;
 import io.vicinal.flink.documents.DocumentOptions;
-import io.vicinal.flink.functions.RetractionCheck;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
+import org.apache.flink.annotation.Internal;
 import org.apache.flink.api.connector.sink2.Sink;
 import org.apache.flink.api.connector.sink2.SinkWriter;
 import org.apache.flink.api.connector.sink2.StatefulSinkWriter;
 import org.apache.flink.api.connector.sink2.SupportsWriterState;
 import org.apache.flink.api.connector.sink2.WriterInitContext;
+import org.apache.flink.api.dag.Transformation;
 import org.apache.flink.core.io.SimpleVersionedSerializer;
 import org.apache.flink.streaming.api.connector.sink2.SupportsPreWriteTopology;
 import org.apache.flink.streaming.api.datastream.DataStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a stream to a collection: upserts, patches, merges, deletes and replacements of documents.
@@ -72,6 +75,7 @@ public sealed class VicinalSink<IN>
   private final Resumption resumption;
   private final MutationConverter<IN> converter;
   private final InvalidRecordHandler<IN> invalidRecords;
+  private transient @Nullable Consumer<Transformation<?>> inputCheck;
 
   VicinalSink(
       SinkOptions options,
@@ -101,10 +105,18 @@ public sealed class VicinalSink<IN>
     return options.target();
   }
 
+  /** Shows the table connector the operators before this sink, which Flink does not. */
+  @Internal
+  public final void checkInputWith(Consumer<Transformation<?>> check) {
+    inputCheck = check;
+  }
+
   /** Called by Flink before the job starts. Checks the stream, and adds no operator. */
   @Override
   public DataStream<IN> addPreWriteTopology(DataStream<IN> input) {
-    RetractionCheck.of(input.getTransformation());
+    if (inputCheck != null) {
+      inputCheck.accept(input.getTransformation());
+    }
     return input;
   }
 

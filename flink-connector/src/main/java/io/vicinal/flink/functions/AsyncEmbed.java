@@ -7,11 +7,13 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.flink.table.annotation.DataTypeHint;
 import org.apache.flink.table.annotation.FunctionHint;
+import org.apache.flink.table.catalog.DataTypeFactory;
 import org.apache.flink.table.data.ArrayData;
 import org.apache.flink.table.functions.AsyncScalarFunction;
 import org.apache.flink.table.functions.FunctionContext;
 import org.apache.flink.table.functions.SpecializedFunction;
 import org.apache.flink.table.functions.UserDefinedFunction;
+import org.apache.flink.table.types.inference.TypeInference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,7 @@ public final class AsyncEmbed extends AsyncScalarFunction implements Specialized
   private static final long serialVersionUID = 1L;
 
   private final Embedders embedders;
+  private final Determinism determinism = new Determinism();
   private final Duration timeout;
   private transient @Nullable EmbedQueue queue;
 
@@ -37,9 +40,19 @@ public final class AsyncEmbed extends AsyncScalarFunction implements Specialized
   }
 
   @Override
+  public TypeInference getTypeInference(DataTypeFactory types) {
+    return determinism.observing(super.getTypeInference(types));
+  }
+
+  @Override
+  public boolean isDeterministic() {
+    return determinism.isDeterministic();
+  }
+
+  @Override
   public UserDefinedFunction specialize(SpecializedContext context) {
     Duration set = context.getConfiguration().get(TABLE_EXEC_ASYNC_SCALAR_TIMEOUT);
-    return new AsyncEmbed(embedders.at(context.getCallContext()), set.isZero() ? timeout : set);
+    return new AsyncEmbed(embedders.at(context, determinism), set.isZero() ? timeout : set);
   }
 
   @Override

@@ -1,8 +1,10 @@
 package io.vicinal.flink.functions;
 
+import org.apache.flink.table.catalog.DataTypeFactory;
 import org.apache.flink.table.functions.ScalarFunction;
 import org.apache.flink.table.functions.SpecializedFunction;
 import org.apache.flink.table.functions.UserDefinedFunction;
+import org.apache.flink.table.types.inference.TypeInference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,14 +15,25 @@ public final class Embed extends ScalarFunction implements SpecializedFunction {
   private static final long serialVersionUID = 1L;
 
   private final Embedders embedders;
+  private final Determinism determinism = new Determinism();
 
   Embed(Embedders embedders) {
     this.embedders = embedders;
   }
 
   @Override
+  public TypeInference getTypeInference(DataTypeFactory types) {
+    return determinism.observing(super.getTypeInference(types));
+  }
+
+  @Override
+  public boolean isDeterministic() {
+    return determinism.isDeterministic();
+  }
+
+  @Override
   public UserDefinedFunction specialize(SpecializedContext context) {
-    return new Embed(embedders.at(context.getCallContext()));
+    return new Embed(embedders.at(context, determinism));
   }
 
   /** By the built-in model. */

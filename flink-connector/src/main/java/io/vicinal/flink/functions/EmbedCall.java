@@ -3,6 +3,8 @@ package io.vicinal.flink.functions;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
 import io.vicinal.embedding.SentenceEmbedder;
+import io.vicinal.embedding.endpoint.EndpointFile;
+import java.io.File;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.flink.table.types.inference.CallContext;
@@ -31,11 +33,12 @@ record EmbedCall(String model, @Nullable Field field) {
     return new EmbedCall(of(model).model(), new Field(collection, field));
   }
 
-  /** The model of a call that is being planned, if it has one and that is a literal. */
-  static Optional<String> literalModel(CallContext call) {
+  /** The folder of a call that is being planned, if that is a literal and an endpoint's here. */
+  static Optional<String> literalEndpoint(CallContext call) {
     int last = call.getArgumentDataTypes().size() - 1;
     return last % 2 == 1 && call.isArgumentLiteral(last)
         ? call.getArgumentValue(last, String.class)
+            .filter(folder -> new File(folder, EndpointFile.NAME).exists())
         : Optional.empty();
   }
 }

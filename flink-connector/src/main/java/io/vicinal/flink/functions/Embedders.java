@@ -7,12 +7,10 @@ import io.vicinal.client.ConnectionOptions;
 import io.vicinal.client.RemoteDatabase;
 import io.vicinal.embedding.FieldEmbedder;
 import io.vicinal.embedding.SharedEmbedder;
-import io.vicinal.embedding.endpoint.EndpointFile;
 import io.vicinal.flink.connection.ConnectorClassLoader;
 import io.vicinal.flink.connection.Patience;
 import io.vicinal.flink.connection.Retries;
 import io.vicinal.flink.connection.Target;
-import java.io.File;
 import java.io.Serializable;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +18,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
-import org.apache.flink.table.types.inference.CallContext;
+import org.apache.flink.table.functions.SpecializedFunction.SpecializedContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,11 +40,11 @@ final class Embedders implements Serializable {
   /** Whether the texts are queries, which get the query prompt and name no model. */
   private final boolean queries;
 
-  /** The model that the call names by a literal. */
-  private final @Nullable String literalModel;
+  /** See {@link EmbedCall#literalEndpoint}. */
+  private final @Nullable String literalEndpoint;
 
-  /** Set while the job is planned, and shipped to the tasks. */
-  private boolean needsEqualBits;
+  /** Set while the job is planned, and shipped to the tasks; see {@link RetractionCheck}. */
+  private boolean allowsEndpoints;
 
   private transient @Nullable Map<EmbedCall, Opened> opened;
   private transient long truncated;
@@ -56,23 +54,32 @@ final class Embedders implements Serializable {
   }
 
   private Embedders(
-      String uri, @Nullable String apiKey, boolean queries, @Nullable String literalModel) {
+      String uri, @Nullable String apiKey, boolean queries, @Nullable String literalEndpoint) {
     this.uri = uri;
     this.apiKey = apiKey;
     this.queries = queries;
-    this.literalModel = literalModel;
+    this.literalEndpoint = literalEndpoint;
   }
 
-  /** Those of one call in a statement. */
-  Embedders at(CallContext call) {
-    return new Embedders(uri, apiKey, queries, EmbedCall.literalModel(call).orElse(null));
+  /** Those of one call in a statement, which the planner has optimized. */
+  Embedders at(SpecializedContext context, Determinism determinism) {
+    String endpoint = EmbedCall.literalEndpoint(context.getCallContext()).orElse(null);
+    Embedders specialized = new Embedders(uri, apiKey, queries, endpoint);
+    if (determinism.toleratesEndpoint(context.getConfiguration())) {
+      specialized.allowEndpoints();
+    }
+    return specialized;
   }
 
-  /** Refuses endpoints: now if the folder is known and on this machine, else when one is opened. */
-  synchronized void requireEqualBits() {
-    needsEqualBits = true;
-    if (literalModel != null && new File(literalModel, EndpointFile.NAME).exists()) {
-      throw RetractionCheck.refusal(literalModel);
+  /** For a call of which it is known that no retraction is matched by its vector. */
+  synchronized void allowEndpoints() {
+    allowsEndpoints = true;
+  }
+
+  /** Refuses now what the tasks would, as far as the planner can tell. */
+  synchronized void checkLiteralEndpoint() {
+    if (literalEndpoint != null) {
+      checkEndpoint(literalEndpoint);
     }
   }
 
@@ -163,14 +170,8 @@ final class Embedders implements Serializable {
   }
 
   private void checkEndpoint(String model) {
-    if (needsEqualBits) {
+    if (!allowsEndpoints) {
       throw RetractionCheck.refusal(model);
-    }
-    if (!queries) {
-      LOG.warn(
-          "Model '{}' is an endpoint, which may give one text different vectors. An updating"
-              + " query into a table of another connector can lose deletes",
-          Printable.of(model));
     }
   }
 

@@ -11,32 +11,56 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.flink.api.dag.Transformation;
 import org.apache.flink.streaming.api.transformations.OneInputTransformation;
+import org.apache.flink.streaming.api.transformations.PartitionTransformation;
+import org.apache.flink.streaming.api.transformations.UnionTransformation;
+import org.apache.flink.table.connector.ChangelogMode;
+import org.apache.flink.types.RowKind;
 
 /**
- * Refuses a query in which Flink would compare the vectors of an endpoint.
+ * Keeps the vectors of an endpoint from operators that would compare them.
  *
- * <p>Flink embeds the text of a retraction anew, and its upsert materializer drops a retraction
- * that differs in any bit from the row it retracts. An endpoint promises no equal bits, and no
- * cache could supply them after a restart. Neither a function nor a table sink is shown the query,
- * so this looks at the operators before the sink, when Flink builds the graph of the job.
+ * <p>Flink embeds the text of a retraction anew, and a join, a rank, an aggregation or the upsert
+ * materializer misses a retraction that differs in any bit from the row it retracts. An endpoint
+ * promises no equal bits, and no cache could supply them after a restart. A function sees neither
+ * its query nor the kind of a row, so its tasks refuse every endpoint unless one of these holds:
+ *
+ * <ol>
+ *   <li>The job is a batch job, which has no retractions.
+ *   <li>Flink has analyzed the query's updates, knowing that the call is not {@linkplain
+ *       Determinism deterministic}.
+ *   <li>Only inserts reach the call, which this class infers from the input of a sink.
+ * </ol>
+ *
+ * <p>That a sink deletes by key would not do: in a statement set, the same call may also feed
+ * operators that the sink cannot see.
  */
 public final class RetractionCheck {
-  private static final String MATERIALIZER = "SinkMaterializer";
-
   private RetractionCheck() {}
 
   /**
-   * Checks the input of a sink. A model that only the tasks can see is checked there, before it
-   * embeds its first text.
+   * Checks the input of a sink before its job starts.
    *
+   * @param changes those that the sink's query makes
    * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION}, naming the remedies
    */
-  public static void of(Transformation<?> input) {
+  public static void of(Transformation<?> input, ChangelogMode changes) {
+    if (changes.containsOnly(RowKind.INSERT)) {
+      allowEndpointsUpFrom(input);
+    }
     input.getTransitivePredecessors().stream()
-        .filter(step -> step.getName().contains(MATERIALIZER))
-        .flatMap(materializer -> materializer.getTransitivePredecessors().stream())
         .flatMap(step -> embeddersIn(step).stream())
-        .forEach(embedders -> embedders.requireEqualBits());
+        .forEach(Embedders::checkLiteralEndpoint);
+  }
+
+  /** It takes keyed state to make inserts of updates, as a window does. */
+  private static void allowEndpointsUpFrom(Transformation<?> inserts) {
+    if (inserts instanceof PartitionTransformation
+        || inserts instanceof UnionTransformation
+        || (inserts instanceof OneInputTransformation<?, ?> operator
+            && operator.getStateKeySelector() == null)) {
+      embeddersIn(inserts).forEach(Embedders::allowEndpoints);
+      inserts.getInputs().forEach(RetractionCheck::allowEndpointsUpFrom);
+    }
   }
 
   /** Flink's operators do not show their functions, but are serialized with them. */
@@ -72,11 +96,12 @@ public final class RetractionCheck {
   static VicinalException refusal(String model) {
     return new VicinalException(
         ErrorCode.INVALID_CONFIGURATION,
-        ("Cannot embed with the endpoint '%s' in this updating query: it may give one text"
-                + " different vectors, and Flink's upsert materializer would then drop deletes. If"
-                + " no join or aggregation reorders the changes of a key, SET"
-                + " 'table.exec.sink.upsert-materialize' = 'NONE'. Otherwise write the texts to a"
-                + " table with the sink's primary key, and embed the changelog of that")
+        ("Cannot embed with the endpoint '%s' in a streaming query that Flink has not checked: it"
+                + " may give one text different vectors, and deletes would then be lost. SET"
+                + " 'table.optimizer.non-deterministic-update.strategy' = 'TRY_RESOLVE', and name"
+                + " the folder by a literal that is also its path where the query is planned. If"
+                + " Flink then rejects the query, embed after its joins, ranks and aggregations,"
+                + " or let the sink embed, with 'sink.embedding-model'")
             .formatted(Printable.of(model)));
   }
 }

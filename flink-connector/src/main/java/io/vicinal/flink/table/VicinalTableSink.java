@@ -16,10 +16,12 @@ import io.vicinal.flink.columns.RowMutations;
 import io.vicinal.flink.columns.TableColumns;
 import io.vicinal.flink.columns.WriteMode;
 import io.vicinal.flink.compat.ColumnListSink;
+import io.vicinal.flink.functions.RetractionCheck;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.flink.configuration.ConfigOption;
@@ -185,6 +187,8 @@ final class VicinalTableSink
       warnOfUncheckedRetractions();
     }
     VicinalSink<RowData> sink = build(inserts());
+    ChangelogMode changes = Objects.requireNonNullElse(queryChanges, ChangelogMode.all());
+    sink.checkInputWith(input -> RetractionCheck.of(input, changes));
     boolean plannerShuffles =
         schema.getPrimaryKey().isPresent()
             && session.get(ExecutionConfigOptions.TABLE_EXEC_SINK_KEYED_SHUFFLE)

@@ -116,7 +116,6 @@ final class EmbedFunctionsTest {
   @Tag("layer")
   void refusesAnEndpointBeforeTheUpsertMaterializer(@TempDir Path folder) throws Exception {
     TableEnvironment sql = documentsAndChunks("remote", MockEndpoint.DIMENSION);
-    String remedy = "table.exec.sink.upsert-materialize";
     try (MockEndpoint endpoint = MockEndpoint.start().jitters()) {
       endpoint.folder(folder);
       Function<String, String> insert =
@@ -124,14 +123,17 @@ final class EmbedFunctionsTest {
 
       for (String call : List.of("embed(body, '%s')", "embed_async(body, 'remote', 'v', '%s')")) {
         assertThatThrownBy(() -> sql.executeSql(insert.apply(call)))
-            .hasStackTraceContaining("'" + remedy + "' = 'NONE'");
+            .hasStackTraceContaining("'TRY_RESOLVE'");
       }
       TableResult started =
           sql.executeSql(insert.apply("embed_async(body, IF(n >= 0, '%s', body))"));
-      assertThatThrownBy(started::await).hasStackTraceContaining("'" + remedy + "' = 'NONE'");
+      assertThatThrownBy(started::await).hasStackTraceContaining("'TRY_RESOLVE'");
+      checkingUpdates(sql);
+      assertThatThrownBy(() -> sql.executeSql(insert.apply("embed_async(body, '%s')")))
+          .hasStackTraceContaining("can not satisfy the determinism requirement");
       assertThat(endpoint.requests()).isEmpty();
 
-      sql.getConfig().set(remedy, "NONE");
+      sql.getConfig().set("table.exec.sink.upsert-materialize", "NONE");
       sql.executeSql(insert.apply("embed_async(body, '%s')")).await();
       assertOneChunkIsLeft("remote");
     }
@@ -143,7 +145,7 @@ final class EmbedFunctionsTest {
     StreamExecutionEnvironment env =
         StreamExecutionEnvironment.getExecutionEnvironment().setParallelism(1);
     StreamTableEnvironment sql = StreamTableEnvironment.create(env);
-    withCatalog(sql);
+    checkingUpdates(withCatalog(sql));
     List<Row> changes =
         List.of(
             Row.of(1, "a"),
@@ -179,6 +181,7 @@ final class EmbedFunctionsTest {
   @Tag("layer")
   void endsAnOutageWithTheErrorOfTheEndpoint(@TempDir Path folder) throws Exception {
     TableEnvironment sql = catalog(EnvironmentSettings.inStreamingMode());
+    checkingUpdates(sql);
     sql.getConfig().set("table.exec.async-scalar.timeout", "4 s");
     try (MockEndpoint endpoint = MockEndpoint.start()) {
       for (int request = 0; request < 100; request++) {
@@ -285,6 +288,7 @@ final class EmbedFunctionsTest {
   @Test
   void waitsForAnEndpointAndKeepsItsKeyOutOfPlanAndLog(@TempDir Path folder) throws Exception {
     TableEnvironment sql = catalog(EnvironmentSettings.inStreamingMode());
+    checkingUpdates(sql);
     try (MockEndpoint endpoint = MockEndpoint.start();
         Warnings warnings = Warnings.of("io.vicinal.flink")) {
       String query =
@@ -304,6 +308,7 @@ final class EmbedFunctionsTest {
   @Test
   void sendsAnEndpointTheTextsThatHaveQueuedUp(@TempDir Path folder) throws Exception {
     Embedders embedders = new Embedders(node.uri(), null, false);
+    embedders.allowEndpoints();
     EmbedQueue queue = new EmbedQueue(embedders, Duration.ofMinutes(3));
     try (MockEndpoint endpoint = MockEndpoint.start()) {
       EmbedCall call = EmbedCall.of(endpoint.folder(folder, "'max_texts': 2").toString());
@@ -362,6 +367,10 @@ final class EmbedFunctionsTest {
     sql.executeSql("USE CATALOG vec");
 
     return sql;
+  }
+
+  private static void checkingUpdates(TableEnvironment sql) {
+    sql.getConfig().set("table.optimizer.non-deterministic-update.strategy", "TRY_RESOLVE");
   }
 
   private static void create(TableEnvironment sql, String table, String more) {

@@ -1,0 +1,220 @@
+package io.vicinal.flink.functions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.vicinal.embedding.SentenceEmbedder;
+import io.vicinal.flink.SmallCluster;
+import io.vicinal.flink.TestNode;
+import io.vicinal.testkit.MockEndpoint;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.apache.flink.api.common.typeinfo.Types;
+import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+import org.apache.flink.table.api.EnvironmentSettings;
+import org.apache.flink.table.api.Schema;
+import org.apache.flink.table.api.TableEnvironment;
+import org.apache.flink.table.api.bridge.java.StreamTableEnvironment;
+import org.apache.flink.test.junit5.MiniClusterExtension;
+import org.apache.flink.types.Row;
+import org.apache.flink.types.RowKind;
+import org.apache.flink.util.CollectionUtil;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Runs queries through an endpoint that never gives a text the same vector twice. */
+@Tag("layer")
+final class RetractionsTest {
+  @RegisterExtension static final MiniClusterExtension CLUSTER = SmallCluster.create();
+
+  private static final String STRATEGY = "table.optimizer.non-deterministic-update.strategy";
+  private static final String REMEDY = "SET '" + STRATEGY + "' = 'TRY_RESOLVE'";
+  private static final String FLINKS_REFUSAL = "can not satisfy the determinism requirement";
+  private static final String INSERTS = "(VALUES (1, 'a'), (2, 'b')) AS inserts (id, body)";
+  private static final String PLAIN_JOIN =
+      "SELECT e.id, v FROM (%s) e JOIN (VALUES (1), (2)) AS wanted (id) ON e.id = wanted.id";
+
+  /** Operators that look for the row of a retraction by its values. */
+  enum Operator {
+    /** The count changes after the delete, and so meets whatever the join has kept. */
+    JOIN("SELECT id, v FROM (%1$s) JOIN (SELECT COUNT(v) AS n FROM (%1$s)) ON id <= n + 1"),
+    RANK(
+        """
+        SELECT id, v FROM (SELECT *, ROW_NUMBER() OVER (PARTITION BY id ORDER BY body) AS n
+          FROM (%s)) WHERE n <= 2"""),
+    AGGREGATION("SELECT id, v FROM (%s) GROUP BY id, v");
+
+    private final String query;
+
+    Operator(String query) {
+      this.query = query;
+    }
+  }
+
+  private static TestNode node;
+  private static int tables;
+
+  private MockEndpoint endpoint;
+  private Path folder;
+  private StreamTableEnvironment sql;
+  private String table;
+
+  @BeforeAll
+  static void startNode(@TempDir Path directory) {
+    node = TestNode.start(directory);
+  }
+
+  @AfterAll
+  static void stopNode() {
+    node.close();
+  }
+
+  /** In the views {@code texts} and {@code keyed}, row 1 is deleted and row 2 stays. */
+  @BeforeEach
+  void start(@TempDir Path directory) throws IOException {
+    endpoint = MockEndpoint.start().jitters();
+    folder = endpoint.folder(directory, "'max_texts': 1");
+    StreamExecutionEnvironment env =
+        StreamExecutionEnvironment.getExecutionEnvironment().setParallelism(1);
+    sql = StreamTableEnvironment.create(env);
+    sql.getConfig().set("table.exec.sink.require-on-conflict", "false");
+    useCatalog(sql);
+    var changes =
+        env.fromData(
+            List.of(Row.of(1, "a"), Row.of(2, "b"), Row.ofKind(RowKind.DELETE, 1, "a")),
+            Types.ROW_NAMED(new String[] {"id", "body"}, Types.INT, Types.STRING));
+    Schema.Builder columns = Schema.newBuilder().column("id", "INT NOT NULL");
+    columns.column("body", "STRING");
+    sql.createTemporaryView("texts", sql.fromChangelogStream(changes, columns.build()));
+    sql.createTemporaryView(
+        "keyed", sql.fromChangelogStream(changes, columns.primaryKey("id").build()));
+    table = "vectors" + tables++;
+    sql.executeSql(
+        """
+        CREATE TABLE %s (id INT PRIMARY KEY NOT ENFORCED, v ARRAY<FLOAT>)
+        WITH ('vector.v.dimension' = '3')"""
+            .formatted(table));
+  }
+
+  @AfterEach
+  void stop() {
+    endpoint.close();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void refusesAnOperatorThatWouldMissADelete(Operator operator) {
+    // Or the materializer would be a reason to refuse, whatever precedes it.
+    sql.getConfig().set("table.exec.sink.upsert-materialize", "NONE");
+    for (String function : List.of("embed", "embed_async", "embed_query")) {
+      String query = operator.query.formatted(embedded(function, "texts"));
+
+      sql.getConfig().set(STRATEGY, "IGNORE");
+      assertRefused(query, REMEDY);
+      sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
+      assertRefused(query, FLINKS_REFUSAL);
+    }
+  }
+
+  @Test
+  void refusesItAlsoWithoutASinkOfVicinal() {
+    String query = PLAIN_JOIN.formatted(embedded("embed", "texts"));
+
+    assertThatThrownBy(() -> select(sql, query)).hasStackTraceContaining(REMEDY);
+    sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
+    assertThatThrownBy(() -> select(sql, query)).hasStackTraceContaining(FLINKS_REFUSAL);
+    assertThat(endpoint.requests()).isEmpty();
+  }
+
+  @Test
+  void refusesAnEndpointThatThePlannerCannotRecognize() {
+    sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
+    for (String computed : List.of("IF(id > 0, '%s', body)", "TRIM(' %s')")) {
+      String embedded = "SELECT *, embed(body, " + computed.formatted(folder) + ") AS v FROM texts";
+
+      assertRefused(PLAIN_JOIN.formatted(embedded), "by a literal");
+    }
+  }
+
+  @Test
+  void deletesByKeyAfterAnAggregationThatComesFirst() throws Exception {
+    sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
+    String texts = "(SELECT id, MAX(body) AS body FROM texts GROUP BY id)";
+
+    assertThat(write("SELECT id, v FROM (" + embedded("embed", texts) + ")")).containsOnly("2");
+  }
+
+  @Test
+  void deletesByKeyAfterAJoinOfKeys() throws Exception {
+    sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
+    String query = "SELECT e.id, v FROM (%s) e JOIN keyed ON e.id = keyed.id";
+
+    assertThat(write(query.formatted(embedded("embed", "keyed")))).containsOnly("2");
+  }
+
+  @Test
+  void needsNoSettingForInsertsIntoVicinal() throws Exception {
+    String query =
+        """
+        SELECT id, embed_async(body, '%1$s') FROM %2$s
+        UNION ALL SELECT id + 2, embed(body, IF(id > 0, '%1$s', body)) FROM %2$s""";
+
+    assertThat(write(query.formatted(folder, INSERTS))).containsOnly("1", "2", "3", "4");
+  }
+
+  @Test
+  void needsNoSettingInBatchMode() {
+    TableEnvironment batch = TableEnvironment.create(EnvironmentSettings.inBatchMode());
+    batch.getConfig().set("parallelism.default", "1");
+    useCatalog(batch);
+
+    assertThat(select(batch, PLAIN_JOIN.formatted(embedded("embed", INSERTS)))).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void leavesALocalModelDeterministicBesideAnEndpoint(Operator operator) {
+    sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
+    String local = "SELECT *, embed(body, '" + SentenceEmbedder.BUILT_IN + "') AS v FROM texts";
+    String query =
+        "SELECT id, v FROM (%s) UNION ALL (%s)"
+            .formatted(embedded("embed", INSERTS), operator.query.formatted(local));
+
+    assertThat(sql.explainSql(query)).contains(SentenceEmbedder.BUILT_IN);
+  }
+
+  private String embedded(String function, String source) {
+    return "SELECT id, body, %s(body, '%s') AS v FROM %s".formatted(function, folder, source);
+  }
+
+  private void assertRefused(String query, String reason) {
+    assertThatThrownBy(() -> assertThat(write(query)).containsOnly("2"))
+        .hasStackTraceContaining(reason);
+    assertThat(endpoint.requests()).isEmpty();
+  }
+
+  /** The ids that the collection has in the end. */
+  private Set<String> write(String query) throws Exception {
+    sql.executeSql("INSERT INTO " + table + " " + query).await();
+    return node.records(table).keySet();
+  }
+
+  private static List<Row> select(TableEnvironment sql, String query) {
+    return CollectionUtil.iteratorToList(sql.executeSql(query).collect());
+  }
+
+  private static void useCatalog(TableEnvironment sql) {
+    sql.executeSql("CREATE CATALOG vec WITH ('type' = 'vicinal', 'uri' = '" + node.uri() + "')");
+    sql.executeSql("USE CATALOG vec");
+  }
+}
