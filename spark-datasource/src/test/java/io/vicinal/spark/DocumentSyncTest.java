@@ -14,6 +14,7 @@ import io.vicinal.api.internal.document.Chunker;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.spark.connection.ConnectionSettings;
 import io.vicinal.spark.functions.FolderModel;
+import io.vicinal.spark.interop.SparkRelease;
 import io.vicinal.spark.sync.CollectionSync;
 import io.vicinal.spark.sync.DirectorySync;
 import io.vicinal.spark.sync.SyncOptions;
@@ -191,6 +192,94 @@ final class DocumentSyncTest {
     assertThat(session.sql("SELECT url FROM keyword_search('" + name + "', 'storm')").first())
         .hasToString("[b]");
     assertThatThrownBy(() -> run(Map.of())).hasMessageContaining("model 'other@");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("slow") // Some ten jobs.
+  void cutsAnotherColumnOnceItIsNamed(Target kind) {
+    target = kind;
+    put("a", paragraphs(5, "whale"));
+    put("b", "Storms.");
+    lake.commit(frame().selectExpr("*", "upper(body) AS loud"));
+    load("chunking.start", "from", "chunking.end", "to");
+
+    assertThat(sync("embed", "loud").action()).isEqualTo("reload");
+    assertCoversSource("loud", "from", "to", "Doc");
+
+    lake.commit(lake.latest().selectExpr("Doc", "body", "revision", "lower(loud) AS soft"));
+    assertThat(sync("embed", "soft").action()).isEqualTo("reload");
+    assertCoversSource("soft", "from", "to", "Doc");
+    assertThat(sync().action()).isEqualTo("none");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("slow") // Some ten jobs.
+  void keepsItsEmbeddingsWhenTheOffsetsGetOtherColumns(Target kind) {
+    target = kind;
+    put("a", paragraphs(5, "whale"));
+    commit();
+    load();
+
+    assertThat(sync("chunking.start", "from", "chunking.end", "to").embedded()).isZero();
+    assertCoversSource("body", "from", "to", "Doc");
+    assertThat(sync("chunking.start", "first", "chunking.end", "last").embedded()).isZero();
+    assertCoversSource("body", "first", "last", "Doc");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("slow") // Some twenty jobs.
+  void leavesNoChunkBehindUnderOtherKeysOrAfterItsHistoryExpires(Target kind) {
+    target = kind;
+    String collation = SparkRelease.running().isAtLeast("4.0") ? " COLLATE UTF8_LCASE" : "";
+    String[] columns = {
+      "Doc" + collation + " AS Doc", "date'1582-10-10' AS day", "tinyint(1) AS part", "body"
+    };
+    List.of("short", "null", "gone", "moved", "stays").forEach(doc -> put(doc, paragraphs(4, doc)));
+    lake.commit(frame().selectExpr(columns));
+    load("primary-key", "doc, day, part", "chunking.start", "from", "chunking.end", "to");
+
+    documents.remove("gone");
+    lake.commit(frame().selectExpr(columns));
+    sync();
+    assertCoversSource("body", "from", "to", "Doc", "day", "part");
+
+    put("short", paragraphs(1, "short"));
+    put("null", "");
+    put("MOVED", documents.remove("moved").getString(1));
+    lake.commit(frame().selectExpr(columns));
+    SyncOutcome edited = sync();
+    assertCoversSource("body", "from", "to", "Doc", "day", "part");
+    assertThat(edited.action()).isEqualTo("update");
+
+    documents.remove("short");
+    lake.commit(frame().selectExpr(columns));
+    lake.commit(frame().selectExpr(columns).where("Doc <> 'null'"));
+    lake.expireHistory();
+    assertThat(sync())
+        .extracting(SyncOutcome::action, SyncOutcome::embedded)
+        .containsExactly("reload", 0L);
+    assertCoversSource("body", "from", "to", "Doc", "day", "part");
+
+    assertThatThrownBy(() -> sync("primary-key", "doc")).hasMessageContaining("'reload'");
+    sync("primary-key", "doc", "reload", "true");
+    assertCoversSource("body", "from", "to", "Doc");
+  }
+
+  @Test
+  void saysWhichJarsToAddIfThereIsNoModel() {
+    lake.commit("id, body", "(1, 'A text.')");
+    Thread thread = Thread.currentThread();
+    ClassLoader withModel = thread.getContextClassLoader();
+    thread.setContextClassLoader(ClassLoader.getPlatformClassLoader());
+    try {
+      assertThatThrownBy(() -> sync("chunking.text", "body"))
+          .hasMessageContainingAll("io.vicinal:vicinal-embedding", "onnxruntime", "--jars");
+    } finally {
+      thread.setContextClassLoader(withModel);
+    }
   }
 
   @Test
@@ -409,5 +498,28 @@ final class DocumentSyncTest {
             .sorted()
             .toList();
     assertThat(actual).isEqualTo(expected.stream().sorted().toList());
+  }
+
+  /**
+   * Has plain Spark compare the target with the source: each row has chunks up to the end of its
+   * text and no others, which are the parts at their offsets, with their vectors and its columns.
+   */
+  private void assertCoversSource(String text, String start, String end, String... key) {
+    Dataset<Row> source = lake.latest();
+    String[] others = source.drop(text).columns();
+    assertThat(read().selectExpr(others).distinct().toJSON().collectAsList())
+        .containsExactlyInAnyOrderElementsOf(source.selectExpr(others).toJSON().collectAsList());
+
+    source.createOrReplaceTempView(name + "_source");
+    read().createOrReplaceTempView(name);
+    String faults =
+        """
+        SELECT %5$s FROM %1$s c JOIN %1$s_source s USING (%5$s) GROUP BY %5$s, s.%2$s
+        HAVING max(c.`%4$s`) <> length(nvl(s.%2$s, '')) OR max(chunk) + 1 <> count(*)
+          OR NOT every(c.%2$s <=> substr(s.%2$s, c.`%3$s` + 1, c.`%4$s` - c.`%3$s`))
+          OR NOT every(int(embedding[1]) <=> length(c.%2$s))
+        """;
+    String query = faults.formatted(name, text, start, end, String.join(", ", key));
+    assertThat(session.sql(query).collectAsList()).isEmpty();
   }
 }

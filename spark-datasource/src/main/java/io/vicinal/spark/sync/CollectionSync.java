@@ -193,7 +193,7 @@ public final class CollectionSync implements SyncRun.Steps<SyncedCollection> {
     if (spec.equals(kept)
         && spec.schema().isIdenticalTo(kept.schema())
         && !target.position().isExhausted()
-        && !source.changesModelOfChunks()) {
+        && !source.outdatesChunksOf(present.schema())) {
       return run.loaded(reason, loadInPlace(target, kept.schema(), tasks).upserted());
     }
     List<String> snapshots = target.warnOfSnapshots();

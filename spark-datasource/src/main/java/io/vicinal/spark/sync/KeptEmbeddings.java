@@ -7,10 +7,10 @@ import io.vicinal.api.VectorRecord;
 import io.vicinal.spark.columns.ColumnNames;
 import io.vicinal.spark.columns.SparkTypes;
 import io.vicinal.spark.columns.StoredTypes;
+import io.vicinal.spark.interop.Spark40;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -18,6 +18,7 @@ import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.catalyst.InternalRow;
+import org.apache.spark.sql.catalyst.expressions.Literal;
 import org.apache.spark.sql.catalyst.util.ArrayData;
 import org.apache.spark.sql.functions;
 import org.apache.spark.sql.types.DataType;
@@ -112,22 +113,33 @@ record KeptEmbeddings(SourceRows source, Optional<Dataset<Row>> stored) {
       return this;
     }
     // A document that is only removed needs its chunks too, which are deleted by their numbers.
-    List<Row> keys =
+    Column needsStored =
+        source.mapping().hasChunks() ? functions.lit(true) : functions.col(LakeTable.SIGN).gt(0);
+    // As Spark's own values: a java.sql.Date, for one, cannot hold every date.
+    InternalRow[] keys =
         changes
-            .where(
-                functions.col(LakeTable.SIGN).gt(0).or(functions.lit(source.mapping().hasChunks())))
+            .where(needsStored)
             .select(ColumnNames.columns(source.key()))
-            .takeAsList(MOST_LISTED_KEYS + 1);
-    if (keys.size() > MOST_LISTED_KEYS) {
+            .limit(MOST_LISTED_KEYS + 1)
+            .queryExecution()
+            .executedPlan()
+            .executeCollect();
+    if (keys.length > MOST_LISTED_KEYS) {
       return this;
     }
     Dataset<Row> listed = stored.get();
     for (int i = 0; i < source.key().size(); i++) {
-      int place = i;
-      Object[] values = keys.stream().map(key -> key.get(place)).filter(Objects::nonNull).toArray();
-      listed = listed.where(functions.col(PREFIX + i).isin(values));
+      DataType type = changes.schema().apply(source.key().get(i)).dataType();
+      listed = listed.where(functions.col(PREFIX + i).isin(literals(keys, i, type)));
     }
     return new KeptEmbeddings(source, Optional.of(listed));
+  }
+
+  private static Object[] literals(InternalRow[] rows, int column, DataType type) {
+    return Stream.of(rows)
+        .filter(row -> !row.isNullAt(column))
+        .map(row -> Spark40.column(new Literal(row.get(column, type), type)))
+        .toArray();
   }
 
   /** Some rows of the source, with that column last if the sync embeds. */

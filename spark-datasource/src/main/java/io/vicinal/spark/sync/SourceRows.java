@@ -206,12 +206,24 @@ record SourceRows(
         .orElse(schema);
   }
 
-  /** Whether the target names another model for its chunks, which no alteration can change. */
-  boolean changesModelOfChunks() {
+  /**
+   * Whether the chunks of a collection are of another model or text column. No alteration can
+   * change either, since their vectors would be outdated until the commit.
+   *
+   * @param present its schema after the source's renames
+   */
+  boolean outdatesChunksOf(CollectionSchema present) {
+    if (chunks.isEmpty()) {
+      return false;
+    }
+    String text = mapping.textColumn(copied).name();
     EmbeddingModel model = new EmbeddingModel(mapping.model(), 1);
+    boolean isSameText =
+        present.layout().properties().getOrDefault(ChunkingProperties.TEXT, text).equals(text);
     return chunks
-        .flatMap(ChunkColumns::namedModel)
-        .filter(name -> !model.isNamed(name))
+        .get()
+        .namedModel()
+        .filter(name -> !isSameText || !model.isNamed(name))
         .isPresent();
   }
 

@@ -14,7 +14,7 @@ import java.util.Map;
  * @param firstCommit a position before it is of another source, or of other columns
  */
 record SyncState(String source, String sourceId, String writer, long firstCommit) {
-  private static final String SOURCE = "sync.source";
+  static final String SOURCE = "sync.source";
   private static final String SOURCE_ID = "sync.source-id";
   private static final String WRITER = "sync.writer";
   static final String FIRST_COMMIT = "sync.first-commit";
