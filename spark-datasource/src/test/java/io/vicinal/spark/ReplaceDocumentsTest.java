@@ -1,5 +1,6 @@
 package io.vicinal.spark;
 
+import static org.apache.spark.sql.functions.lit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -7,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.vicinal.api.Chunking;
 import io.vicinal.spark.interop.SparkRelease;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -15,6 +17,7 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.streaming.StreamingQueryException;
 import org.apache.spark.sql.streaming.Trigger;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,6 +78,35 @@ final class ReplaceDocumentsTest {
     assertThatThrownBy(
             () -> replacing(twice).option("primary-key", "n").saveAsTable("vec.no_documents"))
         .hasMessageContaining("Cannot keep documents under the primary key [n]");
+  }
+
+  @Test
+  void pointsAWriteOfWholeDocumentsToSync(@TempDir Path folder) {
+    Dataset<Row> documents = spark.sql("SELECT 1L AS doc, 'A long text.' AS body");
+    List<ThrowingCallable> writes =
+        List.of(
+            () -> documents.writeTo(table).append(),
+            () -> replacing(documents).saveAsTable(table),
+            () -> documents.writeTo(table).option("on-error", "skip").overwrite(lit(true)),
+            () -> spark.sql("INSERT INTO " + table + " VALUES (1, 'A long text.')"),
+            () -> spark.sql("INSERT INTO " + table + " (body, doc) VALUES ('A long text.', 1)"),
+            () ->
+                spark
+                    .session()
+                    .readStream()
+                    .format("rate-micro-batch")
+                    .option("rowsPerBatch", "1")
+                    .load()
+                    .selectExpr("value AS doc", "'A long text.' AS body")
+                    .writeStream()
+                    .option("checkpointLocation", folder.toString())
+                    .trigger(Trigger.AvailableNow())
+                    .toTable(table)
+                    .awaitTermination());
+    for (ThrowingCallable write : writes) {
+      assertThatThrownBy(write).hasMessageContainingAll("the column 'n'", "system.sync(");
+    }
+    assertThat(summary()).isEqualTo("[[0,old,0,10], [1,old,0,10], [2,old,0,10]]");
   }
 
   @Test

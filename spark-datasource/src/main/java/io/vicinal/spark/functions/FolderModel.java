@@ -31,6 +31,9 @@ public record FolderModel(String folder) implements Serializable {
   private static final Logger LOG = LoggerFactory.getLogger(FolderModel.class);
   private static final Map<String, ModelLoader.Loaded> LOADED = new ConcurrentHashMap<>();
 
+  private static final String JARS =
+      Embed.REMEDY + "; the folder of a local model also needs ai.djl.huggingface:tokenizers";
+
   /** About three minutes, which outlasts the longest pause that an endpoint can ask for. */
   private static final RetryPolicy OF_TASKS =
       new RetryPolicy(
@@ -54,7 +57,8 @@ public record FolderModel(String folder) implements Serializable {
   public List<float[]> embedDocuments(List<String> texts) {
     List<float[]> vectors = new ArrayList<>();
     while (vectors.size() < texts.size()) {
-      List<String> batch = texts.stream().skip(vectors.size()).limit(loaded().batchSize()).toList();
+      List<String> rest = texts.subList(vectors.size(), texts.size());
+      List<String> batch = rest.subList(0, Math.min(rest.size(), loaded().batchSize()));
       vectors.addAll(retried(() -> loaded().embedDocuments(batch)));
     }
     return vectors;
@@ -96,9 +100,7 @@ public record FolderModel(String folder) implements Serializable {
     } catch (NoClassDefFoundError e) {
       throw new VicinalException(
           ErrorCode.INVALID_CONFIGURATION,
-          ("Cannot load the model in %s without the class %s; expected the package"
-                  + " io.vicinal:vicinal-embedding with its dependencies (--packages)")
-              .formatted(folder, e.getMessage()),
+          "Cannot load the model %s without the class %s%s".formatted(folder, e.getMessage(), JARS),
           e);
     }
   }
@@ -110,7 +112,6 @@ public record FolderModel(String folder) implements Serializable {
             () ->
                 new VicinalException(
                     ErrorCode.INVALID_CONFIGURATION,
-                    "Cannot read the folder of a model; expected the package"
-                        + " io.vicinal:vicinal-embedding of the connector's version (--packages)"));
+                    "Cannot embed: no model is on the class path" + JARS));
   }
 }

@@ -12,6 +12,7 @@ import io.vicinal.spark.interop.Conversions;
 import io.vicinal.spark.interop.Functions;
 import io.vicinal.spark.interop.Seqs;
 import io.vicinal.spark.interop.SparkRelease;
+import io.vicinal.spark.write.WholeDocuments;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -114,6 +115,11 @@ public final class WriteRules {
       CaseInsensitiveStringMap options = options(write, relation, table);
       boolean merges = evolves || TableOption.MERGE_SCHEMA.isTrue(options);
       LogicalPlan query = OmittedSparseColumns.filled(write, table, merges);
+      if (write.isByName()) {
+        WholeDocuments.refuseByName(table.collection().schema(), query.schema());
+      } else {
+        WholeDocuments.refuseByPosition(table.collection().schema(), query.schema());
+      }
       StructField[] given = query.schema().fields();
       if (TableOption.OVERWRITE_SCHEMA.isTrue(options)
           && !hasColumns(write, given, relation.schema())) {

@@ -57,6 +57,8 @@ public final class VicinalWriteBuilder
 
   @Override
   public Write build() {
+    // The rows of a stream have passed no rule of the analyzer.
+    WholeDocuments.refuseByName(destination.collection().schema(), info.schema());
     Replacement replaced = replaced();
     MeteredWrite write = write(replaced);
     if (settings.bulk().isShuffled()) {
