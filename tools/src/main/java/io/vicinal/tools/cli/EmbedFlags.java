@@ -1,6 +1,8 @@
 package io.vicinal.tools.cli;
 
+import io.vicinal.api.TextAnalyzer;
 import io.vicinal.embedding.SentenceEmbedder;
+import io.vicinal.server.cli.ColumnFlags;
 import io.vicinal.tools.load.TextOptions;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +32,12 @@ final class EmbedFlags {
   private @Nullable Integer chunkTokens;
 
   @Option(
+      names = "--chunk-analyzer",
+      paramLabel = "ANALYZER",
+      description = "Of a new collection: index the chunks for keyword search, as with english.")
+  private @Nullable String analyzer;
+
+  @Option(
       names = "--embed-model",
       paramLabel = "FOLDER",
       description =
@@ -43,7 +51,7 @@ final class EmbedFlags {
       names = "--embed-threads",
       paramLabel = "N",
       description = "Threads that run the model. Default: one per processor.")
-  private int threads = Runtime.getRuntime().availableProcessors();
+  private @Nullable Integer threads;
 
   TextOptions options() {
     Map<String, String> columns = new LinkedHashMap<>();
@@ -61,7 +69,10 @@ final class EmbedFlags {
     if (chunkTokens != null && chunk == null) {
       throw ImportFlags.invalid("--chunk-tokens has no effect; expected it with --chunk");
     }
-    if (threads < 1 || threads > SentenceEmbedder.MAX_THREADS) {
+    if (analyzer != null && chunk == null) {
+      throw ImportFlags.invalid("--chunk-analyzer has no effect; expected it with --chunk");
+    }
+    if (threads != null && (threads < 1 || threads > SentenceEmbedder.MAX_THREADS)) {
       throw ImportFlags.invalid(
           "--embed-threads " + threads + "; expected 1 to " + SentenceEmbedder.MAX_THREADS);
     }
@@ -69,7 +80,9 @@ final class EmbedFlags {
         columns,
         Optional.ofNullable(chunk),
         Optional.ofNullable(chunkTokens),
+        Optional.ofNullable(analyzer)
+            .map(label -> ColumnFlags.of("--chunk-analyzer", label, () -> TextAnalyzer.of(label))),
         Optional.ofNullable(model),
-        threads);
+        Optional.ofNullable(threads));
   }
 }

@@ -5,6 +5,7 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Metric;
+import io.vicinal.api.TextField;
 import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VicinalException;
@@ -102,7 +103,11 @@ public final class ImportEmbedding implements AutoCloseable {
             Optional.of(END),
             tokens,
             OptionalInt.empty());
-    return Chunking.withDigests(chunking.chunks(named, NUMBER));
+    CollectionSchema chunks = Chunking.withDigests(chunking.chunks(named, NUMBER));
+    return options
+        .analyzer()
+        .map(each -> chunks.withTextField(TextField.of(text, each)))
+        .orElse(chunks);
   }
 
   /**
@@ -154,7 +159,8 @@ public final class ImportEmbedding implements AutoCloseable {
     if (loaded == null) {
       loaded =
           SentenceEmbedder.open(
-              options.model().orElse(SentenceEmbedder.BUILT_IN), options.threads());
+              options.model().orElse(SentenceEmbedder.BUILT_IN),
+              options.threads().orElseGet(Runtime.getRuntime()::availableProcessors));
     }
     return loaded;
   }

@@ -9,6 +9,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.document.ChunkDigest;
 import io.vicinal.arrow.Faults;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
@@ -155,6 +156,14 @@ public final class TableImport {
    */
   public long run(Runnable progress, Consumer<String> notes) {
     Reports reports = new Reports(progress, notes);
+    if (texts.fields().isEmpty() && embedding.options().threads().isPresent()) {
+      notes.accept("--embed-threads has no effect without --embed or documents");
+    }
+    if (hasDocuments() && !ChunkDigest.hasColumn(collection.schema())) {
+      notes.accept(
+          "unchanged chunks are embedded again, as '%s' has no int64 column '%s'"
+              .formatted(collection.name(), ChunkDigest.COLUMN));
+    }
     TableImport current = this;
     while (true) {
       try {

@@ -4,8 +4,10 @@ import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.ErrorCode;
+import io.vicinal.api.TextAnalyzer;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.ChunkingProperties;
+import io.vicinal.api.internal.TextProperties;
 import io.vicinal.arrow.ColumnNames;
 import io.vicinal.server.text.TextInput;
 import io.vicinal.tools.files.DataSet;
@@ -101,6 +103,20 @@ record TextColumns(TextInput input, Map<String, String> sources, Set<String> fie
                   .formatted(spec.name())
               + ", or set its property 'chunking.tokens'");
     }
+    if (text.analyzer().isPresent()
+        && !text.analyzer().equals(chunking.flatMap(each -> analyzer(spec, each)))) {
+      throw invalid(
+          "--chunk-analyzer, but '%s' exists without such an index; leave the flag out"
+                  .formatted(spec.name())
+              + ", or set its property 'text.%s.analyzer'"
+                  .formatted(chunking.orElseThrow().text()));
+    }
+  }
+
+  private static Optional<TextAnalyzer> analyzer(CollectionSpec spec, Chunking chunking) {
+    return Optional.of(chunking.text())
+        .filter(TextProperties.declared(spec.schema())::contains)
+        .map(column -> spec.schema().textField(column).analyzer());
   }
 
   /** Documents without it would lose their chunks. */

@@ -8,11 +8,13 @@ import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.EmbeddingModel;
+import io.vicinal.api.MatchQuery;
 import io.vicinal.api.Metric;
 import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.ScanRequest;
+import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.client.RemoteDatabase;
@@ -90,9 +92,30 @@ class TextImportTest {
       assertThat(records("copy")).hasSize(3).isEqualTo(records("source"));
     }
 
+    assertThat(run("import", folder + "/chunks.jsonl", "--as=copy", "--embed-threads=1").err())
+        .contains("--embed-threads has no effect");
     assertThat(database.collection("copy").schema())
         .isEqualTo(database.collection("source").schema());
     assertThat(texts()).isEqualTo(before);
+  }
+
+  @Test
+  void indexesTheChunksOfANewCollectionForKeywords() throws IOException {
+    Path file = manuals(List.of("Valves leak."), "Pumps hum.");
+
+    assertThat(
+            embed("indexed", file, "--key=doc", "--chunk=BODY", "--chunk-analyzer=english").err())
+        .isEmpty();
+
+    assertThat(
+            database
+                .collection("indexed")
+                .search(SearchRequest.nearest("body", MatchQuery.of("pump"), 9))
+                .neighbors())
+        .singleElement()
+        .satisfies(hit -> assertThat(hit.record().id().toString()).contains("b"));
+    assertThat(embed("indexed", file, "--chunk=body", "--chunk-analyzer=german").err())
+        .contains("text.body.analyzer");
   }
 
   @Test
@@ -140,7 +163,9 @@ class TextImportTest {
 
     assertThat(texts()).isEqualTo(before);
     assertThat(database.collection("strict").schema()).isEqualTo(chunks);
-    assertThat(embed("strict", good, "--chunk=content").err()).isEmpty();
+    assertThat(embed("strict", good, "--chunk=content").err())
+        .contains("chunk_digest")
+        .hasLineCount(1);
     assertThat(records("strict")).hasSize(300);
     assertThat(EmbeddingModel.nameIn(database.collection("strict").schema(), "v")).isPresent();
   }
