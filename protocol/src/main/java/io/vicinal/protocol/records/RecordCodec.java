@@ -126,7 +126,14 @@ public final class RecordCodec {
   public VectorRecord decode(JsonNode json, String place) {
     requireKeys(json, place, KEYS);
     RecordId id = ids.ofRecord(json, place);
-    return decodeFields(json, id, "record " + id);
+    try {
+      return decodeFields(json, id, "record " + id);
+    } catch (VicinalException e) {
+      // The schema knows no record; the other faults name theirs.
+      throw e.code() == ErrorCode.UNKNOWN_FIELD
+          ? new VicinalException(e.code(), place + ": " + e.getMessage(), e)
+          : e;
+    }
   }
 
   private static void requireKeys(JsonNode json, String place, List<String> known) {

@@ -94,6 +94,16 @@ class DocumentRoutesTest {
   }
 
   @Test
+  void namesTheDocumentThatHasAnUnknownAttribute() {
+    String path = create("misspelled", "'chunking.text': 'body'");
+    String write =
+        "{'changes': [{'delete': 'a'}, {'upsert': {'id': 'b', 'attributes': {'bdoy': 'Pumps'}}}]}";
+
+    assertThat(node.post(path + "/documents", write).body())
+        .contains("changes[1]: no attribute 'bdoy'");
+  }
+
+  @Test
   void replacesAndRemovesDocumentsOfOwnChunks() {
     String path = create("own", "");
 
