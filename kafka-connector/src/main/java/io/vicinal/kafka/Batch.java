@@ -2,6 +2,7 @@ package io.vicinal.kafka;
 
 import io.vicinal.api.Mutation;
 import io.vicinal.client.RemoteCollection;
+import io.vicinal.kafka.documents.ChunkCounts;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -129,7 +130,7 @@ final class Batch {
   }
 
   Committed summary(TopicPartition partition) {
-    Changes.ChunkCounts chunks = changes == null ? Changes.ChunkCounts.NONE : changes.chunkCounts();
+    ChunkCounts chunks = changes == null ? ChunkCounts.NONE : changes.chunkCounts();
     return new Committed(
         partition, messages, deadLetters, chunks.embedded(), chunks.reused(), oldestTimestamp);
   }

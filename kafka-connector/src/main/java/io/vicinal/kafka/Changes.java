@@ -2,26 +2,11 @@ package io.vicinal.kafka;
 
 import io.vicinal.api.Mutation;
 import io.vicinal.api.VicinalException;
+import io.vicinal.kafka.documents.ChunkCounts;
 import java.util.List;
 
 /** Collects the changes of one batch, and makes of them what the collection is sent. */
 interface Changes {
-  /**
-   * A batch of documents is full at so many bytes, since the next one may add 60 MiB, and a node
-   * receives 64 MiB at once.
-   */
-  int MAX_BYTES_BEFORE_DOCUMENT = 2 << 20;
-
-  /**
-   * How many chunks got a vector.
-   *
-   * @param embedded from the model
-   * @param reused from a chunk with the same text
-   */
-  record ChunkCounts(int embedded, int reused) {
-    static final ChunkCounts NONE = new ChunkCounts(0, 0);
-  }
-
   /**
    * Takes a change, or else stays as it was.
    *

@@ -8,6 +8,10 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.document.DocumentBatch.StoredChunks;
 import io.vicinal.formats.KeyEvidence;
+import io.vicinal.kafka.documents.ChunkList;
+import io.vicinal.kafka.documents.Documents;
+import io.vicinal.kafka.documents.EmbeddedDocuments;
+import io.vicinal.kafka.documents.ListedChunks;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -103,9 +107,7 @@ final class DocumentMessages {
 
   /** An empty batch. */
   Changes changes(String collection, StoredChunks stored) {
-    return chunking.isPresent()
-        ? new EmbeddedDocuments(collection, chunks, stored, embedding)
-        : new FinishedDocuments(chunks, stored);
+    return new DocumentChanges(Documents.of(collection, chunks, stored, embedding), embedding);
   }
 
   /**

@@ -10,6 +10,7 @@ import io.vicinal.api.internal.document.TokenCounter;
 import io.vicinal.embedding.FieldEmbedder;
 import io.vicinal.embedding.SentenceEmbedder;
 import io.vicinal.embedding.SharedEmbedder;
+import io.vicinal.kafka.documents.ChunkModel;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -27,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The model of a collection, which is loaded when it is first needed, and never if it is not. */
-final class Embedding implements AutoCloseable {
+final class Embedding implements ChunkModel, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Embedding.class);
 
   /** So many chunks go to a local model at once; the consumer can poll between two calls. */
@@ -113,17 +114,20 @@ final class Embedding implements AutoCloseable {
     }
   }
 
-  TokenCounter tokenCounter(String field) {
+  @Override
+  public TokenCounter tokenCounter(String field) {
     return of(field).tokenCounter();
   }
 
   /** As {@link #changesPerCall}, of the texts of chunks. */
-  int chunksPerCall() {
+  @Override
+  public int chunksPerCall() {
     return embedder().textsPerRequest().orElse(CHUNKS_PER_CALL);
   }
 
   /** Only a chunk that a producer has cut can be too long for the model. */
-  List<float[]> embedChunks(String field, List<String> texts) {
+  @Override
+  public List<float[]> embedChunks(String field, List<String> texts) {
     return of(field).embedDocuments(texts, index -> noteTruncation("a listed chunk"));
   }
 

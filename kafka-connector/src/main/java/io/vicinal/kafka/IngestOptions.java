@@ -1,6 +1,7 @@
 package io.vicinal.kafka;
 
 import io.vicinal.client.ConnectionOptions;
+import io.vicinal.kafka.documents.ChunkList;
 import java.time.Duration;
 import java.util.Optional;
 

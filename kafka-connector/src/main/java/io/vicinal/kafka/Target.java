@@ -8,6 +8,7 @@ import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.internal.NameHistory;
 import io.vicinal.formats.ColumnAliases;
 import io.vicinal.formats.KeyEvidence;
+import io.vicinal.kafka.documents.ChunkList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

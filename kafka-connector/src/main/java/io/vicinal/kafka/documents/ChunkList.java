@@ -1,4 +1,4 @@
-package io.vicinal.kafka;
+package io.vicinal.kafka.documents;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
@@ -26,7 +26,8 @@ public record ChunkList(String field, Element element) {
    */
   public static Optional<ChunkList> parse(@Nullable String texts, @Nullable String objects) {
     if (texts != null && objects != null) {
-      throw EmbedOptions.refused(
+      throw new VicinalException(
+          ErrorCode.INVALID_CONFIGURATION,
           "chunks are listed as texts in '%s' and as objects in '%s'; expected one of the options"
               .formatted(texts, objects));
     }

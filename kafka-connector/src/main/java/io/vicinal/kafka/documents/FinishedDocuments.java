@@ -1,4 +1,4 @@
-package io.vicinal.kafka;
+package io.vicinal.kafka.documents;
 
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DocumentKey;
@@ -17,9 +17,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** Collects changes of documents whose messages bring the chunks with their vectors. */
-final class FinishedDocuments implements Changes {
+final class FinishedDocuments implements Documents {
   private final CollectionSchema schema;
   private final DocumentKey key;
   private final StoredChunks stored;
@@ -33,11 +34,10 @@ final class FinishedDocuments implements Changes {
   }
 
   @Override
-  public void add(Decoding.Decoded decoded) {
-    Mutation change = decoded.change().change();
+  public void add(Mutation change) {
     List<Mutation> ofChunks = ofChunks(change);
     ofChunks.forEach(each -> each.check(schema));
-    long size = ofChunks.stream().mapToLong(this::bytes).sum();
+    long size = ofChunks.stream().mapToLong(this::size).sum();
     if (size > DocumentBatch.MAX_DOCUMENT_BYTES) {
       throw new VicinalException(
           ErrorCode.TOO_LARGE,
@@ -80,7 +80,7 @@ final class FinishedDocuments implements Changes {
   }
 
   /** Every row has room for all vectors, whether or not it has them. */
-  private long bytes(Mutation change) {
+  private long size(Mutation change) {
     long room = MutationSize.ofVectors(schema);
     if (!(change instanceof Mutation.Replace replace)) {
       return room + MutationSize.of(change);
@@ -95,17 +95,22 @@ final class FinishedDocuments implements Changes {
   }
 
   @Override
-  public boolean isFull(int limit) {
-    return bytes >= Math.min(limit, MAX_BYTES_BEFORE_DOCUMENT);
+  public long bytes() {
+    return bytes;
   }
 
   @Override
-  public boolean complete(Turn turn) {
+  public boolean complete(BooleanSupplier hasTime) {
     return true;
   }
 
   @Override
   public List<Mutation> mutations() {
     return mutations;
+  }
+
+  @Override
+  public ChunkCounts chunkCounts() {
+    return ChunkCounts.NONE;
   }
 }

@@ -1,4 +1,4 @@
-package io.vicinal.kafka;
+package io.vicinal.kafka.documents;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * attribute. So it is read as any list is: in every format, and left out of a patch if Debezium
  * sent its placeholder. A chunk gets the document's value of each column that it lacks.
  */
-final class ListedChunks {
+public final class ListedChunks {
   private static final String INDICES = "indices";
   private static final String VALUES = "values";
   private static final AttributeType DENSE = new ListType(ScalarType.FLOAT32);
@@ -54,20 +54,21 @@ final class ListedChunks {
   private final DocumentKey key;
 
   /** Refuses a collection that keeps no documents, or has no column for the list's texts. */
-  ListedChunks(ChunkList list, CollectionSchema chunks) {
+  public ListedChunks(ChunkList list, CollectionSchema chunks) {
     this.list = list;
     this.chunks = chunks;
     this.chunking = Chunking.in(chunks);
     this.key = DocumentKey.of(chunks);
     if (list.element() == ChunkList.Element.TEXT && chunking.isEmpty()) {
-      throw EmbedOptions.refused(
+      throw new VicinalException(
+          ErrorCode.INVALID_CONFIGURATION,
           "Cannot store the texts of '%s'; set the collection's property '%s' to their column"
               .formatted(list.field(), ChunkingProperties.TEXT));
     }
   }
 
   /** The columns that a whole document can have, each nullable, and the list. */
-  CollectionSchema messageSchema() {
+  public CollectionSchema messageSchema() {
     CollectionSchema documents = chunking.map(each -> each.documents(chunks)).orElse(chunks);
     List<String> ids = key.ofDocuments().names();
     Set<String> leftOut = new HashSet<>(List.of(list.field(), key.chunkColumn().name()));
@@ -110,7 +111,7 @@ final class ListedChunks {
   }
 
   /** The former names of columns also hold in the list's objects. */
-  Map<List<String>, Map<String, String>> withObjects(
+  public Map<List<String>, Map<String, String>> withObjects(
       Map<List<String>, Map<String, String>> aliases) {
     Map<List<String>, Map<String, String>> all = new HashMap<>(aliases);
     aliases.forEach(
@@ -131,7 +132,7 @@ final class ListedChunks {
    *
    * @throws VicinalException if the message is at fault
    */
-  Mutation expand(Mutation change) {
+  public Mutation expand(Mutation change) {
     if (change instanceof Mutation.Upsert upsert) {
       return replacement(upsert.record());
     }

@@ -1,4 +1,4 @@
-package io.vicinal.kafka;
+package io.vicinal.kafka.documents;
 
 import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
@@ -6,30 +6,30 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.api.internal.document.DocumentBatch.StoredChunks;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** Collects changes of documents whose chunks get their vectors here. */
-final class EmbeddedDocuments implements Changes {
+public final class EmbeddedDocuments implements Documents {
   private final DocumentBatch batch;
-  private final Embedding embedding;
+  private final ChunkModel model;
   private final String vector;
   private int embedded;
 
-  /** For a schema with a {@link Chunking}, which the embedding has checked. */
+  /** For a schema with a {@link Chunking}, against which the model was checked. */
   EmbeddedDocuments(
-      String collection, CollectionSchema schema, StoredChunks stored, Embedding embedding) {
-    this.embedding = embedding;
+      String collection, CollectionSchema schema, StoredChunks stored, ChunkModel model) {
+    this.model = model;
     this.vector = Chunking.in(schema).orElseThrow().vector();
-    this.batch = new DocumentBatch(collection, schema, stored, embedding.tokenCounter(vector));
+    this.batch = new DocumentBatch(collection, schema, stored, model.tokenCounter(vector));
   }
 
   @Override
-  public void add(Decoding.Decoded decoded) {
-    // Vectors of other fields belong to the document, and each chunk gets a copy.
-    add(embedding.complete(List.of(decoded.change())).get(0), batch);
+  public void add(Mutation change) {
+    add(change, batch);
   }
 
   /** Adds a change of a document, or the chunks that a message has listed. */
-  static void add(Mutation change, DocumentBatch batch) {
+  public static void add(Mutation change, DocumentBatch batch) {
     if (change instanceof Mutation.Replace listed) {
       batch.addChunks(listed);
     } else {
@@ -38,16 +38,16 @@ final class EmbeddedDocuments implements Changes {
   }
 
   @Override
-  public boolean isFull(int limit) {
-    return batch.bytes() >= Math.min(limit, MAX_BYTES_BEFORE_DOCUMENT);
+  public long bytes() {
+    return batch.bytes();
   }
 
   @Override
-  public boolean complete(Turn turn) {
+  public boolean complete(BooleanSupplier hasTime) {
     List<String> missing = batch.missingTexts();
-    while (!missing.isEmpty() && turn.hasTime()) {
-      List<String> some = missing.subList(0, Math.min(missing.size(), embedding.chunksPerCall()));
-      batch.supply(some, embedding.embedChunks(vector, some));
+    while (!missing.isEmpty() && hasTime.getAsBoolean()) {
+      List<String> some = missing.subList(0, Math.min(missing.size(), model.chunksPerCall()));
+      batch.supply(some, model.embedChunks(vector, some));
       embedded += some.size();
       missing = missing.subList(some.size(), missing.size());
     }
