@@ -74,7 +74,7 @@ def test_a_round_trip_through_pandas_changes_any_column_of_a_chunk_but_its_text(
     before = embedded(node)
 
     with pytest.raises(vicinal.InvalidInputError, match="write the whole document"):
-        manuals.upsert(frame.replace({"Cats purr.": "Dogs bark."}))
+        manuals.upsert(frame.assign(body=frame["body"].str.replace("Cats", "Dogs")))
     manuals.upsert(frame.assign(n=2))
     manuals.upsert(documents)
 

@@ -199,7 +199,8 @@ final class DocumentTablesTest {
 
     sql.executeSql(patch.formatted(hint(mode))).await();
 
-    sql.executeSql("INSERT INTO patched VALUES ('b', 4, 'single', 'ab', ARRAY[1, 2, 105])").await();
+    sql.executeSql("INSERT INTO patched VALUES ('b', 4, 'single', 'ab', ARRAY[1, 2, 105], 0)")
+        .await();
 
     assertHas(node, "patched", chunk("a", 0, "new", "ab"), chunk("b", 4, "single", "ab"));
     assertThatThrownBy(() -> sql.explainSql(patch.formatted(hint(mode + EXACTLY_ONCE))))

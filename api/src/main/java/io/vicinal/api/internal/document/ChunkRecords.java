@@ -206,9 +206,10 @@ final class ChunkRecords {
 
   /** Whether the model has made the vector of a stored chunk of its text. */
   boolean isEmbedding(VectorRecord chunk, String text, DenseVector vector) {
-    return digests.isPresent() && chunk.attributes().get(ChunkDigest.COLUMN) instanceof Long digest
-        ? digest == digests.get().of(text, vector.toArray())
-        : isSynced();
+    if (digests.isPresent() && chunk.attributes().get(ChunkDigest.COLUMN) instanceof Long digest) {
+      return digest == digests.get().of(text, vector.toArray());
+    }
+    return isSynced();
   }
 
   private boolean isSynced() {
