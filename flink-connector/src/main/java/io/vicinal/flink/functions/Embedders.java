@@ -15,6 +15,7 @@ import java.io.Serializable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
@@ -40,7 +41,6 @@ final class Embedders implements Serializable {
   /** Whether the texts are queries, which get the query prompt and name no model. */
   private final boolean queries;
 
-  /** See {@link EmbedCall#literalEndpoint}. */
   private final @Nullable String literalEndpoint;
 
   /** Set while the job is planned, and shipped to the tasks; see {@link RetractionCheck}. */
@@ -76,11 +76,14 @@ final class Embedders implements Serializable {
     allowsEndpoints = true;
   }
 
+  /** See {@link EmbedCall#literalEndpoint}. */
+  Optional<String> literalEndpoint() {
+    return Optional.ofNullable(literalEndpoint);
+  }
+
   /** Refuses now what the tasks would, as far as the planner can tell. */
   synchronized void checkLiteralEndpoint() {
-    if (literalEndpoint != null) {
-      checkEndpoint(literalEndpoint);
-    }
+    literalEndpoint().ifPresent(this::checkEndpoint);
   }
 
   /** The vector of one text. Waits for an endpoint that is away, as for a node. */

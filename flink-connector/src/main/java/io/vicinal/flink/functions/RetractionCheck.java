@@ -9,6 +9,8 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.flink.api.dag.Transformation;
 import org.apache.flink.streaming.api.transformations.OneInputTransformation;
 import org.apache.flink.streaming.api.transformations.PartitionTransformation;
@@ -44,12 +46,38 @@ public final class RetractionCheck {
    * @throws VicinalException {@link ErrorCode#INVALID_CONFIGURATION}, naming the remedies
    */
   public static void of(Transformation<?> input, ChangelogMode changes) {
-    if (changes.containsOnly(RowKind.INSERT)) {
+    boolean updates = !changes.containsOnly(RowKind.INSERT);
+    if (!updates) {
       allowEndpointsUpFrom(input);
     }
-    input.getTransitivePredecessors().stream()
-        .flatMap(step -> embeddersIn(step).stream())
-        .forEach(Embedders::checkLiteralEndpoint);
+    embeddersUpFrom(input).forEach(Embedders::checkLiteralEndpoint);
+    if (updates) {
+      input.getTransitivePredecessors().forEach(RetractionCheck::checkCondition);
+    }
+  }
+
+  /**
+   * Near a threshold, a row may pass a condition that its retraction fails. Flink's analysis finds
+   * that only if the condition itself has the call.
+   */
+  private static void checkCondition(Transformation<?> operator) {
+    for (Transformation<?> input : operator.getInputs()) {
+      Optional<String> condition = Conditions.inexactOn(operator, input);
+      if (condition.isPresent()
+          && embeddersUpFrom(input).anyMatch(call -> call.literalEndpoint().isPresent())) {
+        throw new VicinalException(
+            ErrorCode.INVALID_CONFIGURATION,
+            ("Cannot filter or join by %s after embedding with an endpoint in this updating"
+                    + " query: if that depends on the vector, a row may pass where its delete does"
+                    + " not. Apply the condition before embedding, or write the vectors to a table"
+                    + " and query that")
+                .formatted(Printable.of(condition.get())));
+      }
+    }
+  }
+
+  private static Stream<Embedders> embeddersUpFrom(Transformation<?> last) {
+    return last.getTransitivePredecessors().stream().flatMap(step -> embeddersIn(step).stream());
   }
 
   /** It takes keyed state to make inserts of updates, as a window does. */

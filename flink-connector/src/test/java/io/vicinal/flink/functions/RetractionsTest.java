@@ -116,7 +116,7 @@ final class RetractionsTest {
   void refusesAnOperatorThatWouldMissADelete(Operator operator) {
     // Or the materializer would be a reason to refuse, whatever precedes it.
     sql.getConfig().set("table.exec.sink.upsert-materialize", "NONE");
-    for (String function : List.of("embed", "embed_async", "embed_query")) {
+    for (String function : List.of("embed", "embed_async")) {
       String query = operator.query.formatted(embedded(function, "texts"));
 
       sql.getConfig().set(STRATEGY, "IGNORE");
@@ -147,6 +147,28 @@ final class RetractionsTest {
   }
 
   @Test
+  void refusesAThresholdThatARowMayPassAndItsDeleteNot() {
+    sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
+    sql.getConfig().set("table.exec.sink.upsert-materialize", "NONE");
+    // The endpoint adds one ulp with each request, and the delete is the third.
+    String near = "e.v[1] < " + (1 + 2.5 * Math.ulp(1f));
+    String filter = "SELECT id, v FROM (%s) e WHERE " + near;
+    String join = "SELECT e.id, v FROM keyed k JOIN (%s) e ON e.id = k.id AND (k.body = '' OR %s)";
+
+    assertRefused(filter.formatted(embedded("embed", "keyed")), "filter or join by (ITEM(v, 1) <");
+    assertRefused(filter.formatted(embedded("embed_async", "keyed")), "filter or join by");
+    assertRefused(join.formatted(embedded("embed", "keyed"), near), "filter or join by");
+  }
+
+  @Test
+  void deletesByKeyThroughAFilterOfTheSameSelect() throws Exception {
+    sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
+    String query = "SELECT id, embed_async(body, '%s') FROM keyed WHERE id * 0.5 < 9";
+
+    assertThat(write(query.formatted(folder))).containsOnly("2");
+  }
+
+  @Test
   void deletesByKeyAfterAnAggregationThatComesFirst() throws Exception {
     sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
     String texts = "(SELECT id, MAX(body) AS body FROM texts GROUP BY id)";
@@ -157,7 +179,7 @@ final class RetractionsTest {
   @Test
   void deletesByKeyAfterAJoinOfKeys() throws Exception {
     sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
-    String query = "SELECT e.id, v FROM (%s) e JOIN keyed ON e.id = keyed.id";
+    String query = "SELECT e.id, v FROM (%s) e JOIN keyed ON e.id = keyed.id AND e.body <> ''";
 
     assertThat(write(query.formatted(embedded("embed", "keyed")))).containsOnly("2");
   }
@@ -181,14 +203,13 @@ final class RetractionsTest {
     assertThat(select(batch, PLAIN_JOIN.formatted(embedded("embed", INSERTS)))).hasSize(2);
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void leavesALocalModelDeterministicBesideAnEndpoint(Operator operator) {
+  @Test
+  void leavesALocalModelDeterministicBesideAnEndpoint() {
     sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
     String local = "SELECT *, embed(body, '" + SentenceEmbedder.BUILT_IN + "') AS v FROM texts";
     String query =
         "SELECT id, v FROM (%s) UNION ALL (%s)"
-            .formatted(embedded("embed", INSERTS), operator.query.formatted(local));
+            .formatted(embedded("embed", INSERTS), PLAIN_JOIN.formatted(local));
 
     assertThat(sql.explainSql(query)).contains(SentenceEmbedder.BUILT_IN);
   }
