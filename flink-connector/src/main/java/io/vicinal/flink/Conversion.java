@@ -1,5 +1,6 @@
 package io.vicinal.flink;
 
+import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.Condition;
 import io.vicinal.api.ErrorCode;
@@ -8,6 +9,7 @@ import io.vicinal.api.VicinalException;
 import io.vicinal.client.MutationSize;
 import io.vicinal.flink.batch.DirectConverter;
 import io.vicinal.flink.documents.DocumentBuffer;
+import io.vicinal.flink.documents.DocumentConverter;
 import io.vicinal.formats.KeyEvidence;
 import java.util.Objects;
 import java.util.Optional;
@@ -40,7 +42,16 @@ final class Conversion<IN> {
 
   /** Prepares the converter for records or for documents. */
   void open(KeyEvidence keys) {
-    converter.open(ofDocuments ? documents.documentSchema() : schema, keys);
+    if (!ofDocuments) {
+      converter.open(schema, keys);
+      return;
+    }
+    Chunking chunking = documents.requiredChunking();
+    if (converter instanceof DocumentConverter aware) {
+      aware.openForDocuments(chunking.documents(schema), chunking.text());
+    } else {
+      converter.open(chunking.documents(schema), keys);
+    }
   }
 
   /** Whether a change goes through the {@link DocumentBuffer}, which also checks it. */

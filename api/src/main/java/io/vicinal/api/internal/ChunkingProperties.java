@@ -42,9 +42,6 @@ public final class ChunkingProperties {
 
   private static final String OVERLAP = "chunking.overlap";
 
-  /** Tells a converter the text's column in a schema of documents. No collection stores it. */
-  public static final String OF_DOCUMENTS = "documents.text";
-
   /** Those that name the columns of the offsets, without which chunking goes on. */
   public static final List<String> OF_OFFSETS = List.of(START, END);
 

@@ -14,12 +14,12 @@ import io.vicinal.api.TableColumn;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.ChunkingProperties;
 import io.vicinal.api.internal.MergeRules;
 import io.vicinal.api.internal.TombstoneRules;
 import io.vicinal.flink.MutationConverter;
 import io.vicinal.flink.batch.DirectConverter;
 import io.vicinal.flink.columns.TableColumns.Column;
+import io.vicinal.flink.documents.DocumentConverter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  * replace the row does not pass the filter. Where both come, they come in this order and are
  * written in it (decision 0070).
  */
-public final class RowMutations implements MutationConverter<RowData>, DirectConverter<RowData> {
+public final class RowMutations
+    implements MutationConverter<RowData>, DirectConverter<RowData>, DocumentConverter {
   private static final long serialVersionUID = 1L;
 
   private final TableColumns table;
@@ -52,9 +53,14 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
   private final boolean versionsDeletes;
   private transient @Nullable Binding binding;
 
-  /** Columns by their duty in the collection; those of the key are in neither list. */
+  /**
+   * Columns by their duty in the collection; those of the key are in neither list.
+   *
+   * @param text the column that is chunked, if rows are documents
+   */
   private record Binding(
       CollectionSchema schema,
+      @Nullable String text,
       RowKey key,
       List<VectorColumn> vectors,
       List<SparseColumn> sparse,
@@ -147,6 +153,15 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
 
   @Override
   public void open(CollectionSchema schema) {
+    binding = binding(schema, null);
+  }
+
+  @Override
+  public void openForDocuments(CollectionSchema documents, String textColumn) {
+    binding = binding(documents, textColumn);
+  }
+
+  private Binding binding(CollectionSchema schema, @Nullable String text) {
     TableBinding columns = bind(schema);
     RowKey key = new RowKey(columns, table.columns());
     List<RowUpserts.Source> sources = new ArrayList<>(List.of(ids(columns, key)));
@@ -182,7 +197,7 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
       }
       sources.add(new RowUpserts.Source(i, target.name(), !target.nullable(), direct));
     }
-    binding = new Binding(schema, key, vectors, sparse, attributes, new RowUpserts(sources));
+    return new Binding(schema, text, key, vectors, sparse, attributes, new RowUpserts(sources));
   }
 
   private RowUpserts.Source ids(TableBinding columns, RowKey key) {
@@ -252,7 +267,6 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
       }
     }
     bound.sparse().forEach(column -> cleared.add(column.name()));
-    String text = bound.schema().layout().properties().get(ChunkingProperties.OF_DOCUMENTS);
     Map<String, Object> version = new HashMap<>();
     for (ValueColumn column : bound.attributes()) {
       if (bound.schema().versionField().equals(Optional.of(column.name()))) {
@@ -260,7 +274,7 @@ public final class RowMutations implements MutationConverter<RowData>, DirectCon
             .ifPresent(value -> version.put(column.name(), value));
       } else if (bound.schema().attribute(column.name()).nullable()) {
         cleared.add(column.name());
-      } else if (row.getRowKind() == RowKind.DELETE && column.name().equals(text)) {
+      } else if (row.getRowKind() == RowKind.DELETE && column.name().equals(bound.text())) {
         // A document cannot be without its required text, as a record cannot without such a vector.
         return delete(row, id, bound);
       }

@@ -4,10 +4,8 @@ import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Mutation;
-import io.vicinal.api.SchemaChange;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.ChunkingProperties;
 import io.vicinal.api.internal.document.DocumentBatch;
 import io.vicinal.flink.batch.Batching;
 import io.vicinal.flink.connection.Retries;
@@ -47,14 +45,6 @@ public final class DocumentBuffer implements AutoCloseable {
     this.connect = connect;
   }
 
-  /** The schema of whole documents, with {@link ChunkingProperties#OF_DOCUMENTS}. */
-  public CollectionSchema documentSchema() {
-    Chunking chunking = requiredChunking();
-    SchemaChange text =
-        new SchemaChange.SetProperty(ChunkingProperties.OF_DOCUMENTS, Optional.of(chunking.text()));
-    return SchemaChange.applyAll(chunking.documents(schema), List.of(text));
-  }
-
   /** Whether chunks that were cut elsewhere leave their vectors to the sink. */
   public boolean embeds(Mutation.Replace change) {
     return chunking()
@@ -72,7 +62,8 @@ public final class DocumentBuffer implements AutoCloseable {
     return blameless(() -> Chunking.in(schema));
   }
 
-  private Chunking requiredChunking() {
+  /** That of the collection, for a converter that writes documents. */
+  public Chunking requiredChunking() {
     return chunking()
         .orElseThrow(
             () ->

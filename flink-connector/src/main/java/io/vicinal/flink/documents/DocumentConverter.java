@@ -1,0 +1,14 @@
+package io.vicinal.flink.documents;
+
+import io.vicinal.api.Chunking;
+import io.vicinal.api.CollectionSchema;
+
+/** A converter that must know which column of a document is its text. */
+public interface DocumentConverter {
+  /**
+   * Prepares for documents; the sink calls it in place of {@code open}.
+   *
+   * @param documents as {@link Chunking#documents} gives it
+   */
+  void openForDocuments(CollectionSchema documents, String textColumn);
+}
