@@ -13,7 +13,7 @@ from text import engines, relevance
 SENTENCES = 4
 # The first rounds only warm the compilers and caches.
 LEAD = 14
-ROUNDS = 7
+ROUNDS = 21
 MB = 1e6
 
 

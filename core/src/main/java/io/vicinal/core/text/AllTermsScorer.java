@@ -1,17 +1,15 @@
 package io.vicinal.core.text;
 
 import java.util.List;
-import java.util.function.IntConsumer;
 
 /** Scores the rows of a window that have all of some terms. For one thread. */
 final class AllTermsScorer {
   private final Conjunction rows;
   private final ScoredTerm[] terms;
   private final Window window;
-  private final IntConsumer scoreRow = this::scoreRow;
 
   AllTermsScorer(List<ScoredTerm> terms, Window window) {
-    this.rows = new Conjunction(terms, window);
+    this.rows = new Conjunction(terms, window, this::scoreRow);
     this.terms = rows.terms();
     this.window = window;
   }
@@ -22,15 +20,12 @@ final class AllTermsScorer {
       bound += term.bound;
     }
     if (window.isCompetitive(bound)) {
-      rows.forEach(scoreRow);
+      rows.visit();
     }
   }
 
   private void scoreRow(int row) {
-    double score = 0;
-    for (ScoredTerm term : terms) {
-      score += window.score(term);
-    }
+    double score = window.score(terms, 0);
     if (window.isCompetitive(score) && window.mayAccept(row)) {
       window.offer(row, score);
     }

@@ -9,7 +9,8 @@ import java.util.List;
  *
  * <p>Terms whose bounds together cannot make a row competitive are <em>non-essential</em>. Only the
  * others propose rows. The non-essential ones are looked up in those rows that they could still
- * lift far enough.
+ * lift far enough. Where a row needs one of them besides the only essential term, the two are
+ * intersected.
  */
 final class AnyTermScorer {
   /** A term that has many rows for what it can add is the first to become non-essential. */
@@ -18,33 +19,34 @@ final class AnyTermScorer {
 
   private final ScoredTerm[] terms;
   private final Window window;
+  private final Intersection intersection;
 
   /** Of the non-essential terms before each place. */
   private final double[] bounds;
 
-  // By the rows of the window; 0 between two windows.
-  private final double[] sums;
-  private final long[] matched;
+  // By the rows of the window; 0 between two windows. Empty until two terms are essential.
+  private double[] sums = new double[0];
+  private long[] matched = new long[0];
 
   // The candidates.
-  private final int[] rows;
-  private final double[] scores;
+  private int[] rows = new int[PostingBlock.POSTINGS];
+  private double[] scores = new double[PostingBlock.POSTINGS];
   private int count;
 
   AnyTermScorer(List<ScoredTerm> terms, Window window) {
     this.terms = terms.toArray(ScoredTerm[]::new);
     this.window = window;
     this.bounds = new double[terms.size() + 1];
-    this.sums = new double[window.capacity()];
-    this.matched = new long[window.capacity() / Long.SIZE + 1];
-    this.rows = new int[window.capacity()];
-    this.scores = new double[window.capacity()];
+    this.intersection = new Intersection(window);
   }
 
   void score() {
     int skipped = partition();
     count = 0;
-    if (skipped == terms.length - 1) {
+    if (skipped == terms.length - 1 && needsLastOf(skipped)) {
+      skipped--;
+      proposeBoth(Arrays.copyOfRange(terms, skipped, terms.length), bounds[skipped]);
+    } else if (skipped == terms.length - 1) {
       propose(terms[skipped], bounds[skipped]);
     } else if (skipped < terms.length) {
       for (int term = skipped; term < terms.length; term++) {
@@ -83,19 +85,35 @@ final class AnyTermScorer {
     return skipped;
   }
 
+  /** Whether no row is competitive without the last of so many non-essential terms. */
+  private boolean needsLastOf(int skipped) {
+    return skipped > 0 && !window.isCompetitive(bounds[skipped - 1] + terms[skipped].bound);
+  }
+
+  private void proposeBoth(ScoredTerm[] two, double rest) {
+    intersection.forEach(
+        two[0].cursor, two[1].cursor, row -> keep(row, window.score(two, rest), rest));
+  }
+
   private void propose(ScoredTerm only, double rest) {
     PostingCursor cursor = only.cursor;
+    window.expect(cursor);
     for (int row = cursor.advance(window.from()); row < window.to(); row = cursor.next()) {
-      keep(row, window.score(only), rest);
+      keep(row, window.score(only, window.norm(row)), rest);
     }
   }
 
   private void accumulate(ScoredTerm term) {
     PostingCursor cursor = term.cursor;
+    if (sums.length == 0) {
+      sums = new double[window.capacity()];
+      matched = new long[window.capacity() / Long.SIZE + 1];
+    }
+    window.expect(cursor);
     int from = window.from();
     for (int row = cursor.advance(from); row < window.to(); row = cursor.next()) {
       int place = row - from;
-      sums[place] += window.score(term);
+      sums[place] += window.score(term, window.norm(row));
       matched[place >>> 6] |= 1L << place;
     }
   }
@@ -113,6 +131,10 @@ final class AnyTermScorer {
 
   /** Makes a row a candidate if so much more could make it competitive. */
   private void keep(int row, double score, double rest) {
+    if (count == rows.length) {
+      rows = Arrays.copyOf(rows, 2 * count);
+      scores = Arrays.copyOf(scores, 2 * count);
+    }
     rows[count] = row;
     scores[count] = score;
     int step = window.isCompetitive(score + rest) ? 1 : 0;
@@ -123,7 +145,8 @@ final class AnyTermScorer {
     int kept = 0;
     for (int i = 0; i < count; i++) {
       int row = rows[i];
-      double score = scores[i] + (term.cursor.advance(row) == row ? window.score(term) : 0);
+      boolean hasTerm = term.cursor.advance(row) == row;
+      double score = scores[i] + (hasTerm ? window.score(term, window.norm(row)) : 0);
       rows[kept] = row;
       scores[kept] = score;
       kept += window.isCompetitive(score + rest) ? 1 : 0;

@@ -4,33 +4,25 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntConsumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Visits the rows of a window that have all of some terms. For one thread.
- *
- * <p>Cursors that leapfrog mispredict a branch at nearly every step. So the rarest term marks the
- * rows of its block in a table, and the next term runs through its own until it meets a mark. Only
- * a much commoner term is cheaper to skip through.
+ * Visits the rows of a window that have all of some terms. The two rarest propose them. For one
+ * thread.
  */
 final class Conjunction {
-  /** The second term is skipped through if it has so many times the rows of the first. */
-  private static final int SKIPPING_RATIO = 24;
-
   private final ScoredTerm[] terms;
   private final Window window;
+  private final Intersection intersection;
+  private final IntConsumer action;
+  private final IntConsumer checkOthers = this::checkOthers;
 
-  /** See {@link PostingCursor#mark}; null where the second term is skipped through. */
-  private final int @Nullable [] marks;
-
-  Conjunction(List<ScoredTerm> terms, Window window) {
+  /** The action is called while all cursors stand at its row. */
+  Conjunction(List<ScoredTerm> terms, Window window, IntConsumer action) {
     this.terms = terms.toArray(ScoredTerm[]::new);
     Arrays.sort(this.terms, Comparator.comparingInt(term -> term.cursor.size()));
     this.window = window;
-    this.marks =
-        terms.size() > 1 && cursor(1).size() / SKIPPING_RATIO < cursor(0).size()
-            ? new int[Window.ROWS]
-            : null;
+    this.intersection = new Intersection(window);
+    this.action = action;
   }
 
   /** The terms, the rarest first. */
@@ -38,53 +30,24 @@ final class Conjunction {
     return terms;
   }
 
-  /** Calls an action for each row, while all cursors stand at it. */
-  void forEach(IntConsumer action) {
-    if (marks == null) {
-      leapfrog(action);
+  void visit() {
+    PostingCursor lead = terms[0].cursor;
+    if (terms.length > 1) {
+      intersection.forEach(lead, terms[1].cursor, checkOthers);
       return;
     }
-    PostingCursor lead = cursor(0);
-    PostingCursor second = cursor(1);
-    for (int first = lead.advance(window.from()); first < window.to(); ) {
-      int end = lead.mark(marks, window.to());
-      for (int row = second.advanceToMark(marks, first, end);
-          row < end;
-          row = second.advanceToMark(marks, row + 1, end)) {
-        if (advanceFrom(2, row) == row) {
-          lead.advance(row);
-          action.accept(row);
-        }
-      }
-      first = lead.advance(end);
+    window.expect(lead);
+    for (int row = lead.advance(window.from()); row < window.to(); row = lead.next()) {
+      action.accept(row);
     }
   }
 
-  private void leapfrog(IntConsumer action) {
-    PostingCursor lead = cursor(0);
-    for (int row = lead.advance(window.from()); row < window.to(); ) {
-      int next = advanceFrom(1, row);
-      if (next == row) {
-        action.accept(row);
-        row = lead.next();
-      } else {
-        row = lead.advance(next);
+  private void checkOthers(int row) {
+    for (int term = 2; term < terms.length; term++) {
+      if (terms[term].cursor.advance(row) != row) {
+        return;
       }
     }
-  }
-
-  /**
-   * Advances the terms from one on to a row, until one passes it; returns where that one stands.
-   */
-  private int advanceFrom(int term, int row) {
-    int next = row;
-    for (int i = term; i < terms.length && next == row; i++) {
-      next = cursor(i).advance(row);
-    }
-    return next;
-  }
-
-  private PostingCursor cursor(int term) {
-    return terms[term].cursor;
+    action.accept(row);
   }
 }

@@ -21,6 +21,11 @@ final class Impacts {
     return (impacts & ~(0xffffL << shift)) | pair << shift;
   }
 
+  /** The least norm that a posting of some frequency may have. */
+  static int leastNorm(long impacts, int frequency) {
+    return (int) (impacts >>> ((Math.min(frequency, PAIRS) - 1) * Short.SIZE + Byte.SIZE)) & BYTE;
+  }
+
   /** The greatest {@linkplain Bm25#density density} that a posting may have. */
   static float density(long impacts, Bm25 scores) {
     float greatest = 0;

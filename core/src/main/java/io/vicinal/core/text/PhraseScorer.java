@@ -1,7 +1,6 @@
 package io.vicinal.core.text;
 
 import java.util.List;
-import java.util.function.IntConsumer;
 
 /** Scores the rows of a window that have a phrase. For one thread. */
 final class PhraseScorer {
@@ -9,13 +8,12 @@ final class PhraseScorer {
   private final ScoredTerm[] terms;
   private final PhraseCounter phrases;
   private final Window window;
-  private final IntConsumer scoreRow = this::scoreRow;
 
   /** A phrase counts as one term, whose weight is that of all its tokens. */
   private final float phraseWeight;
 
   PhraseScorer(List<ScoredTerm> terms, Window window) {
-    this.rows = new Conjunction(terms, window);
+    this.rows = new Conjunction(terms, window, this::scoreRow);
     this.terms = rows.terms();
     this.phrases = new PhraseCounter(this.terms);
     this.window = window;
@@ -29,7 +27,7 @@ final class PhraseScorer {
       density = Math.min(density, term.density);
     }
     if (window.isCompetitive(Bm25.score(phraseWeight, density))) {
-      rows.forEach(scoreRow);
+      rows.visit();
     }
   }
 
@@ -39,15 +37,19 @@ final class PhraseScorer {
     for (ScoredTerm term : terms) {
       most = Math.min(most, term.cursor.frequency());
     }
-    if (window.isCompetitive(phraseScore(row, most)) && window.mayAccept(row)) {
+    if (!window.isCompetitive(phraseScore(ScoredTerm.leastNorm(terms), most))) {
+      return;
+    }
+    int norm = window.norm(row);
+    if (window.isCompetitive(phraseScore(norm, most)) && window.mayAccept(row)) {
       int occurrences = phrases.count();
       if (occurrences > 0) {
-        window.offer(row, phraseScore(row, occurrences));
+        window.offer(row, phraseScore(norm, occurrences));
       }
     }
   }
 
-  private float phraseScore(int row, int occurrences) {
-    return Bm25.score(phraseWeight, window.density(row, occurrences));
+  private float phraseScore(int norm, int occurrences) {
+    return Bm25.score(phraseWeight, window.density(occurrences, norm));
   }
 }

@@ -21,6 +21,7 @@ final class PostingCursor {
 
   private int block = -1;
   private int count;
+  private long impacts;
   private int posting;
   private int row = -1;
 
@@ -54,8 +55,7 @@ final class PostingCursor {
 
   /** Goes to the next row, from one that it stands at. */
   int next() {
-    row = rows[++posting];
-    return row == END ? load(block + 1) : row;
+    return goTo(posting + 1);
   }
 
   /** Goes to the first row from one on, unless it is there or beyond. */
@@ -81,36 +81,37 @@ final class PostingCursor {
     return row;
   }
 
-  /**
-   * Marks the rows of the present block from the present one on that are before a limit, and
-   * returns the row after the last of them. A mark is the complement of its row, at the row modulo
-   * {@link Window#ROWS}: so zeros and older marks mark nothing, and need not be cleared.
-   */
-  int mark(int[] marks, int limit) {
-    int at = posting;
-    for (; rows[at] < limit; at++) {
-      marks[rows[at] & (Window.ROWS - 1)] = ~rows[at];
-    }
-    return rows[at - 1] + 1;
+  /** The rows of the present block, and then {@link #END}. The caller does not change them. */
+  int[] block() {
+    return rows;
   }
 
-  /**
-   * Goes to the first row from one on that is {@linkplain #mark marked}, or is not before an end.
-   */
-  int advanceToMark(int[] marks, int from, int end) {
-    for (advance(from); row < end; load(block + 1)) {
-      int at = posting;
-      int next = row;
-      while (next < end && marks[next & (Window.ROWS - 1)] != ~next) {
-        next = rows[++at];
-      }
-      if (next != END) {
-        posting = at;
-        row = next;
-        break;
-      }
+  int lastOfBlock() {
+    return rows[count - 1];
+  }
+
+  /** Where it stands in the present block. */
+  int posting() {
+    return posting;
+  }
+
+  /** The first posting of the present block that is not before a row, found without a branch. */
+  int postingFrom(int target) {
+    if (lastOfBlock() < target) {
+      return count;
     }
-    return row;
+    int found = 0;
+    for (int step = PostingBlock.POSTINGS / 2; step > 0; step /= 2) {
+      found += step & ((rows[Math.min(found + step, count) - 1] - target) >> (Integer.SIZE - 1));
+    }
+    return found;
+  }
+
+  /** Goes forward to a posting of the present block, or past its last to the next block. */
+  int goTo(int place) {
+    posting = place;
+    row = rows[place];
+    return row == END ? load(block + 1) : row;
   }
 
   private int load(int next) {
@@ -125,6 +126,7 @@ final class PostingCursor {
     count = Math.min(PostingBlock.POSTINGS, term.rows() - next * PostingBlock.POSTINGS);
     decoded.read(index.terms().input(), term.start() + from, to - from, before, rows, count);
     rows[count] = END;
+    impacts = skips == null ? 0 : skips.impacts(next);
     posting = 0;
     positioned = -1;
     row = rows[0];
@@ -134,6 +136,11 @@ final class PostingCursor {
   /** How often the present row has the term. */
   int frequency() {
     return decoded.frequency(posting);
+  }
+
+  /** The least norm that the present row may have. */
+  int leastNorm() {
+    return Impacts.leastNorm(impacts, frequency());
   }
 
   /**

@@ -21,4 +21,13 @@ final class ScoredTerm {
     this.weight = weight;
     this.positions = positions;
   }
+
+  /** The least norm that a row may have at which the cursors of some terms all stand. */
+  static int leastNorm(ScoredTerm[] terms) {
+    int least = 0;
+    for (ScoredTerm term : terms) {
+      least = Math.max(least, term.cursor.leastNorm());
+    }
+    return least;
+  }
 }

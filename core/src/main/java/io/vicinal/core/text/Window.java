@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Moves over the rows of an index for one query, and takes their scores. For one thread. */
 final class Window {
-  /** Their scores fit the processor's first cache. */
-  static final int ROWS = 2048;
+  /** Enough to spread the cost of the bounds; their sums fit the processor's second cache. */
+  static final int ROWS = 8192;
 
-  /** Up to so many norms of a window are read singly, each from one line of memory. */
-  private static final int SINGLE_NORMS = 12;
+  /** A term that is in one of so many rows has the norms of a window read together. */
+  private static final int DENSE = 128;
 
   private final TextIndex index;
   private final Bm25 scores;
@@ -23,7 +23,7 @@ final class Window {
   private final @Nullable MarkedRows marked;
 
   private final byte[] norms;
-  private int normsRead;
+  private boolean hasNorms;
   private int from;
   private int to;
 
@@ -59,7 +59,7 @@ final class Window {
       return false;
     }
     to = from + Math.min(ROWS, index.endRow() - from);
-    normsRead = 0;
+    hasNorms = false;
     for (ScoredTerm term : terms) {
       term.density = term.cursor.greatestDensity(from, to, scores);
       term.bound = Bm25.score(term.weight, term.density);
@@ -81,20 +81,45 @@ final class Window {
     return to;
   }
 
-  /** The density of a term that one of its rows has so often. */
-  float density(int row, int frequency) {
-    if (normsRead <= SINGLE_NORMS) {
-      if (normsRead++ < SINGLE_NORMS) {
-        return scores.density(frequency, index.norm(row));
-      }
+  /** Prepares for the norms of all its rows that have a term. */
+  void expect(PostingCursor term) {
+    if (!hasNorms && term.size() > (index.endRow() - index.firstRow()) / DENSE) {
       index.readNorms(from, to, norms);
+      hasNorms = true;
     }
-    return scores.density(frequency, norms[row - from]);
   }
 
-  /** The score of a term in the row that its cursor stands at. */
-  float score(ScoredTerm term) {
-    return Bm25.score(term.weight, density(term.cursor.row(), term.cursor.frequency()));
+  /** Of one of its rows, in the lowest byte. */
+  int norm(int row) {
+    return hasNorms ? norms[row - from] : index.norm(row);
+  }
+
+  /** Of a term that a row of some norm has so often. */
+  float density(int frequency, int norm) {
+    return scores.density(frequency, norm);
+  }
+
+  /** The score of a term in the row that its cursor stands at, which has some norm. */
+  float score(ScoredTerm term, int norm) {
+    return Bm25.score(term.weight, density(term.cursor.frequency(), norm));
+  }
+
+  /**
+   * The score of some terms in the row that all their cursors stand at. Where their impacts show
+   * that so much more would not make the row competitive, a bound that shows it: that spares the
+   * read of a norm, which is seldom in a cache.
+   */
+  double score(ScoredTerm[] terms, double rest) {
+    double bound = sum(terms, ScoredTerm.leastNorm(terms));
+    return isCompetitive(bound + rest) ? sum(terms, norm(terms[0].cursor.row())) : bound;
+  }
+
+  private double sum(ScoredTerm[] terms, int norm) {
+    double sum = 0;
+    for (ScoredTerm term : terms) {
+      sum += score(term, norm);
+    }
+    return sum;
   }
 
   /** Whether a row of that score may be among the best. */

@@ -27,6 +27,7 @@ public final class LuceneOracle {
 
   private final Analyzer analyzer = new EnglishAnalyzer();
   private final IndexSearcher searcher;
+  private final long[] ids;
 
   /** Indexes texts, by their ids, with the k1 and b of a field. */
   public LuceneOracle(Map<Long, String> texts, TextField field) throws IOException {
@@ -42,6 +43,11 @@ public final class LuceneOracle {
     }
     searcher = new IndexSearcher(DirectoryReader.open(directory));
     searcher.setSimilarity(new BM25Similarity((float) field.k1(), (float) field.b()));
+    ids = new long[texts.size()];
+    var stored = searcher.storedFields();
+    for (int document = 0; document < ids.length; document++) {
+      ids[document] = stored.document(document).getField("id").numericValue().longValue();
+    }
   }
 
   /** The scores of all texts that match, by their ids. */
@@ -55,9 +61,8 @@ public final class LuceneOracle {
         };
     Map<Long, Float> scores = new HashMap<>();
     if (query != null) {
-      var stored = searcher.storedFields();
       for (ScoreDoc hit : searcher.search(query, Integer.MAX_VALUE).scoreDocs) {
-        scores.put(stored.document(hit.doc).getField("id").numericValue().longValue(), hit.score);
+        scores.put(ids[hit.doc], hit.score);
       }
     }
     return scores;

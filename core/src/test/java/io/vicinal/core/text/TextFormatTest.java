@@ -2,10 +2,12 @@ package io.vicinal.core.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.vicinal.api.MatchQuery;
 import io.vicinal.api.TextAnalyzer;
 import io.vicinal.api.TextField;
+import io.vicinal.core.distance.RowOrder;
 import io.vicinal.core.index.BuildOptions;
 import io.vicinal.core.index.IndexOutput;
 import io.vicinal.core.index.IndexPart;
@@ -16,8 +18,13 @@ import io.vicinal.core.io.HeapInput;
 import io.vicinal.core.memory.MemoryBudget;
 import io.vicinal.core.memory.MemoryPart;
 import io.vicinal.core.memory.Reservation;
+import io.vicinal.core.sparse.SparseResult;
+import io.vicinal.testkit.Sample;
 import io.vicinal.testkit.Seed;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -205,6 +212,36 @@ class TextFormatTest {
       TextIndex fresh = write(texts.subList(deleted, texts.size())).index;
       assertThat(index.statistics(terms, texts.size(), dead))
           .isEqualTo(fresh.statistics(terms, texts.size(), new RoaringBitmap()));
+    }
+  }
+
+  @Test
+  void aSearchOverSeveralWindowsFindsTheBestOfLucene() throws IOException {
+    TextField field = TextField.of("body", TextAnalyzer.ENGLISH);
+    List<String> texts = texts(3 * Window.ROWS + 77);
+    TextIndex index = write(texts).index;
+    Map<Long, String> byRow = new HashMap<>();
+    texts.forEach(text -> byRow.put((long) byRow.size(), text));
+    LuceneOracle lucene = new LuceneOracle(byRow, field);
+
+    for (int trial = 0; trial < Sample.of(300, 5000); trial++) {
+      MatchQuery query = random.query();
+      QueryTerms terms = QueryTerms.of(query, field);
+      int k = 1 + trial % 12;
+      SparseResult found =
+          new TextSearch(terms, index.statistics(terms, texts.size(), new RoaringBitmap()))
+              .best(List.of(index), k, row -> true, RowOrder.BY_ORDINAL, Float.POSITIVE_INFINITY);
+
+      Map<Long, Float> scores = lucene.scores(query);
+      List<Float> best =
+          scores.values().stream().sorted(Comparator.reverseOrder()).limit(k).toList();
+      assertThat(found.size()).as("%s, %s", query, Seed.ofRun()).isEqualTo(best.size());
+      for (int rank = 0; rank < best.size(); rank++) {
+        assertThat(-found.distance(rank))
+            .as("%s at rank %d, %s", query, rank, Seed.ofRun())
+            .isCloseTo(best.get(rank), withinPercentage(1e-3))
+            .isCloseTo(scores.get((long) found.row(rank)), withinPercentage(1e-3));
+      }
     }
   }
 }
