@@ -269,6 +269,32 @@ final class DocumentSyncTest {
   }
 
   @Test
+  void refusesOrRepairsAnUpdateOfAChunksText() {
+    put("a", "Cats purr.");
+    commit();
+    load();
+    String update = "UPDATE vec." + name + " SET body = 'Dogs bark loudly.'";
+
+    assertThatThrownBy(() -> spark.sql(update))
+        .hasMessageContainingAll("text of chunk", "write the whole document");
+    assertChunked(32);
+
+    spark.sql(update + ", chunk_digest = NULL");
+    put("a", "Dogs bark loudly.");
+    commit();
+    assertThat(sync().embedded()).isOne();
+    assertChunked(32);
+  }
+
+  @Test
+  void refusesASourceThatHasTheColumnOfDigests() {
+    lake.commit("id, body, Chunk_Digest", "(1, 'A text.', 7L)");
+
+    assertThatThrownBy(() -> sync("chunking.text", "body"))
+        .hasMessageContainingAll("a column 'chunk_digest'", "option 'columns'");
+  }
+
+  @Test
   void saysWhichJarsToAddIfThereIsNoModel() {
     lake.commit("id, body", "(1, 'A text.')");
     Thread thread = Thread.currentThread();
@@ -298,7 +324,8 @@ final class DocumentSyncTest {
     CollectionSchema schema = spark.database().collection(name).schema();
     Chunking chunking = Chunking.of("body", "embedding");
     assertThat(Chunking.in(schema)).contains(chunking);
-    assertThat(schema).isEqualTo(chunking.chunks(chunking.documents(schema), "_chunk"));
+    assertThat(schema)
+        .isEqualTo(Chunking.withDigests(chunking.chunks(chunking.documents(schema), "_chunk")));
     assertThat(EmbeddingModel.nameIn(schema, "embedding"))
         .contains(new FolderModel(model).model().name());
   }
@@ -318,7 +345,8 @@ final class DocumentSyncTest {
     put("empty", "");
     commit();
     sync();
-    assertThat(read().columns()).containsExactly("Doc", "body", "revision", "v", "n");
+    assertThat(read().columns())
+        .containsExactly("Doc", "body", "revision", "v", "n", Chunking.DIGEST);
     assertThat(read().select("Doc").distinct().collectAsList()).hasToString("[[a]]");
     long before = read().count();
 
@@ -490,7 +518,7 @@ final class DocumentSyncTest {
     }
     List<String> actual =
         stored
-            .drop("added")
+            .drop("added", Chunking.DIGEST)
             .withColumn("embedding", stored.col("embedding").cast("string"))
             .collectAsList()
             .stream()

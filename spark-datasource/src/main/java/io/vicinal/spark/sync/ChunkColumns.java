@@ -10,13 +10,12 @@ import io.vicinal.api.ScalarType;
 import io.vicinal.api.VicinalException;
 import io.vicinal.api.internal.ChunkingProperties;
 import io.vicinal.spark.columns.ColumnNames;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import org.apache.spark.sql.types.DataType;
 import org.apache.spark.sql.types.DataTypes;
 import org.apache.spark.sql.types.StructType;
 
@@ -142,28 +141,34 @@ record ChunkColumns(
     return target.flatMap(schema -> schema.findVectorField(vector)).isPresent();
   }
 
-  /** Some columns, and then the number and the offsets, in the types that the target has. */
+  /** Some columns, and then the number, the offsets and the digest. */
   StructType addedTo(StructType columns) {
-    List<String> added = new ArrayList<>(List.of(number));
-    Stream.of(ChunkingProperties.START, ChunkingProperties.END)
-        .filter(settings::containsKey)
-        .forEach(property -> added.add(settings.get(property)));
-    StructType all = columns;
-    for (String name : added) {
-      if (has(all, name)) {
-        throw refusal(
-            ("each chunk gets a column '%s', and the rows have one; rename either, or leave the"
-                    + " source's out of the option 'columns'")
-                .formatted(Printable.of(name)));
-      }
-      boolean isLong =
-          target
-              .flatMap(schema -> schema.findAttribute(name))
-              .map(Attribute::type)
-              .equals(Optional.of(ScalarType.INT64));
-      all = all.add(name, isLong ? DataTypes.LongType : DataTypes.IntegerType);
+    StructType all = with(columns, number, integerType(number));
+    for (String property : ChunkingProperties.OF_OFFSETS) {
+      String name = settings.get(property);
+      all = name == null ? all : with(all, name, integerType(name));
     }
-    return all;
+    return with(all, Chunking.DIGEST, DataTypes.LongType);
+  }
+
+  /** That of a number or an offset: the target's, if it has the column. */
+  private DataType integerType(String name) {
+    boolean isLong =
+        target
+            .flatMap(schema -> schema.findAttribute(name))
+            .map(Attribute::type)
+            .equals(Optional.of(ScalarType.INT64));
+    return isLong ? DataTypes.LongType : DataTypes.IntegerType;
+  }
+
+  private static StructType with(StructType columns, String name, DataType type) {
+    if (has(columns, name)) {
+      throw refusal(
+          ("each chunk gets a column '%s', and the rows have one; rename it, or leave the"
+                  + " source's out of the option 'columns'")
+              .formatted(Printable.of(name)));
+    }
+    return columns.add(name, type);
   }
 
   /**

@@ -67,7 +67,7 @@ final class DocumentBatches implements SyncTask {
   DocumentBatches(RecordBatches.Settings settings, NumberedJob.Output output) {
     this.settings = settings;
     this.output = output;
-    this.schema = asSynced(output.schema());
+    this.schema = output.schema();
     this.chunking = Chunking.in(schema).orElseThrow();
     this.key = DocumentKey.of(schema);
     this.documents = new RowCheck(chunking.documents(schema), settings.copied());
@@ -77,13 +77,6 @@ final class DocumentBatches implements SyncTask {
 
   private DocumentBatch newBatch() {
     return new DocumentBatch("the target", schema, stored, settings.model().tokenCounter());
-  }
-
-  /** A batch reuses the vectors of a sync's target, which a directory's schema does not show. */
-  private static CollectionSchema asSynced(CollectionSchema schema) {
-    Map<String, String> properties = new HashMap<>(schema.layout().properties());
-    properties.putIfAbsent(SyncState.SOURCE, "unnamed");
-    return schema.withLayout(schema.layout().withProperties(properties));
   }
 
   /** The chunks of a directory come with the rows of their documents. */

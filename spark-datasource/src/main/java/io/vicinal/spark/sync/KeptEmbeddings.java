@@ -27,7 +27,7 @@ import org.apache.spark.sql.types.DataTypes;
 /**
  * Gives the rows of a source the embeddings that a directory has of their keys and texts. They come
  * as one more column, which is null where a text has to be embedded. For a document, it lists the
- * number, text and embedding of each of its stored chunks.
+ * number, text, embedding and digest of each of its stored chunks.
  *
  * @param stored the directory's records; empty if it has no embeddings of this model
  */
@@ -51,7 +51,8 @@ record KeptEmbeddings(SourceRows source, Optional<Dataset<Row>> stored) {
           functions.struct(
               number.cast(DataTypes.IntegerType).as("number"),
               functions.col(ColumnNames.quoted(text)).as("text"),
-              kept.as("vector"));
+              kept.as("vector"),
+              functions.col(Chunking.DIGEST));
       stored =
           records.groupBy(ColumnNames.columns(had)).agg(functions.collect_list(chunk).as(VECTOR));
     } else {
@@ -88,13 +89,13 @@ record KeptEmbeddings(SourceRows source, Optional<Dataset<Row>> stored) {
     return Stream.concat(source.key().stream(), Stream.of(text)).toList();
   }
 
-  /** The chunks in the added column of a document's row, with their texts and embeddings. */
+  /** The chunks in the added column of a document's row, with what it takes to reuse them. */
   static List<VectorRecord> chunksIn(
       ArrayData column, IntFunction<RecordId> ids, Chunking chunking) {
     List<VectorRecord> chunks = new ArrayList<>();
     for (int i = 0; i < column.numElements(); i++) {
-      InternalRow chunk = column.getStruct(i, 3);
-      boolean isEmbedded = !chunk.isNullAt(2);
+      InternalRow chunk = column.getStruct(i, 4);
+      boolean isEmbedded = !chunk.isNullAt(1) && !chunk.isNullAt(2) && !chunk.isNullAt(3);
       chunks.add(
           new VectorRecord(
               ids.apply(chunk.getInt(0)),
@@ -102,7 +103,13 @@ record KeptEmbeddings(SourceRows source, Optional<Dataset<Row>> stored) {
                   ? Map.of(chunking.vector(), DenseVector.of(chunk.getArray(2).toFloatArray()))
                   : Map.of(),
               Map.of(),
-              isEmbedded ? Map.of(chunking.text(), chunk.getUTF8String(1).toString()) : Map.of()));
+              isEmbedded
+                  ? Map.of(
+                      chunking.text(),
+                      chunk.getUTF8String(1).toString(),
+                      Chunking.DIGEST,
+                      chunk.getLong(3))
+                  : Map.of()));
     }
     return chunks;
   }

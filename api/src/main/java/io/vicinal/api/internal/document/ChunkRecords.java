@@ -31,8 +31,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes the records of a document's chunks, each with all columns of the document. Immutable. */
 final class ChunkRecords {
-  /** Spark's sync names its source in this property, and is the only writer of its target. */
-  private static final String SYNCED = "sync.source";
 
   /** A replacement whose chunks may lack their vectors, and about the bytes of its rows. */
   record Draft(Mutation.Replace replacement, long bytes) {}
@@ -196,24 +194,14 @@ final class ChunkRecords {
 
   /** What tells whether a stored chunk's vector can be used again; empty if nothing does. */
   Optional<Projection> reusableFields() {
-    if (digests.isPresent()) {
-      return Optional.of(Projection.of(chunking.text(), chunking.vector(), ChunkDigest.COLUMN));
-    }
-    return isSynced()
-        ? Optional.of(Projection.of(chunking.text(), chunking.vector()))
-        : Optional.empty();
+    return digests.map(
+        any -> Projection.of(chunking.text(), chunking.vector(), ChunkDigest.COLUMN));
   }
 
   /** Whether the model has made the vector of a stored chunk of its text. */
   boolean isEmbedding(VectorRecord chunk, String text, DenseVector vector) {
-    if (digests.isPresent() && chunk.attributes().get(ChunkDigest.COLUMN) instanceof Long digest) {
-      return digest == digests.get().of(text, vector.toArray());
-    }
-    return isSynced();
-  }
-
-  private boolean isSynced() {
-    return schema.layout().properties().containsKey(SYNCED);
+    return chunk.attributes().get(ChunkDigest.COLUMN) instanceof Long digest
+        && digest == digests.orElseThrow().of(text, vector.toArray());
   }
 
   /** The text of a chunk that is still to get its vector. */
