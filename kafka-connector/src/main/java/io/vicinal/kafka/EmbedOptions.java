@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -16,10 +17,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param texts for each such field, the name that its text has after the format's renames
  * @param model as {@link SentenceEmbedder#open} takes it
+ * @param threadsOption what the user calls the threads, if they were given
  */
-public record EmbedOptions(Map<String, String> texts, String model, int threads) {
+public record EmbedOptions(
+    Map<String, String> texts, String model, int threads, Optional<String> threadsOption) {
   /** Messages bring their vectors. */
-  public static final EmbedOptions NONE = new EmbedOptions(Map.of(), SentenceEmbedder.BUILT_IN, 1);
+  public static final EmbedOptions NONE =
+      new EmbedOptions(Map.of(), SentenceEmbedder.BUILT_IN, 1, Optional.empty());
 
   private static final String RENAME = "rename.";
 
@@ -62,7 +66,15 @@ public record EmbedOptions(Map<String, String> texts, String model, int threads)
       }
     }
     return new EmbedOptions(
-        texts, Objects.requireNonNullElse(model, SentenceEmbedder.BUILT_IN), threads);
+        texts,
+        Objects.requireNonNullElse(model, SentenceEmbedder.BUILT_IN),
+        threads,
+        Optional.empty());
+  }
+
+  /** The same with threads that the user has asked for by that option. */
+  public EmbedOptions withThreadsOption(String option) {
+    return new EmbedOptions(texts, model, threads, Optional.of(option));
   }
 
   /** The options of a format, with those that make it follow a path such as {@code doc.body}. */

@@ -39,7 +39,8 @@ final class Embedding implements ChunkModel, AutoCloseable {
   private final EmbedOptions options;
   private final Map<String, FieldEmbedder> byField = new HashMap<>();
   private final Runnable onTruncation;
-  private boolean warned;
+  private boolean warnedOfThreads;
+  private boolean warnedOfTruncation;
   private @Nullable SharedEmbedder embedder;
 
   Embedding(EmbedOptions options, Runnable onTruncation) {
@@ -111,6 +112,20 @@ final class Embedding implements ChunkModel, AutoCloseable {
           ("the model '%s' has no effect; expected it with --embed or vicinal.embed, or a"
                   + " collection with the property chunking.text")
               .formatted(options.model()));
+    }
+  }
+
+  /** Warns once of threads that were asked for, and that have nothing to embed. */
+  void warnOfIdleThreads(String collection, CollectionSchema schema) {
+    if (options.threadsOption().isPresent()
+        && !warnedOfThreads
+        && computedFields(schema).isEmpty()) {
+      LOG.warn(
+          "{} has no effect on collection {}; expected it with --embed or vicinal.embed, or with"
+              + " the property chunking.text",
+          options.threadsOption().get(),
+          collection);
+      warnedOfThreads = true;
     }
   }
 
@@ -192,12 +207,12 @@ final class Embedding implements ChunkModel, AutoCloseable {
 
   private void noteTruncation(String owner) {
     onTruncation.run();
-    if (!warned) {
+    if (!warnedOfTruncation) {
       LOG.warn(
           "{} is the first whose text was truncated to what the model reads; the metrics"
               + " count such texts",
           Printable.of(owner));
-      warned = true;
+      warnedOfTruncation = true;
     }
   }
 

@@ -73,6 +73,7 @@ public final class Preview implements AutoCloseable {
    * @throws VicinalException if the collection does not suit the model
    */
   public CollectionSchema messageSchema(CollectionSchema collection) {
+    embedding.warnOfIdleThreads(options.collection(), collection);
     embedding.requireUse(collection);
     return documents(collection)
         .map(DocumentMessages::messageSchema)

@@ -138,7 +138,7 @@ final class IngestFlags {
       names = "--embed-threads",
       paramLabel = "N",
       description = "Threads that run the model. Default: one per processor.")
-  private int embedThreads = Runtime.getRuntime().availableProcessors();
+  private @Nullable Integer embedThreads;
 
   @Option(
       names = "--chunk-texts",
@@ -255,7 +255,9 @@ final class IngestFlags {
   }
 
   private EmbedOptions embedding() {
-    return EmbedOptions.parse("--embed", embed, embedModel, embedThreads, formatOptions);
+    int threads = embedThreads == null ? Runtime.getRuntime().availableProcessors() : embedThreads;
+    EmbedOptions options = EmbedOptions.parse("--embed", embed, embedModel, threads, formatOptions);
+    return embedThreads == null ? options : options.withThreadsOption("--embed-threads");
   }
 
   private String group() {

@@ -58,12 +58,14 @@ final class EmbedSettings {
   }
 
   static EmbedOptions of(AbstractConfig config, Map<String, String> formatOptions) {
-    return EmbedOptions.parse(
-        EMBED,
-        config.getList(EMBED),
-        config.getString(MODEL),
-        config.getInt(THREADS),
-        formatOptions);
+    EmbedOptions options =
+        EmbedOptions.parse(
+            EMBED,
+            config.getList(EMBED),
+            config.getString(MODEL),
+            config.getInt(THREADS),
+            formatOptions);
+    return config.originals().containsKey(THREADS) ? options.withThreadsOption(THREADS) : options;
   }
 
   static Optional<ChunkList> chunks(AbstractConfig config) {

@@ -197,6 +197,30 @@ class DocumentCommandTest {
   }
 
   @Test
+  void warnsOfThreadsOnlyWhereNothingIsEmbedded() {
+    Books plain = platform.books(1);
+    plain.publish(0, "a", Books.json("first"));
+    Books chunked = Manuals.books(platform, Manuals.CHUNKS);
+    publish(chunked, "a", "{'body': 'Pumps'}");
+
+    assertThat(idleOptions(plain, "--embed-threads=2", "--dry-run")).hasSize(1);
+    assertThat(idleOptions(plain, "--embed-threads=2", "--until-end"))
+        .singleElement()
+        .asString()
+        .contains("--embed-threads has no effect on collection " + plain.name());
+    assertThat(idleOptions(plain, "--until-end")).isEmpty();
+    assertThat(idleOptions(chunked, model, "--embed-threads=2", "--until-end")).isEmpty();
+  }
+
+  private static List<String> idleOptions(Books books, String... options) {
+    try (CapturedLog log = CapturedLog.open();
+        RunningCommand command = RunningCommand.on(books, options)) {
+      assertThat(command.status()).as(command.err()).isZero();
+      return log.lines().stream().filter(line -> line.contains("has no effect")).toList();
+    }
+  }
+
+  @Test
   void refusesOptionsThatTheCollectionCannotServe() {
     Books chunked = Manuals.books(platform, Manuals.CHUNKS);
     Books own = Manuals.books(platform, OWN_VECTORS);
