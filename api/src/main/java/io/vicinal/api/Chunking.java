@@ -115,7 +115,7 @@ public record Chunking(
 
   /**
    * The schema of the chunks of documents that have that one, for whoever creates a collection. The
-   * number of a chunk and its offsets become the last columns. See also {@link #withDigests}.
+   * number of a chunk and its offsets become the last columns.
    *
    * @param number the name of the column that numbers the chunks
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT} if documents have a column of one
@@ -133,7 +133,11 @@ public record Chunking(
             .withPartitionKey(partitionKey));
   }
 
-  /** A schema of chunks with the column {@value #DIGEST} as its last. */
+  /**
+   * A schema of chunks with the column {@value #DIGEST} as its last. {@link
+   * VectorDatabase#createCollection} adds it by itself; a staged collection has only what it
+   * declares.
+   */
   public static CollectionSchema withDigests(CollectionSchema chunks) {
     return chunks.withAttributes(List.of(new Attribute(DIGEST, ScalarType.INT64)));
   }

@@ -8,7 +8,8 @@ import java.util.function.UnaryOperator;
 /** A set of named collections. Thread safe. Closing it closes its collections. */
 public interface VectorDatabase extends AutoCloseable {
   /**
-   * Creates an empty collection.
+   * Creates an empty collection. One with a {@link Chunking} gets the column {@value
+   * Chunking#DIGEST} as its last, unless it declares one of that name.
    *
    * @throws VicinalException {@link ErrorCode#COLLECTION_EXISTS}
    */

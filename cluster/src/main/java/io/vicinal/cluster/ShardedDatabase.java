@@ -9,6 +9,7 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.document.ChunkDigest;
 import io.vicinal.cluster.alter.Alterations;
 import io.vicinal.cluster.assembly.NodeAssembly;
 import io.vicinal.cluster.assembly.NodeParts;
@@ -123,7 +124,7 @@ public final class ShardedDatabase implements VectorDatabase {
   @Override
   public ShardedCollection createCollection(CollectionSpec spec) {
     spec.checkNew();
-    return handle(lifecycle.create(spec));
+    return handle(lifecycle.create(ChunkDigest.addedTo(spec)));
   }
 
   @Override

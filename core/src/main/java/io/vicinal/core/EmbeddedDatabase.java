@@ -14,6 +14,7 @@ import io.vicinal.api.Snapshot;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.document.ChunkDigest;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import io.vicinal.core.backup.Backup;
@@ -152,7 +153,7 @@ public final class EmbeddedDatabase implements VectorDatabase {
     spec.checkNew();
     requireOneShard(spec);
     requireNew(spec.name());
-    return add(catalog.prepare(UUID.randomUUID(), spec));
+    return add(catalog.prepare(UUID.randomUUID(), ChunkDigest.addedTo(spec)));
   }
 
   private static void requireOneShard(CollectionSpec spec) {

@@ -85,7 +85,6 @@ class ChunkingChangesTest {
 
   @Test
   void upsertsAnEditedTextOnlyWithAnotherVector() {
-    alter(new SchemaChange.Add(new Attribute(Chunking.DIGEST, ScalarType.INT64)));
     long digest = new ChunkDigest(SCHEMA.vectorField("v"), "model").of("old", new float[] {1});
     BiFunction<String, Float, List<VectorRecord>> row =
         (text, component) ->

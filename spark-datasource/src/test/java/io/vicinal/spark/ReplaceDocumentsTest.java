@@ -61,6 +61,23 @@ final class ReplaceDocumentsTest {
   }
 
   @Test
+  void appendsChunksWithoutTheDigestThatADeclaredTableGets() {
+    spark.sql("DROP TABLE " + table);
+    spark.sql(
+        """
+        CREATE TABLE %s (doc BIGINT, n INT, body STRING, v ARRAY<FLOAT>)
+        TBLPROPERTIES ('primary-key' = 'doc, n', 'partition-key' = 'doc',
+          'vector.v.dimension' = '1', 'chunking.text' = 'body')
+        """
+            .formatted(table));
+
+    replacing(spark.sql("SELECT 1L AS doc, 0 AS n, 'own' AS body, array(1f) AS v"))
+        .saveAsTable(table);
+
+    assertThat(spark.rows("SELECT body, chunk_digest FROM " + table)).hasToString("[[own,null]]");
+  }
+
+  @Test
   void refusesWhatCouldMixVersions(@TempDir Path folder) {
     Dataset<Row> twice = chunks(3, "1", "id % 2", "new");
     assertThatThrownBy(() -> replacing(twice).saveAsTable(table))

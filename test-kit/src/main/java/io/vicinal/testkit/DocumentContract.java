@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vicinal.api.Attribute;
 import io.vicinal.api.AttributeType;
+import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
 import io.vicinal.api.DenseVector;
 import io.vicinal.api.EmbeddingModel;
@@ -171,6 +172,18 @@ interface DocumentContract extends DatabaseUnderTest {
         ErrorCode.INVALID_ARGUMENT,
         () -> unpartitioned.write(List.of(replace("a", 1, 0))),
         "no partition key");
+  }
+
+  @Test
+  default void givesANewCollectionOfChunksTheColumnOfDigestsUnlessItsNameIsTaken() {
+    CollectionSchema declared =
+        Chunking.of("body", "v")
+            .applyTo(CHUNKS.withAttributes(List.of(new Attribute("body", ScalarType.STRING))));
+    CollectionSchema taken =
+        declared.withAttributes(List.of(new Attribute("Chunk_Digest", ScalarType.STRING)));
+
+    assertThat(create("chunks", declared).schema()).isEqualTo(Chunking.withDigests(declared));
+    assertThat(create("taken", taken).schema()).isEqualTo(taken);
   }
 
   /** A title would otherwise pass for an unchanged chunk, and get the vector of the body. */

@@ -9,6 +9,7 @@ import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SnapshotAddress;
 import io.vicinal.api.VectorDatabase;
 import io.vicinal.api.VicinalException;
+import io.vicinal.api.internal.document.ChunkDigest;
 import io.vicinal.api.internal.schema.SchemaHistory;
 import io.vicinal.api.internal.schema.SchemaVersion;
 import java.util.List;
@@ -36,8 +37,9 @@ public final class ExactDatabase implements VectorDatabase {
   }
 
   @Override
-  public synchronized ExactCollection createCollection(CollectionSpec spec) {
+  public synchronized ExactCollection createCollection(CollectionSpec declared) {
     requireOpen();
+    CollectionSpec spec = ChunkDigest.addedTo(declared);
     spec.checkNew();
     if (collections.containsKey(spec.name())) {
       throw new VicinalException(

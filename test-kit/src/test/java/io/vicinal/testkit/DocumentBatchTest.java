@@ -20,6 +20,7 @@ import io.vicinal.api.VectorCollection;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.internal.document.DocumentBatch;
+import io.vicinal.api.internal.document.MissingDigests;
 import io.vicinal.api.internal.document.TokenCounter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.StringTokenizer;
+import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -178,14 +180,23 @@ class DocumentBatchTest {
   }
 
   @Test
-  void reusesNothingWithoutDigests() {
+  void reusesNothingWithoutDigestsAndSaysSoOnce() {
+    create("bare", DOCUMENTS);
     VectorCollection bare =
-        database.createCollection(CollectionSpec.of("bare", CHUNKING.chunks(DOCUMENTS, "chunk")));
+        database.updateSchema("bare", List.of(new SchemaChange.Drop(List.of(Chunking.DIGEST))));
+    List<String> warnings = new ArrayList<>();
+    Logger log = Logger.getLogger(MissingDigests.class.getName());
+    log.setFilter(record -> !warnings.add(record.getMessage()));
 
-    write(bare, upsert(1, 1, "t", "cats purr"));
-    write(bare, upsert(1, 2, "t", "cats purr"));
+    try {
+      write(bare, upsert(1, 1, "t", "cats purr"));
+      write(bare, upsert(1, 2, "t", "cats purr"));
+    } finally {
+      log.setFilter(null);
+    }
 
     assertThat(embedded).hasSize(2);
+    assertThat(warnings).singleElement().asString().contains("'bare'", "'chunk_digest'; add it");
   }
 
   @Test
@@ -267,8 +278,7 @@ class DocumentBatchTest {
   }
 
   private VectorCollection create(String name, CollectionSchema documents) {
-    return database.createCollection(
-        CollectionSpec.of(name, Chunking.withDigests(CHUNKING.chunks(documents, "chunk"))));
+    return database.createCollection(CollectionSpec.of(name, CHUNKING.chunks(documents, "chunk")));
   }
 
   private void write(VectorCollection target, Mutation... changes) {

@@ -9,7 +9,7 @@ import io.vicinal.api.Mutation;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
 import io.vicinal.api.VicinalException;
-import io.vicinal.api.internal.document.ChunkDigest;
+import io.vicinal.api.internal.document.MissingDigests;
 import io.vicinal.arrow.Faults;
 import io.vicinal.client.RemoteCollection;
 import io.vicinal.client.RemoteDatabase;
@@ -159,10 +159,8 @@ public final class TableImport {
     if (texts.fields().isEmpty() && embedding.options().threads().isPresent()) {
       notes.accept("--embed-threads has no effect without --embed or documents");
     }
-    if (hasDocuments() && !ChunkDigest.hasColumn(collection.schema())) {
-      notes.accept(
-          "unchanged chunks are embedded again, as '%s' has no int64 column '%s'"
-              .formatted(collection.name(), ChunkDigest.COLUMN));
+    if (hasDocuments()) {
+      MissingDigests.report(collection.name(), collection.schema(), notes);
     }
     TableImport current = this;
     while (true) {

@@ -14,6 +14,7 @@ import io.vicinal.api.RecordCursor;
 import io.vicinal.api.RecordId;
 import io.vicinal.api.ScalarType;
 import io.vicinal.api.ScanRequest;
+import io.vicinal.api.SchemaChange;
 import io.vicinal.api.SearchRequest;
 import io.vicinal.api.VectorField;
 import io.vicinal.api.VectorRecord;
@@ -150,6 +151,7 @@ class TextImportTest {
             List.of("id"));
     CollectionSchema chunks = Chunking.of("body", "v").chunks(documents, "n");
     database.createCollection(CollectionSpec.of("strict", chunks));
+    database.updateSchema("strict", List.of(new SchemaChange.Drop(List.of(Chunking.DIGEST))));
     String rows =
         IntStream.range(0, 300)
             .mapToObj(i -> i + ",Text " + i + "\n")
@@ -164,7 +166,7 @@ class TextImportTest {
     assertThat(texts()).isEqualTo(before);
     assertThat(database.collection("strict").schema()).isEqualTo(chunks);
     assertThat(embed("strict", good, "--chunk=content").err())
-        .contains("chunk_digest")
+        .contains("no int64 column 'chunk_digest'; add it")
         .hasLineCount(1);
     assertThat(records("strict")).hasSize(300);
     assertThat(EmbeddingModel.nameIn(database.collection("strict").schema(), "v")).isPresent();

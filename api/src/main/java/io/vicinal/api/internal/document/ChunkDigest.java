@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.vicinal.api.Chunking;
 import io.vicinal.api.CollectionSchema;
+import io.vicinal.api.CollectionSpec;
 import io.vicinal.api.EmbeddingModel;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.Precision;
@@ -44,6 +45,15 @@ public record ChunkDigest(VectorField field, String model) {
     return schema.findAttribute(COLUMN).filter(each -> each.type() == ScalarType.INT64).isPresent()
         && !schema.key().names().contains(COLUMN)
         && schema.versionField().filter(COLUMN::equals).isEmpty();
+  }
+
+  /** What a database creates: chunks get the column, unless its name is taken. */
+  public static CollectionSpec addedTo(CollectionSpec declared) {
+    CollectionSchema schema = declared.schema();
+    boolean isTaken = schema.layout().order().stream().anyMatch(COLUMN::equalsIgnoreCase);
+    return ChunkingProperties.isInUse(schema) && !isTaken
+        ? declared.withSchema(Chunking.withDigests(schema))
+        : declared;
   }
 
   /** That of a text and its vector. */

@@ -68,6 +68,7 @@ public final class DocumentBatch {
     }
   }
 
+  private final String collection;
   private final StoredChunks stored;
   private final CollectionSchema schema;
   private final Chunking chunking;
@@ -93,6 +94,7 @@ public final class DocumentBatch {
   /** The same for a writer whose batch may outlive a connection. */
   public DocumentBatch(
       String collection, CollectionSchema schema, StoredChunks stored, TokenCounter counter) {
+    this.collection = collection;
     this.stored = stored;
     this.schema = schema;
     this.chunking =
@@ -191,7 +193,11 @@ public final class DocumentBatch {
   public List<String> missingTexts() {
     while (!unread.isEmpty()) {
       List<RecordId> some = unread.stream().limit(DOCUMENTS_PER_SCAN).toList();
-      records.reusableFields().ifPresent(fields -> read(some, fields, this::reuse));
+      records
+          .reusableFields()
+          .ifPresentOrElse(
+              fields -> read(some, fields, this::reuse),
+              () -> MissingDigests.log(collection, schema));
       some.forEach(unread::remove);
     }
     return List.copyOf(missing);

@@ -1,0 +1,38 @@
+package io.vicinal.api.internal.document;
+
+import io.vicinal.api.CollectionSchema;
+import java.lang.System.Logger.Level;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * Warns that a collection of chunks has no {@link ChunkDigest}s. Batches are many and short-lived,
+ * so it is the process that remembers which collections it has warned of. Thread-safe.
+ */
+public final class MissingDigests {
+  private static final System.Logger LOG = System.getLogger(MissingDigests.class.getName());
+  private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
+
+  private MissingDigests() {}
+
+  /** Logs the warning, unless the collection has digests or was reported. */
+  static void log(String collection, CollectionSchema schema) {
+    if (!ChunkDigest.hasColumn(schema) && REPORTED.add(collection)) {
+      LOG.log(Level.WARNING, warning(collection));
+    }
+  }
+
+  /** Tells the user of a command, whose later batches then log nothing. */
+  public static void report(String collection, CollectionSchema schema, Consumer<String> user) {
+    if (!ChunkDigest.hasColumn(schema)) {
+      REPORTED.add(collection);
+      user.accept(warning(collection));
+    }
+  }
+
+  private static String warning(String collection) {
+    return "unchanged chunks are embedded again, as '%s' has no int64 column '%s'; add it"
+        .formatted(collection, ChunkDigest.COLUMN);
+  }
+}
