@@ -71,9 +71,13 @@ public enum TextAnalyzer {
   /** Turkish. */
   TURKISH;
 
+  private static final List<String> LABELS = Stream.of(values()).map(TextAnalyzer::label).toList();
+
+  private final String label = name().toLowerCase(Locale.ROOT);
+
   /** The name in properties and documents, as in {@code english}. */
   public String label() {
-    return name().toLowerCase(Locale.ROOT);
+    return label;
   }
 
   /**
@@ -82,12 +86,12 @@ public enum TextAnalyzer {
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT}, naming all labels
    */
   public static TextAnalyzer of(String label) {
-    List<String> labels = Stream.of(values()).map(TextAnalyzer::label).toList();
-    if (!labels.contains(label)) {
+    int ordinal = LABELS.indexOf(label);
+    if (ordinal < 0) {
       throw new VicinalException(
           ErrorCode.INVALID_ARGUMENT,
-          "analyzer '%s'; expected one of %s".formatted(Printable.of(label), labels));
+          "analyzer '%s'; expected one of %s".formatted(Printable.of(label), LABELS));
     }
-    return values()[labels.indexOf(label)];
+    return values()[ordinal];
   }
 }

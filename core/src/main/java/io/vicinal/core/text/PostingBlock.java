@@ -5,6 +5,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * Encodes and decodes up to {@value #POSTINGS} postings of one term. For one thread.
@@ -20,6 +21,14 @@ final class PostingBlock {
   static final int POSTINGS = 128;
 
   private static final int HEADER_BYTES = 2;
+
+  /** So many bits are in one long, wherever they begin in its first byte. */
+  private static final int WORD_BITS = 56;
+
+  /** By the bits of a value: the lowest bit of each value in a word. */
+  private static final long[] LOWEST_BITS =
+      IntStream.rangeClosed(0, Integer.SIZE).mapToLong(PostingBlock::lowestBits).toArray();
+
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
@@ -76,13 +85,15 @@ final class PostingBlock {
     frequenciesStart = HEADER_BYTES + (count * bits + Byte.SIZE - 1) / Byte.SIZE;
     int row = before;
     int i = 0;
-    // Four gaps of up to 14 bits are in one long, wherever they begin in its first byte.
-    for (int mask = (1 << bits) - 1; bits <= 14 && i + 4 <= count; i += 4) {
-      long four = word(HEADER_BYTES, i * bits);
-      rows[i] = row += 1 + ((int) four & mask);
-      rows[i + 1] = row += 1 + ((int) (four >>> bits) & mask);
-      rows[i + 2] = row += 1 + ((int) (four >>> (2 * bits)) & mask);
-      rows[i + 3] = row += 1 + ((int) (four >>> (3 * bits)) & mask);
+    int mask = (1 << bits) - 1;
+    byte[] packed = bytes;
+    int quads = bits <= WORD_BITS / 4 ? count / 4 : 0;
+    for (int bit = HEADER_BYTES * Byte.SIZE; i < 4 * quads; i += 4, bit += 4 * bits) {
+      long gaps = (long) LONGS.get(packed, bit >>> 3) >>> (bit & 7);
+      rows[i] = row += 1 + ((int) gaps & mask);
+      rows[i + 1] = row += 1 + ((int) (gaps >>>= bits) & mask);
+      rows[i + 2] = row += 1 + ((int) (gaps >>>= bits) & mask);
+      rows[i + 3] = row += 1 + ((int) (gaps >>> bits) & mask);
     }
     for (; i < count; i++) {
       rows[i] = row += 1 + value(HEADER_BYTES, i, bits);
@@ -92,6 +103,29 @@ final class PostingBlock {
   /** Of a posting of the block that was read last. */
   int frequency(int posting) {
     return 1 + value(frequenciesStart, posting, frequencyBits);
+  }
+
+  /** The sum of the frequencies of the postings {@code from} to {@code to − 1}. */
+  long occurrences(int from, int to) {
+    long sum = (long) to - from;
+    int bits = frequencyBits;
+    for (int posting = from; bits > 0 && posting < to; ) {
+      int taken = Math.min(to - posting, Long.bitCount(LOWEST_BITS[bits]));
+      long values = word(frequenciesStart, posting * bits) & ((1L << (taken * bits)) - 1);
+      for (int bit = 0; bit < bits; bit++) {
+        sum += (long) Long.bitCount((values >>> bit) & LOWEST_BITS[bits]) << bit;
+      }
+      posting += taken;
+    }
+    return sum;
+  }
+
+  private static long lowestBits(int bits) {
+    long lowest = 0;
+    for (int bit = 0; bits > 0 && bit + bits <= WORD_BITS; bit += bits) {
+      lowest |= 1L << bit;
+    }
+    return lowest;
   }
 
   private int value(int start, int index, int bits) {

@@ -176,12 +176,8 @@ final class PostingCursor {
       input.seek(skips == null ? term.positions() : skips.positions(block));
       positioned = 0;
     }
-    long passed = 0;
-    for (; positioned < posting; positioned++) {
-      passed += decoded.frequency(positioned);
-    }
-    input.skipVarints(passed);
-    positioned++;
+    input.skipVarints(decoded.occurrences(positioned, posting));
+    positioned = posting + 1;
     return input;
   }
 }

@@ -23,7 +23,7 @@ import java.util.stream.LongStream;
  * </pre>
  */
 final class TermDictionary {
-  private static final int BLOCK_TERMS = 32;
+  private static final int BLOCK_TERMS = 16;
   private static final int INDEX_ENTRY_BYTES = 2 * Long.BYTES;
 
   private final RandomInput file;

@@ -86,7 +86,7 @@ class TextFormatTest {
     assertThat(FormatPage.read("text.md").hexDump()).isEqualTo(FormatPage.hexDumpOf(terms));
   }
 
-  /** With a skip table, and two blocks of the dictionary. */
+  /** With a skip table, and three blocks of the dictionary. */
   @Test
   void writesVersion1AsItWasReleased() {
     Written written =
