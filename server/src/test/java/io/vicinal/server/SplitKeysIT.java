@@ -29,6 +29,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -114,6 +115,7 @@ class SplitKeysIT {
   }
 
   @Test
+  @Tag("slow") // It starts a second cluster.
   void aNewNodeJoinsOnlyUnderTheKeyOfTheMembers() {
     onAll(name -> start(name, "1", "1"));
     node("c").close();

@@ -169,6 +169,7 @@ final class RetractionsTest {
   }
 
   @Test
+  @Tag("slow") // One more job that deletes by key.
   void deletesByKeyAfterAnAggregationThatComesFirst() throws Exception {
     sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
     String texts = "(SELECT id, MAX(body) AS body FROM texts GROUP BY id)";
@@ -177,6 +178,7 @@ final class RetractionsTest {
   }
 
   @Test
+  @Tag("slow") // One more job that deletes by key.
   void deletesByKeyAfterAJoinOfKeys() throws Exception {
     sql.getConfig().set(STRATEGY, "TRY_RESOLVE");
     String query = "SELECT e.id, v FROM (%s) e JOIN keyed ON e.id = keyed.id AND e.body <> ''";

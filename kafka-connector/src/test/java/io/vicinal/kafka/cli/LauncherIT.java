@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +54,7 @@ class LauncherIT {
   }
 
   @Test
+  @Tag("slow") // It starts the command twice.
   void stopsWhenItsKeyIsRevokedAndGoesOnWithAnother(Platform platform, @TempDir Path folder)
       throws IOException, InterruptedException {
     Books books = platform.books(2);

@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +57,7 @@ class S3BackupIT {
   }
 
   @Test
+  @Tag("slow") // It starts a cluster.
   void anyNodeContinuesTheBackupsAndJobsOfAnother() {
     List<String> names = List.of("a", "b", "c");
     String members =
