@@ -1,5 +1,6 @@
 package io.vicinal.cluster.leader;
 
+import io.vicinal.cluster.node.Futures;
 import io.vicinal.cluster.raft.LogStatus;
 import io.vicinal.cluster.raft.ReplicatedLog;
 import java.util.List;
@@ -55,7 +56,8 @@ public final class LocalLeaderLocator implements LeaderLocator {
     return log.status().name()
         + " has no leader: more than half of the members "
         + new TreeSet<>(log.members())
-        + " must run and reach each other";
+        + " must run and reach each other; "
+        + Futures.LOST_MAJORITY;
   }
 
   @Override

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.node.Futures;
 import io.vicinal.cluster.raft.ratis.RatisLogInspection;
 import io.vicinal.core.backup.BackupOwners;
 import io.vicinal.core.catalog.Catalog;
@@ -53,12 +54,20 @@ public record NodeFile(UUID cluster, String node, UUID directory, List<String> m
    *     another node
    */
   public static NodeFile openStandalone(StorageDirectory directory) {
-    NodeFile file =
-        open(directory, () -> alone(BackupOwners.newDirectoryId(), "node-" + UUID.randomUUID()));
+    NodeFile file = open(directory, NodeFile::newStandalone);
     if (!file.members.isEmpty()) {
       throw file.isNot("a standalone node", directory);
     }
     return file;
+  }
+
+  /** Gives a directory without the file, but with collections, the identity of a new node. */
+  public static void createStandalone(StorageDirectory directory) {
+    ChecksummedJson.write(directory, FILE, newStandalone().toJson());
+  }
+
+  private static NodeFile newStandalone() {
+    return alone(BackupOwners.newDirectoryId(), "node-" + UUID.randomUUID());
   }
 
   /** As {@link #openStandalone}, for a member of a cluster. */
@@ -102,15 +111,15 @@ public record NodeFile(UUID cluster, String node, UUID directory, List<String> m
   }
 
   private VicinalException isNot(String wanted, StorageDirectory home) {
-    return new VicinalException(
-        ErrorCode.INVALID_CONFIGURATION,
+    return new OtherNodeException(
         "directory "
             + home.location()
             + " is that of "
             + (members.isEmpty() ? "a standalone node" : "node '" + node + "' among " + members)
             + ", and is to be that of "
             + wanted
-            + "; expected the same as on its first start, or another, empty directory");
+            + "; expected the same as on its first start, or another, empty directory"
+            + (members.isEmpty() ? "" : "; " + Futures.LOST_MAJORITY));
   }
 
   /** Refuses what a first start makes after the file. */

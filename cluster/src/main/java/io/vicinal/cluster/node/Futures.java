@@ -17,6 +17,10 @@ import org.slf4j.LoggerFactory;
 
 /** Waits for futures, with timeouts and errors that name what was waited for. */
 public final class Futures {
+  /** Ends the errors of a node that may never reach a majority again. */
+  public static final String LOST_MAJORITY =
+      "if most members are lost for good, see 'vicinal cluster recover --help'";
+
   private static final Logger logger = LoggerFactory.getLogger(Futures.class);
   private static final int REPORT_SECONDS = 15;
   private static final int AGREEMENT_SECONDS = 20;
@@ -48,7 +52,8 @@ public final class Futures {
           what
               + " has had no leader for "
               + AGREEMENT_SECONDS
-              + " s; more than half of the members of the cluster must run and reach each other",
+              + " s; more than half of the members of the cluster must run and reach each other; "
+              + LOST_MAJORITY,
           e);
     }
   }

@@ -97,7 +97,8 @@ public record PreparedFiles(StorageDirectory directory) {
         .map(ShardLayout::uuid);
   }
 
-  private static String name(UUID collection) {
+  /** The name of the directory for the files of a collection. */
+  public static String name(UUID collection) {
     return PREFIX + collection;
   }
 }

@@ -61,6 +61,11 @@ public final class MembersFile {
     return file;
   }
 
+  /** Writes the file of a directory whose files may need a version, and that knows no members. */
+  public static void create(StorageDirectory directory, int version) {
+    open(directory, version).agree(version);
+  }
+
   private static Content read(StorageDirectory directory) {
     StoredJson json =
         StoredJson.of(ChecksummedJson.read(directory, FILE), directory.location() + "/" + FILE);

@@ -36,6 +36,9 @@ public enum DataDirectory {
   /** The subdirectory with a node's replicated logs. */
   public static final String NODE_LOGS = "raft";
 
+  /** An empty file that is there while a recovery writes the directory. */
+  public static final String RECOVERING = "RECOVERING";
+
   /** The keys of a directory that is encrypted: its first file then, whatever its kind. */
   public static final String KEYS_FILE = "keys.json";
 
@@ -73,6 +76,7 @@ public enum DataDirectory {
    * @throws VicinalException {@link ErrorCode#INVALID_ARGUMENT}, saying what else is there
    */
   public void require(StorageDirectory directory) {
+    requireNoRecovery(directory);
     // Another process may be creating it: files first would miss the one that is older than what
     // is seen after it.
     List<String> subdirectories = directory.subdirectories();
@@ -114,6 +118,7 @@ public enum DataDirectory {
    *     Vicinal's, or nothing is in it yet
    */
   public static DataDirectory of(StorageDirectory directory) {
+    requireNoRecovery(directory);
     List<String> subdirectories = directory.subdirectories();
     List<String> files = directory.list();
     Optional<DataDirectory> kind = kind(files, subdirectories);
@@ -130,6 +135,17 @@ public enum DataDirectory {
             + " holds none of "
             + List.of(Catalog.FILE, NODE_FILE, BACKUPS_FILE)
             + "; expected the data directory of an embedded database or of a node, or backups");
+  }
+
+  private static void requireNoRecovery(StorageDirectory directory) {
+    if (directory.exists(RECOVERING)) {
+      throw new VicinalException(
+          ErrorCode.INVALID_ARGUMENT,
+          "directory "
+              + directory.location()
+              + " holds an unfinished recovery; unless 'vicinal cluster recover' still runs,"
+              + " delete the directory and run that again");
+    }
   }
 
   private void requireKind(DataDirectory found, StorageDirectory directory) {

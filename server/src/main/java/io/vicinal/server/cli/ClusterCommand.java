@@ -36,6 +36,7 @@ import picocli.CommandLine.Parameters;
     },
     subcommands = {
       ClusterCommand.Status.class,
+      ScrubCommand.class,
       ClusterCommand.Move.class,
       ClusterCommand.Split.class,
       ClusterCommand.Replicas.class,
@@ -43,7 +44,8 @@ import picocli.CommandLine.Parameters;
       ClusterCommand.Drain.class,
       ClusterCommand.Undrain.class,
       ClusterCommand.Add.class,
-      ClusterCommand.Remove.class
+      ClusterCommand.Remove.class,
+      RecoverCommand.class
     })
 final class ClusterCommand extends CommandGroup {
   static final String CLUSTER = "/v1/cluster";

@@ -2,6 +2,7 @@ package io.vicinal.server.health;
 
 import io.vicinal.api.ErrorCode;
 import io.vicinal.api.VicinalException;
+import io.vicinal.cluster.node.Futures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class Readiness {
   private @Nullable BooleanSupplier logsReady;
   private Supplier<List<String>> unopened = List::of;
+  private String opening = "collections are still being opened";
   private boolean serving;
   private boolean warming;
   private boolean stopping;
@@ -46,6 +48,11 @@ public final class Readiness {
     unopened = collections;
   }
 
+  /** The node is one of several, so it may wait for the others for ever. */
+  public synchronized void needsMajority() {
+    opening += ", which needs more than half of the members; " + Futures.LOST_MAJORITY;
+  }
+
   /** Every listener listens, and the warm-up begins. */
   public synchronized void warmingUp() {
     warming = true;
@@ -70,7 +77,7 @@ public final class Readiness {
             "recovery",
             logsReady != null && missing.isEmpty(),
             missing.isEmpty()
-                ? "the collections are still being opened"
+                ? "the " + opening
                 : missing.size()
                     + " collections are damaged or could not be opened;"
                     + " the node's log says which"));
@@ -97,8 +104,7 @@ public final class Readiness {
    */
   public synchronized void requireRecovered() {
     if (logsReady == null) {
-      throw new VicinalException(
-          ErrorCode.UNAVAILABLE, "the node is starting: its collections are still being opened");
+      throw new VicinalException(ErrorCode.UNAVAILABLE, "the node is starting: its " + opening);
     }
   }
 }
